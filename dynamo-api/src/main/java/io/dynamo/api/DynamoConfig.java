@@ -1,15 +1,28 @@
 package io.dynamo.api;
 
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
- * Holds the settings of a node by dotted name ({@code quorum.n}, {@code storage.engine}, …), each with the place where
- * it was set. Immutable. Settings come from a file, a map or {@linkplain #with code}.
+ * Holds the settings of a node or client by dotted name, such as {@code quorum.n}. Settings come from a file, a map,
+ * system properties or {@linkplain #with code}. Immutable and thread-safe.
+ *
+ * <pre>{@code
+ * DynamoConfig config = DynamoConfig.empty()
+ *         .with("storage.rocksdb.path", Path.of("data"))
+ *         .with("cluster.seeds", List.of("127.0.0.1:7101", "127.0.0.1:7102"))
+ *         .with("request.timeout", Duration.ofSeconds(2));
+ * }</pre>
+ *
+ * <p>In every source, a list may be written as comma-separated text. Setting a list replaces all its earlier elements.
  *
  * <p>Names and values are checked when a node is opened, and all problems are reported together.
  * {@code docs/configuration.md} lists the names, units and defaults. Environment variables are never read. System
@@ -18,6 +31,7 @@ import java.util.Optional;
 public final class DynamoConfig {
 
     private static final DynamoConfig EMPTY = new DynamoConfig(Map.of());
+    private static final String SEEDS = "cluster.seeds";
 
     /**
      * A value and the place where it was set.
@@ -46,8 +60,9 @@ public final class DynamoConfig {
      */
     public static DynamoConfig load(Path file) {
         Objects.requireNonNull(file, "file");
-        return new DynamoConfig(Collections.unmodifiableMap(
-                new LinkedHashMap<>(NodeProvider.find().parse(file))));
+        Map<String, Setting> loaded = new LinkedHashMap<>();
+        NodeProvider.find().parse(file).forEach((name, setting) -> put(loaded, name, setting));
+        return new DynamoConfig(Collections.unmodifiableMap(loaded));
     }
 
     /**
@@ -57,15 +72,15 @@ public final class DynamoConfig {
      */
     public static DynamoConfig of(Map<String, String> settings) {
         Objects.requireNonNull(settings, "settings");
-        DynamoConfig config = EMPTY;
-        return config.overlay(settings, "map");
+        return EMPTY.overlay(settings, "map");
     }
 
     /**
      * Returns a copy of this configuration with one setting replaced.
      *
      * @param name the dotted name, with or without the leading {@code dynamo.}
-     * @param value the value as it would be written in a file
+     * @param value text as it would be written in a file, a number, a boolean, a {@link Path}, a
+     *     {@link java.time.Duration}, or a collection or array of the elements of a list
      */
     public DynamoConfig with(String name, Object value) {
         return with(name, value, "code");
@@ -80,19 +95,19 @@ public final class DynamoConfig {
         Objects.requireNonNull(name, "name");
         Objects.requireNonNull(value, "value");
         Objects.requireNonNull(origin, "origin");
-        return overlay(Map.of(name, String.valueOf(value)), origin);
+        return overlay(Map.of(name, text(value)), origin);
     }
 
     /**
      * {@return a copy in which every system property that starts with {@code dynamo.} replaces the setting of its name}
-     * For programs, not for libraries: system properties belong to the whole process.
+     * Call this in applications only, not in libraries, because system properties belong to the whole process.
      */
     public DynamoConfig withSystemProperties() {
         Map<String, Setting> merged = new LinkedHashMap<>(settings);
         for (String name :
                 System.getProperties().stringPropertyNames().stream().sorted().toList()) {
             if (name.startsWith("dynamo.")) {
-                merged.put(plain(name), new Setting(System.getProperty(name), "-D" + name));
+                put(merged, plain(name), new Setting(System.getProperty(name), "-D" + name));
             }
         }
         return new DynamoConfig(Collections.unmodifiableMap(merged));
@@ -111,7 +126,7 @@ public final class DynamoConfig {
     /**
      * Returns the text of one setting.
      *
-     * @param name the dotted name
+     * @param name the dotted name; the seeds of a node are {@code cluster.seeds.0}, {@code cluster.seeds.1}, and so on
      * @return the value as written; empty if it was not set
      */
     public Optional<String> get(String name) {
@@ -119,12 +134,43 @@ public final class DynamoConfig {
         return Optional.ofNullable(settings.get(plain(name))).map(Setting::text);
     }
 
+    /**
+     * {@return the name of the selected storage engine} This is {@code storage.engine} if it is set. Otherwise it is
+     * {@code rocksdb} if there is a setting under {@code storage.rocksdb}, such as the path, and {@code memory} if not.
+     */
+    public String storageEngine() {
+        // Any setting counts, so that a misspelled "path" is reported instead of leaving the data in memory.
+        boolean hasRocksDb = settings.keySet().stream().anyMatch(name -> name.startsWith("storage.rocksdb."));
+        return get("storage.engine").orElse(hasRocksDb ? "rocksdb" : "memory");
+    }
+
+    private static String text(Object value) {
+        if (value instanceof Collection<?> elements) {
+            return elements.stream().map(Object::toString).collect(Collectors.joining(","));
+        }
+        return value instanceof Object[] elements ? text(List.of(elements)) : value.toString();
+    }
+
+    /** Replaces a setting, or all elements of a list. Only a node's seeds are split here: other lists accept commas. */
+    private static void put(Map<String, Setting> settings, String name, Setting setting) {
+        settings.keySet()
+                .removeIf(Pattern.compile(Pattern.quote(name) + "\\.\\d+").asMatchPredicate());
+        if (!name.equals(SEEDS)) {
+            settings.put(name, setting);
+        } else if (!setting.text().isBlank()) {
+            String[] seeds = setting.text().split(",", -1);
+            for (int i = 0; i < seeds.length; i++) {
+                settings.put(SEEDS + "." + i, new Setting(seeds[i].strip(), setting.origin()));
+            }
+        }
+    }
+
     private DynamoConfig overlay(Map<String, String> over, String origin) {
         Map<String, Setting> merged = new LinkedHashMap<>(settings);
         over.forEach((name, text) -> {
             Objects.requireNonNull(name, "the name of a setting");
             Objects.requireNonNull(text, () -> "the value of " + name);
-            merged.put(plain(name), new Setting(text, origin));
+            put(merged, plain(name), new Setting(text, origin));
         });
         return new DynamoConfig(Collections.unmodifiableMap(merged));
     }

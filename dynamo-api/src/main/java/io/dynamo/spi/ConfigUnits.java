@@ -1,6 +1,7 @@
 package io.dynamo.spi;
 
 import java.time.Duration;
+import java.time.format.DateTimeParseException;
 import java.util.Collection;
 import java.util.Locale;
 import java.util.Map;
@@ -29,15 +30,15 @@ public final class ConfigUnits {
     /**
      * Parses a duration. A number without a unit means milliseconds.
      *
-     * @param text the text, for example {@code 500ms}
+     * @param text the text, for example {@code 500ms}, or {@code PT0.5S} (ISO 8601)
      * @return the duration; null if the text is not one
      */
     public static @Nullable Duration duration(String text) {
         Matcher matcher = NUMBER_AND_UNIT.matcher(text);
         Duration unit = matcher.matches() ? TIMES.get(matcher.group(2).toLowerCase(Locale.ROOT)) : null;
         try {
-            return unit == null ? null : unit.multipliedBy(Long.parseLong(matcher.group(1)));
-        } catch (ArithmeticException | NumberFormatException e) {
+            return unit == null ? Duration.parse(text.strip()) : unit.multipliedBy(Long.parseLong(matcher.group(1)));
+        } catch (ArithmeticException | NumberFormatException | DateTimeParseException e) {
             return null;
         }
     }

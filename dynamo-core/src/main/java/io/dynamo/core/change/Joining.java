@@ -48,6 +48,7 @@ public final class Joining implements Transport.Receiver {
     private static final int ROUNDS_AFTER_A_HEARTBEAT = 28;
 
     private static final int ROUNDS_UNTIL_LOGGED = 20;
+    private static final int ROUNDS_BETWEEN_LOGS = 120;
     /** As many as a cluster may have members. */
     private static final int GREETINGS_MAX = 1_000;
 
@@ -141,9 +142,9 @@ public final class Joining implements Transport.Receiver {
         if (!silent.isEmpty()) {
             send(silent.get(round / ASKED_IN_A_ROW % silent.size()), request());
         }
-        if (round == ROUNDS_UNTIL_LOGGED) {
+        if (round % ROUNDS_BETWEEN_LOGS == ROUNDS_UNTIL_LOGGED) {
             LOG.info(
-                    "node {}: waits to be admitted, or for all seeds to start; no answer from {}",
+                    "node {}: waiting to join a cluster, or for all seeds to start and bootstrap one; missing seeds: {}",
                     settings.nodeId(),
                     silent);
         }

@@ -3,7 +3,9 @@ package io.dynamo.core.config;
 import io.dynamo.core.config.NodeSettings.Cluster;
 import io.dynamo.core.config.NodeSettings.Member;
 import io.dynamo.spi.Address;
+import io.dynamo.spi.ConfigUnits;
 import io.dynamo.spi.PluginConfig;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -11,9 +13,11 @@ import java.util.Optional;
 /** Reads the node's id and address, and the settings of its cluster. */
 final class ClusterReader {
 
-    private static final String SINGLE_NODE = "a";
     private static final String SEEDS = "cluster.seeds.";
     private static final int PORT_MAX = 65_535;
+    private static final Duration SEED_TIMEOUT = Duration.ofHours(1);
+    /** Bootstrapping takes up to 7 s even if all seeds are running (ADR 0043). */
+    private static final Duration SEED_TIMEOUT_MIN = Duration.ofSeconds(10);
 
     private final PluginConfig config;
 
@@ -37,6 +41,12 @@ final class ClusterReader {
             config.refuse("cluster.partitions", "at least " + seeds.size() + ", the number of seeds");
         }
         return new Cluster(name, secret, partitions, self, config.duration("cluster.ready-timeout"), seeds);
+    }
+
+    Duration seedTimeout() {
+        Duration timeout =
+                config.given("cluster.ready-timeout").map(ConfigUnits::duration).orElse(SEED_TIMEOUT);
+        return timeout.compareTo(SEED_TIMEOUT_MIN) < 0 ? SEED_TIMEOUT_MIN : timeout;
     }
 
     /** Returns the keys of the seeds by number: a system property that overrides one must not move it to the end. */
@@ -66,7 +76,7 @@ final class ClusterReader {
 
     String nodeId() {
         if (config.keys().contains("node.id") || seedKeys().isEmpty()) {
-            return config.given("node.id").orElse(SINGLE_NODE);
+            return config.given("node.id").orElse(NodeSettings.SINGLE_NODE_ID);
         }
         Optional<String> id = HostName.asId();
         if (id.isEmpty()) {
@@ -75,6 +85,6 @@ final class ClusterReader {
                     "an id that no member of the cluster has, because "
                             + config.describe(seedKeys().get(0)));
         }
-        return id.orElse(SINGLE_NODE);
+        return id.orElse(NodeSettings.SINGLE_NODE_ID);
     }
 }

@@ -1,6 +1,7 @@
 package io.dynamo.core.config;
 
 import io.dynamo.api.ConfigException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -10,10 +11,15 @@ import java.util.List;
  *
  * @param node the typed settings; contains defaults in place of refused values, so do not use it while there are
  *     problems
+ * @param seedTimeout how long a node without data waits to join or bootstrap a cluster
  * @param problems all problems outside the settings of plug-ins
  */
 public record LoadedConfig(
-        NodeSettings node, PluginSelection storage, PluginSelection transport, List<String> problems) {
+        NodeSettings node,
+        PluginSelection storage,
+        PluginSelection transport,
+        Duration seedTimeout,
+        List<String> problems) {
 
     public LoadedConfig {
         problems = List.copyOf(problems);

@@ -28,6 +28,9 @@ public record NodeSettings(
         Map<String, StoreSettings> stores,
         boolean acceptsSnapshot) {
 
+    /** The default id of a node without seeds. */
+    public static final String SINGLE_NODE_ID = "a";
+
     /**
      * The cluster.
      *

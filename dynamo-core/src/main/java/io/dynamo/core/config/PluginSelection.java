@@ -1,5 +1,6 @@
 package io.dynamo.core.config;
 
+import io.dynamo.internal.Library;
 import io.dynamo.spi.ConfigUnits;
 import io.dynamo.spi.PluginConfig;
 import java.util.List;
@@ -19,9 +20,14 @@ public record PluginSelection(String name, PluginConfig config, String chosenBy)
      * @return a problem for {@link LoadedConfig#require}
      */
     public String notFound(List<String> found) {
-        return chosenBy + "; found on the class path: " + String.join(", ", found) + "; nearest known: "
-                + ConfigUnits.nearest(name, found)
-                + "; add the jar of the plug-in. If jars are merged into one, their files in META-INF/services must be"
-                + " merged too";
+        String remedy = switch (name) {
+            case "rocksdb" -> "add the dependency io.dynamo:dynamo-storage-rocksdb:" + Library.VERSION;
+            case "grpc" -> "add the dependency io.dynamo:dynamo-transport-grpc:" + Library.VERSION;
+            default ->
+                "nearest known: " + ConfigUnits.nearest(name, found)
+                        + "; correct the name, or add the jar of the plug-in";
+        };
+        return chosenBy + "; found on the class path: " + String.join(", ", found) + "; " + remedy
+                + ". If jars are merged into one, their files in META-INF/services must be merged too";
     }
 }

@@ -40,10 +40,12 @@ public final class SettingsReader {
     private final PluginConfig config;
     private final List<String> problems = new ArrayList<>();
     private final Map<String, Setting> settings;
+    private final String engine;
     private final long heapBytes;
 
-    private SettingsReader(Map<String, Setting> settings, long heapBytes) {
-        this.settings = settings;
+    private SettingsReader(DynamoConfig given, long heapBytes) {
+        this.settings = given.settings();
+        this.engine = given.storageEngine();
         this.heapBytes = heapBytes;
         Map<String, Setting> own = new LinkedHashMap<>();
         settings.forEach((name, setting) -> {
@@ -66,26 +68,17 @@ public final class SettingsReader {
      * @param heapBytes the node's share of the heap, which the default of {@code cache.bytes} follows
      */
     public static LoadedConfig read(DynamoConfig config, long heapBytes) {
-        return new SettingsReader(config.settings(), heapBytes).read();
+        return new SettingsReader(config, heapBytes).read();
     }
 
     /** Reads a configuration for a heap of a fixed size, so that a simulation runs alike in every JVM. */
     public static LoadedConfig read(DynamoConfig config) {
-        return read(config.settings());
-    }
-
-    /**
-     * Reads flat settings.
-     *
-     * @param settings the settings by dotted name without the leading {@code dynamo.}
-     */
-    public static LoadedConfig read(Map<String, Setting> settings) {
-        return new SettingsReader(settings, FIXED_HEAP_BYTES).read();
+        return read(config, FIXED_HEAP_BYTES);
     }
 
     private LoadedConfig read() {
         ClusterReader clusterReader = new ClusterReader(config);
-        PluginSelection storage = plugin("storage.engine", config.text("storage.engine"));
+        PluginSelection storage = plugin("storage.engine", engine);
         PluginSelection transport =
                 plugin("transport.type", clusterReader.seedKeys().isEmpty() ? "in-process" : "grpc");
         String nodeId = clusterReader.nodeId();
@@ -110,7 +103,7 @@ public final class SettingsReader {
                 stores.stores(),
                 config.flag("storage.accept-snapshot"));
         problems.addAll(config.problems());
-        return new LoadedConfig(node, storage, transport, problems);
+        return new LoadedConfig(node, storage, transport, clusterReader.seedTimeout(), problems);
     }
 
     /** Describes a top-level key other than {@code dynamo}. */
@@ -131,7 +124,7 @@ public final class SettingsReader {
      * @param name the name of a setting that has a default value
      */
     public static String shown(DynamoConfig config, String name) {
-        return new SettingsReader(config.settings(), FIXED_HEAP_BYTES).config.describe(name);
+        return new SettingsReader(config, FIXED_HEAP_BYTES).config.describe(name);
     }
 
     private PluginSelection plugin(String choice, String defaultName) {
@@ -176,7 +169,7 @@ public final class SettingsReader {
 
     private Hints hints() {
         // A memory engine loses its hints at a restart, and they share its space with the records.
-        boolean isInMemory = config.text("storage.engine").equals("memory");
+        boolean isInMemory = engine.equals("memory");
         long bytes = config.optional("hints.bytes", config::bytes).orElse(isInMemory ? HINTS_IN_MEMORY : HINTS_ON_DISK);
         // Without anti-entropy, nothing else would bring the record to the missing replica.
         Optional<Duration> age = config.optional("anti-entropy.interval", config::duration)

@@ -52,11 +52,15 @@ final class StoresReader {
 
     private StoreSettings store(String name) {
         Count n = count(name, "n", 0);
-        StoreMode mode = StoreMode.valueOf(
-                config.given(key(name, "mode")).orElse("undecided").toUpperCase(Locale.ROOT));
         Optional<String> reconciler = config.given(key(name, "reconciler"));
-        if (mode == StoreMode.LWW && reconciler.isPresent()) {
-            config.refuse(key(name, "reconciler"), "no setting, because " + config.describe(key(name, "mode")));
+        boolean isLww = reconciler.equals(Optional.of("lww"));
+        StoreMode mode = StoreMode.valueOf(config.given(key(name, "mode"))
+                .orElse(isLww ? "lww" : "undecided")
+                .toUpperCase(Locale.ROOT));
+        if (reconciler.isPresent() && isLww != (mode == StoreMode.LWW)) {
+            config.refuse(
+                    key(name, "reconciler"),
+                    (isLww ? "any other reconciler" : "lww") + ", because " + config.describe(key(name, "mode")));
         }
         Optional<StoreDurability> durability = config.given(key(name, "durability"))
                 .map(text ->

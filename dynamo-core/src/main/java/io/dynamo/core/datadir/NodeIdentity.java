@@ -65,6 +65,12 @@ public final class NodeIdentity {
         return meta.sync(put(new WriteBatch(), settings, directory)).thenApply(stored -> directory);
     }
 
+    /** Returns whether a data directory was created by the node with the given id. */
+    public static boolean belongsTo(StorageEngine engine, String nodeId) {
+        byte[] stored = new MetaStore(engine).get(MetaKey.IDENTITY);
+        return stored != null && nodeId.equals(parse(stored).get("node.id"));
+    }
+
     /** Returns the id for a new directory. */
     public static byte[] drawDirectory(RandomGenerator random) {
         return ByteBuffer.allocate(DirectoryId.BYTES)

@@ -170,7 +170,7 @@ final class EmbeddedCluster implements LocalCluster {
             own = own.with("node.address", members.get(number).address());
         }
         String port = "transport." + transport() + ".port";
-        String path = "storage." + config.get("storage.engine").orElse("memory") + ".path";
+        String path = "storage." + config.storageEngine() + ".path";
         own = isInProcess() || firstPort().isEmpty() ? own : own.with(port, portOf(number));
         return isInMemory()
                 ? withMemory(own, nodes)
@@ -206,7 +206,7 @@ final class EmbeddedCluster implements LocalCluster {
     }
 
     private boolean isInMemory() {
-        return config.get("storage.engine").orElse("memory").equals("memory");
+        return config.storageEngine().equals("memory");
     }
 
     private String transport() {

@@ -11,11 +11,13 @@ import io.dynamo.core.config.PluginSelection;
 import io.dynamo.core.config.SettingsReader;
 import io.dynamo.core.datadir.MetaKey;
 import io.dynamo.core.datadir.MetaStore;
+import io.dynamo.core.datadir.NodeIdentity;
 import io.dynamo.core.node.BoundTransport;
 import io.dynamo.core.node.Founders;
 import io.dynamo.core.node.NodeCore;
 import io.dynamo.core.storage.MemoryStorageProvider;
 import io.dynamo.core.transport.InProcessNetwork;
+import io.dynamo.internal.Library;
 import io.dynamo.internal.SystemRuntime;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.Durability;
@@ -26,6 +28,7 @@ import io.dynamo.spi.StorageProvider;
 import io.dynamo.spi.Transport;
 import io.dynamo.spi.TransportProvider;
 import io.dynamo.spi.WriteBatch;
+import java.io.File;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +46,7 @@ import org.slf4j.LoggerFactory;
  * Opens a node from its configuration. It checks all settings first, including those of plug-ins, then opens transport,
  * storage and node. If a step fails, it closes what is open.
  *
- * <p>Thread: one only.
+ * <p>Not thread-safe.
  */
 final class NodeOpener {
 
@@ -56,6 +59,7 @@ final class NodeOpener {
     /** The longest time for the two small synced writes with which a node starts. */
     private static final Duration START_LIMIT = Duration.ofMinutes(1);
 
+    private final LoadedConfig loaded;
     private final NodeSettings settings;
     private final SystemRuntime runtime;
     private final StorageProvider.Opener storage;
@@ -63,14 +67,16 @@ final class NodeOpener {
     private final Transport transport;
     private Supplier<StorageEngine> engines = this::openEngine;
     private @Nullable WriteBatch firstBatch;
+    private Runnable onBindFailure = () -> {};
 
     private NodeOpener(
-            NodeSettings settings,
+            LoadedConfig loaded,
             SystemRuntime runtime,
             StorageProvider.Opener storage,
             Durability defaultDurability,
             Transport transport) {
-        this.settings = settings;
+        this.loaded = loaded;
+        this.settings = loaded.node();
         this.runtime = runtime;
         this.storage = storage;
         this.defaultDurability = defaultDurability;
@@ -87,9 +93,29 @@ final class NodeOpener {
         return prepare(config, network, nodes, true);
     }
 
-    /** Prepares a node that is the only one of its cluster in this process. */
+    /**
+     * Prepares a node that is the only one of its cluster in this process. Seeds change the default id, so this opens the
+     * storage if it has to find out whether the node first ran without them. No other stored id is adopted: a member's
+     * directory that was copied to another host must be refused.
+     */
     static NodeOpener prepareAlone(DynamoConfig config) {
-        return prepare(config, new InProcessNetwork(), 1, false);
+        NodeOpener opener = prepare(config, new InProcessNetwork(), 1, false);
+        if (config.get("node.id").isPresent()
+                || opener.settings.cluster().seeds().isEmpty()) {
+            return opener;
+        }
+        StorageEngine engine = opener.openEngine();
+        try {
+            if (!opener.isNew(engine) && NodeIdentity.belongsTo(engine, NodeSettings.SINGLE_NODE_ID)) {
+                opener = prepareAlone(config.with("node.id", NodeSettings.SINGLE_NODE_ID, "the data directory"));
+            }
+        } catch (RuntimeException | Error e) {
+            engine.close();
+            throw e;
+        }
+        opener.use(() -> engine);
+        opener.onBindFailure = engine::close;
+        return opener;
     }
 
     private static NodeOpener prepare(DynamoConfig config, InProcessNetwork network, int nodes, boolean sharesProcess) {
@@ -105,11 +131,11 @@ final class NodeOpener {
         }
         engine.ifPresent(found -> problems.addAll(read.storage().config().problems()));
         problems.addAll(read.transport().config().problems());
-        NodeSettings settings = read.require(problems);
+        read.require(problems);
         if (opener == null || transport == null) {
             throw new IllegalStateException("a storage or transport plug-in reported no problem, but created nothing");
         }
-        return new NodeOpener(settings, runtime, opener, engine.orElseThrow().defaultDurability(), transport);
+        return new NodeOpener(read, runtime, opener, engine.orElseThrow().defaultDurability(), transport);
     }
 
     /** Reports settings that are valid for a single node, but would prevent all communication with other members. */
@@ -219,7 +245,12 @@ final class NodeOpener {
 
     /** Binds the transport. */
     BoundTransport bind() {
-        return new BoundTransport(transport);
+        try {
+            return new BoundTransport(transport);
+        } catch (RuntimeException | Error e) {
+            onBindFailure.run();
+            throw e;
+        }
     }
 
     /**
@@ -229,6 +260,8 @@ final class NodeOpener {
      * @param effective the settings to use; address and seeds may differ from the configuration
      */
     EmbeddedNode open(BoundTransport endpoint, NodeSettings effective) {
+        NodeSettings bound = withBoundAddress(effective, endpoint.address());
+        logStart(bound.self().address());
         StorageEngine engine;
         try {
             engine = engines.get();
@@ -238,15 +271,19 @@ final class NodeOpener {
         }
         ConfigWarnings.of(effective, engine.isInMemory())
                 .forEach(warning -> LOG.warn("node {}: {}", settings.nodeId(), warning));
-        NodeSettings bound = withBoundAddress(effective, endpoint.address());
+        Duration limit = START_LIMIT;
         try {
+            // Only configured seeds may start later: those of a local cluster are started by the caller.
+            if (needsSeeds(engine, settings)) {
+                limit = loaded.seedTimeout();
+            }
             if (firstBatch != null) {
                 runtime.await(new MetaStore(engine).sync(firstBatch), START_LIMIT.toNanos());
             }
             int lanes = LANES_PER_CORE * Runtime.getRuntime().availableProcessors();
             CompletableFuture<NodeCore> started = NodeCore.start(
                     bound, runtime, engine, endpoint, new NodeCore.Host(lanes, false, defaultDurability));
-            NodeCore core = runtime.await(started, START_LIMIT.toNanos());
+            NodeCore core = runtime.await(started, limit.toNanos());
             runtime.onBroken(core::broken);
             EmbeddedNode node = new EmbeddedNode(core, () -> release(endpoint, engine));
             endpoint.transport().serve(node.clientService());
@@ -255,10 +292,9 @@ final class NodeOpener {
             release(endpoint, engine);
             throw new IllegalStateException("interrupted while node " + settings.nodeId() + " was opening", e);
         } catch (TimeoutException e) {
-            String why = silence(endpoint, engine, bound);
+            String why = silence(endpoint, engine, bound, limit);
             release(endpoint, engine);
-            throw new UnavailableException(
-                    "node " + settings.nodeId() + ": " + why + " within " + START_LIMIT.toSeconds() + " s");
+            throw new UnavailableException("node " + settings.nodeId() + ": " + why);
         } catch (StorageException e) {
             release(endpoint, engine);
             throw unusable(e);
@@ -268,20 +304,39 @@ final class NodeOpener {
         }
     }
 
+    private void logStart(Address address) {
+        String engine = loaded.storage().name();
+        String place = loaded.storage()
+                .config()
+                .given("path")
+                .map(path -> " at " + new File(path).getAbsolutePath())
+                .orElse(engine.equals("memory") ? " (not persistent)" : "");
+        LOG.info(
+                "node {}: starting Dynamo {}, storage {}, transport {}, address {}",
+                settings.nodeId(),
+                Library.VERSION,
+                engine + place,
+                loaded.transport().name(),
+                address);
+    }
+
+    private static boolean needsSeeds(StorageEngine engine, NodeSettings settings) {
+        return !settings.cluster().seeds().isEmpty() && !new MetaStore(engine).contains(MetaKey.CLUSTER_STATE);
+    }
+
     /** Describes what a node that did not start in time was waiting for. */
-    private static String silence(BoundTransport endpoint, StorageEngine engine, NodeSettings bound) {
+    private static String silence(BoundTransport endpoint, StorageEngine engine, NodeSettings bound, Duration limit) {
         List<Address> seeds = bound.cluster().seeds();
-        if (seeds.isEmpty() || new MetaStore(engine).contains(MetaKey.CLUSTER_STATE)) {
-            return "its storage did not answer";
+        if (!needsSeeds(engine, bound)) {
+            return "its storage did not answer within " + limit.toSeconds() + " s";
         }
         String problem = seeds.stream()
                 .map(endpoint.transport()::problem)
                 .filter(text -> !text.isEmpty())
                 .collect(Collectors.joining("; "));
-        return "none of " + seeds + " (cluster.seeds) let it join, nor did all of them start and found a cluster"
-                + (problem.isEmpty() ? "" : " (" + problem + ")")
-                + "; each member that is up must reach this node at "
-                + bound.self().address();
+        return "could not join or bootstrap a cluster within " + limit.toSeconds() + " s (cluster.ready-timeout)."
+                + " Start all of cluster.seeds = " + seeds + ", and check that they can reach this node at "
+                + bound.self().address() + (problem.isEmpty() ? "" : " (" + problem + ")");
     }
 
     /** A node is reached at the address that was bound, unless it names a port of its own. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.api.ConfigException;
+import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoConfig.Setting;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -137,7 +138,7 @@ final class ConfigFilesTest {
                         + "dynmo = 1\n"
                         + "list = [1]\n");
 
-        assertThat(SettingsReader.read(ConfigFiles.parse(file)).problems())
+        assertThat(SettingsReader.read(DynamoConfig.load(file)).problems())
                 .containsExactlyInAnyOrder(
                         "akka = { ... } (" + file
                                 + ": 1): unknown key, as everything belongs under dynamo; nearest known: dynamo.node",
@@ -155,7 +156,7 @@ final class ConfigFilesTest {
     void parse_rootNotAnObject_isRefused() throws IOException {
         Path file = write("dynamo.conf", "dynamo = 3");
 
-        assertThat(SettingsReader.read(ConfigFiles.parse(file)).problems())
+        assertThat(SettingsReader.read(DynamoConfig.load(file)).problems())
                 .containsExactly("dynamo = 3 (" + file + ": 1); allowed: dynamo { ... }");
     }
 
@@ -166,7 +167,9 @@ final class ConfigFilesTest {
         Map<String, Setting> settings = ConfigFiles.parse(file);
 
         assertThat(settings).containsOnlyKeys("stores.\"carts.n\".w", "\"quorum.n\"");
-        assertThat(SettingsReader.read(settings).problems()).hasSize(2).allMatch(text -> text.contains("unknown key"));
+        assertThat(SettingsReader.read(DynamoConfig.load(file)).problems())
+                .hasSize(2)
+                .allMatch(text -> text.contains("unknown key"));
     }
 
     private Path write(String name, String text) throws IOException {

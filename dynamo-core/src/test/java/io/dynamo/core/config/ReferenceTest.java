@@ -70,7 +70,7 @@ final class ReferenceTest {
     @Test
     void referenceFiles_asConfiguration_equalTheDefaults() {
         for (Path file : List.of(REFERENCE, ADVANCED)) {
-            assertThat(SettingsReader.read(ConfigFiles.parse(file)).require(List.of()))
+            assertThat(SettingsReader.read(DynamoConfig.load(file)).require(List.of()))
                     .isEqualTo(SettingsReader.read(DynamoConfig.empty()).node());
         }
     }

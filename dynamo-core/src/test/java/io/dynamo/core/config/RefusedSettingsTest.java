@@ -83,7 +83,7 @@ final class RefusedSettingsTest {
 
     private List<String> problems(String dynamo) throws IOException {
         Path file = Files.writeString(directory.resolve("dynamo.conf"), "dynamo {\n" + dynamo + "\n}\n");
-        return SettingsReader.read(ConfigFiles.parse(file)).problems().stream()
+        return SettingsReader.read(DynamoConfig.load(file)).problems().stream()
                 .map(problem -> problem.replace(file.toString(), "F"))
                 .toList();
     }

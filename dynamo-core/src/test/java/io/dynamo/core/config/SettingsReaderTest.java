@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.api.ConfigException;
 import io.dynamo.api.DynamoConfig;
-import io.dynamo.api.DynamoConfig.Setting;
 import io.dynamo.api.admin.StoreMode;
 import io.dynamo.core.config.NodeSettings.Member;
 import io.dynamo.core.config.NodeSettings.RequestDefaults;
@@ -235,6 +234,24 @@ final class SettingsReaderTest {
     }
 
     @Test
+    void read_commaSeparatedSeedsInAFile_areAList() throws IOException {
+        assertThat(parse("node.id = a, cluster.seeds = \"h:1, i:2\"")
+                        .require(List.of())
+                        .cluster()
+                        .seeds())
+                .containsExactly(new Address("h", 1), new Address("i", 2));
+    }
+
+    @Test
+    void seedTimeout_isLongByDefault_andFollowsTheReadyTimeout() throws IOException {
+        DynamoConfig fiveMinutes = DynamoConfig.empty().with("cluster.ready-timeout", Duration.ofMinutes(5));
+
+        assertThat(parse("").seedTimeout()).hasHours(1);
+        assertThat(SettingsReader.read(fiveMinutes).seedTimeout()).hasMinutes(5);
+        assertThat(parse("cluster.ready-timeout = 1ms").seedTimeout()).hasSeconds(10);
+    }
+
+    @Test
     void read_seedWithoutAPort_isRefused() throws IOException {
         assertThat(parse("node.id = d, cluster.seeds = [h]").problems())
                 .singleElement()
@@ -247,7 +264,7 @@ final class SettingsReaderTest {
         Path file = Files.writeString(
                 directory.resolve("dynamo.properties"), "dynamo.stores.carts.timeout=5s\ndynamo.limits.value=2MiB\n");
 
-        NodeSettings node = SettingsReader.read(ConfigFiles.parse(file)).require(List.of());
+        NodeSettings node = SettingsReader.read(DynamoConfig.load(file)).require(List.of());
 
         assertThat(node.store("carts").defaults().timeout()).isEqualTo(Duration.ofSeconds(5));
         assertThat(node.limits().valueBytesMax()).isEqualTo(2 << 20);
@@ -338,8 +355,8 @@ final class SettingsReaderTest {
         return SettingsReader.read(file(dynamo));
     }
 
-    private Map<String, Setting> file(String dynamo) throws IOException {
-        return ConfigFiles.parse(Files.writeString(directory.resolve("dynamo.conf"), "dynamo {\n" + dynamo + "\n}\n"));
+    private DynamoConfig file(String dynamo) throws IOException {
+        return DynamoConfig.load(Files.writeString(directory.resolve("dynamo.conf"), "dynamo {\n" + dynamo + "\n}\n"));
     }
 
     @Test

@@ -29,7 +29,7 @@ final class ServeCommand implements Callable<Integer> {
 
     /** The server's own defaults. Those of the library keep a node in memory and off the network. */
     private static final Map<String, String> DEFAULTS =
-            Map.of("transport.type", "grpc", "storage.engine", "rocksdb", "storage.rocksdb.path", "data");
+            Map.of("transport.type", "grpc", "storage.rocksdb.path", "data");
 
     @Spec
     private CommandSpec spec;

@@ -65,7 +65,7 @@ class ChangingMembersIT {
     }
 
     private Processes processes() {
-        return new Processes(directory, "request.timeout=5s", "cluster.ready-timeout=5s");
+        return new Processes(directory, "request.timeout=5s");
     }
 
     private static void underLoad(Processes cluster, BiConsumer<DynamoClient, CartLoad> changes) {

@@ -37,7 +37,7 @@ class SettingsTest {
         DynamoConfig config = new Settings(
                         DynamoConfig.of(Map.of("quorum.n", "file", "quorum.r", "file", "quorum.w", "file")),
                         Map.of("DYNAMO_QUORUM_R", "variable", "DYNAMO_QUORUM_W", "variable"),
-                        NONE.with("quorum.w", "property"))
+                        given -> given.with("quorum.w", "property"))
                 .ofNode();
 
         assertThat(texts(config)).containsOnly("quorum.n=file", "quorum.r=variable", "quorum.w=property");
@@ -47,9 +47,9 @@ class SettingsTest {
     void seeds_withCommas_replaceTheWholeList() {
         DynamoConfig file = DynamoConfig.of(Map.of("cluster.seeds.0", "a:1", "cluster.seeds.2", "c:3"));
 
-        assertThat(texts(new Settings(file, Map.of("DYNAMO_CLUSTER_SEEDS", "x:1, y:2"), NONE).ofNode()))
+        assertThat(texts(new Settings(file, Map.of("DYNAMO_CLUSTER_SEEDS", "x:1, y:2"), given -> given).ofNode()))
                 .containsExactly("cluster.seeds.0=x:1", "cluster.seeds.1=y:2");
-        assertThat(texts(new Settings(file, Map.of(), NONE.with("cluster.seeds", "")).ofNode()))
+        assertThat(texts(new Settings(file, Map.of(), given -> given.with("cluster.seeds", "")).ofNode()))
                 .isEmpty();
     }
 
@@ -88,7 +88,7 @@ class SettingsTest {
     }
 
     private static Settings variables(Map<String, String> variables) {
-        return new Settings(NONE, variables, NONE);
+        return new Settings(NONE, variables, given -> given);
     }
 
     private static List<String> texts(DynamoConfig config) {

@@ -23,7 +23,6 @@ import org.springframework.boot.origin.PropertySourceOrigin;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.StandardEnvironment;
-import org.springframework.util.StringUtils;
 
 /**
  * Collects Spring's properties under {@code dynamo} as settings of the library, each with the place where it was set. The
@@ -87,23 +86,14 @@ final class DynamoProperties {
         DynamoConfig config = DynamoConfig.empty();
         for (Map.Entry<String, Setting> entry : settings.entrySet()) {
             Setting setting = entry.getValue();
-            config = entry.getKey().equals(SEEDS)
-                    ? withSeeds(config, setting)
-                    : config.with(entry.getKey(), setting.text(), setting.origin());
+            config = config.with(entry.getKey(), setting.text(), setting.origin());
         }
-        return config;
-    }
-
-    private DynamoConfig withSeeds(DynamoConfig config, Setting setting) {
-        String[] seeds = StringUtils.tokenizeToStringArray(setting.text(), ",");
+        Setting seed = config.settings().get(SEEDS + ".0");
         // The library would take the machine's name. Every deployment of pods would then leave dead members behind.
-        if (seeds.length > 0 && !isClient() && !settings.containsKey("node.id")) {
-            throw new ConfigException(List.of("node.id (not set; " + SEEDS + " is given at " + setting.origin()
+        if (seed != null && !isClient() && !settings.containsKey("node.id")) {
+            throw new ConfigException(List.of("node.id (not set; " + SEEDS + " is given at " + seed.origin()
                     + "); allowed: an id that this instance keeps across deployments. Instances without one"
                     + " set client.seeds instead"));
-        }
-        for (int i = 0; i < seeds.length; i++) {
-            config = config.with(SEEDS + "." + i, seeds[i], setting.origin());
         }
         return config;
     }

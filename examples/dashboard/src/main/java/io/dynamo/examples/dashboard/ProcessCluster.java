@@ -104,12 +104,10 @@ final class ProcessCluster implements DemoCluster {
 
     /** The first nodes found the cluster together. A later node asks all that are there. */
     private DynamoConfig withSeeds(DynamoConfig all, String id) {
-        DynamoConfig own = all;
-        int seeds = 0;
-        for (String seed : firstIds.contains(id) ? firstIds : ids()) {
-            own = own.with("cluster.seeds." + seeds++, "127.0.0.1:" + port(seed));
-        }
-        return own;
+        var seeds = firstIds.contains(id) ? firstIds : ids();
+        return all.with(
+                "cluster.seeds",
+                seeds.stream().map(seed -> "127.0.0.1:" + port(seed)).toList());
     }
 
     private int port(String id) {

@@ -29,7 +29,7 @@ public final class SlowStorageProvider implements StorageProvider {
 
     /** Wraps the storage engine that a configuration names. */
     static DynamoConfig around(DynamoConfig config, ClusterFaults faults) {
-        String engine = config.get("storage.engine").orElse("memory");
+        String engine = config.storageEngine();
         String own = "storage." + engine + ".";
         DynamoConfig wrapped = config.with("storage.engine", NAME)
                 .with(PREFIX + "inner", engine)

@@ -39,7 +39,7 @@ final class LocalNodes implements Nodes {
      * clusters do not share data.
      */
     static DynamoConfig withDirectory(DynamoConfig config) {
-        String engine = config.get("storage.engine").orElse("memory");
+        String engine = config.storageEngine();
         String path = "storage." + engine + ".path";
         return engine.equals("memory") || config.get(path).isPresent() ? config : config.with(path, DATA);
     }

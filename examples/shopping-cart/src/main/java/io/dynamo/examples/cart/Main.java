@@ -157,7 +157,7 @@ public final class Main implements Runnable {
                 + (local
                         ? "nodes " + String.join(", ", nodes.ids()) + " in this process"
                         : "node " + nodes.ids().get(0))
-                + " (" + config.get("storage.engine").orElse("memory") + ", "
+                + " (" + config.storageEngine() + ", "
                 + config.get("transport.type").orElse("in-process") + ")");
         System.out.println("The dashboard is at http://localhost:" + dashboard.port() + "/");
         System.out.println("Open http://localhost:" + server.port() + "/ in a browser; Ctrl-C stops");

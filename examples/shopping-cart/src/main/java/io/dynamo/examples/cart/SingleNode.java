@@ -34,7 +34,7 @@ final class SingleNode implements Nodes {
         this.id = config.get("node.id").orElse(FIRST_ID);
     }
 
-    /** Opens the node and waits for other members, up to {@code cluster.ready-timeout}. */
+    /** Opens the node and waits for other members. */
     void open() {
         DynamoNode node = DynamoNode.open(config);
         running = Optional.of(new Running(node, CartStore.of(node)));

@@ -119,7 +119,7 @@ public final class VirtualCluster {
     }
 
     private static DynamoConfig withEngine(DynamoConfig config) {
-        if (config.get("storage.engine").isPresent()) {
+        if (config.get("storage.engine").isPresent() || config.storageEngine().equals("rocksdb")) {
             return config;
         }
         LOG.warn(
