@@ -15,7 +15,7 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "Members without a link: {{ $value }}."
+          summary: "Unreachable members: {{ $value }}."
           runbook: docs/operations.md#dynamomembermissing
 
       - alert: DynamoHintsOld
@@ -30,7 +30,7 @@ groups:
         for: 1h
         labels: { severity: warning }
         annotations:
-          summary: "Deleted keys keep their space, because {{ $labels.target }} does not answer."
+          summary: "Tombstones cannot be purged, because {{ $labels.target }} does not answer."
           runbook: docs/operations.md#dynamopurgingblocked
 
       - alert: DynamoSettlingBlocked
@@ -38,7 +38,7 @@ groups:
         for: 1h
         labels: { severity: warning }
         annotations:
-          summary: "Records that are updated through node {{ $labels.node }} cannot drop their old writers."
+          summary: "Records that are updated through node {{ $labels.node }} cannot compact their metadata."
           runbook: docs/operations.md#dynamosettlingblocked
 
       - alert: DynamoPartitionsLost
@@ -53,7 +53,7 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "Node {{ $labels.node }} is overloaded, and refuses {{ $value | humanize }} requests a second."
+          summary: "Node {{ $labels.node }} is overloaded, and refuses {{ $value | humanize }} requests per second."
           runbook: docs/operations.md#dynamorequestsshed
 
       - alert: DynamoStorageFailed

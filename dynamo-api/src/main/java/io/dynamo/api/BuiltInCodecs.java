@@ -45,8 +45,8 @@ final class BuiltInCodecs {
         while (i < text.length()) {
             int codePoint = text.codePointAt(i);
             if (codePoint >= Character.MIN_SURROGATE && codePoint <= Character.MAX_SURROGATE) {
-                throw new IllegalArgumentException("the text has half a surrogate pair at character " + i
-                        + ", which UTF-8 cannot encode: cut texts between code points");
+                throw new IllegalArgumentException("the text has an unpaired surrogate at character " + i
+                        + ", which UTF-8 cannot encode: split strings only between code points");
             }
             i += Character.charCount(codePoint);
         }

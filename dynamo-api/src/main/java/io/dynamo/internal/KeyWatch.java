@@ -213,7 +213,7 @@ public final class KeyWatch<V, T> implements Watch {
                 listener.target().accept(value);
             }
         } catch (Throwable e) {
-            store.stores.warn.accept(this + ": the listener has thrown; the watch continues", e);
+            store.stores.warn.accept(this + ": the listener threw an exception; the watch continues", e);
         }
     }
 

@@ -40,8 +40,8 @@ class QueuedOperation<R> extends Operation<R> {
         unlessDone(
                 mine,
                 leftNanos() - timeoutNanos / 4,
-                () -> mine.completeExceptionally(
-                        overloaded("other updates of this key took most of its timeout: retry later")));
+                () -> mine.completeExceptionally(overloaded(
+                        "it spent most of its timeout queued behind other updates of this key: retry later")));
         return Step.await(mine, shared -> begin(shared, then));
     }
 

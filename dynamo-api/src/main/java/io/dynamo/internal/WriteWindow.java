@@ -26,8 +26,8 @@ public final class WriteWindow {
     public static final int WRITES_MIN = 256;
 
     /** The message of a refused write. */
-    public static final String REFUSAL = "refused and not sent, because more asynchronous writes are in flight than are"
-            + " completed in 200 ms: limit them to " + WRITES_MIN + ", or retry later";
+    public static final String REFUSAL = "the write was not sent, because more asynchronous writes are in"
+            + " flight than can complete in 200 ms: limit them to " + WRITES_MIN + ", or retry later";
 
     /** The number of writes that a new process sends at once. */
     static final int SENT_FIRST = 16;

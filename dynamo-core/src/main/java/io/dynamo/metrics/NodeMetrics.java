@@ -64,14 +64,14 @@ public final class NodeMetrics implements MeterBinder {
                 () -> node.health().serving());
         meters.flag(
                 "dynamo.ready",
-                "1 if the next node may be stopped",
+                "1 if the node is ready, so that a rolling restart may continue",
                 () -> node.health().ready());
         meters.gauge(
                 "dynamo.members.missing",
-                "members without a link",
+                "members to which this node is not connected",
                 () -> node.health().missing().size());
-        meters.gauge("dynamo.members.suspected", "members that are linked and do not answer", this::suspected);
-        meters.counter("dynamo.members.suspicions", "times a member was suspected", Stats::suspicions);
+        meters.gauge("dynamo.members.suspected", "members that are connected but not responding", this::suspected);
+        meters.counter("dynamo.members.suspicions", "times the failure detector suspected a member", Stats::suspicions);
     }
 
     private long suspected() {
@@ -81,15 +81,17 @@ public final class NodeMetrics implements MeterBinder {
     }
 
     private void requests(Meters meters) {
-        meters.counter("dynamo.requests.shed", "requests refused at a limit", Stats::shed);
-        meters.counter("dynamo.frames.dropped", "frames dropped because a lane was full", Stats::dropped);
-        meters.counter("dynamo.frames.too-old", "requests older than message.lifetime", Stats::tooOld);
+        meters.counter("dynamo.requests.shed", "requests rejected because the node was overloaded", Stats::shed);
+        meters.counter(
+                "dynamo.frames.dropped", "messages dropped because a worker queue (lane) was full", Stats::dropped);
+        meters.counter(
+                "dynamo.frames.too-old", "requests dropped for being older than message.lifetime", Stats::tooOld);
         meters.counter("dynamo.siblings", "reads that found several versions", Stats::siblings);
         meters.counter("dynamo.read.repairs", "stale replicas repaired after a read", Stats::repairs);
         meters.counter("dynamo.clock.truncations", "writes that truncated their version vector", Stats::truncations);
         meters.counter(
                 "dynamo.settling.blocked",
-                "times a document could not drop its old writers",
+                "times a document could not compact its metadata",
                 () -> node.core().floor().blockedReads());
     }
 
@@ -97,7 +99,7 @@ public final class NodeMetrics implements MeterBinder {
         meters.counter("dynamo.hints.handed-over", "records delivered by hinted handoff", Stats::handedOver);
         meters.counter(
                 "dynamo.hints.refused",
-                "hints refused at hints.bytes",
+                "hints rejected because hints.bytes was reached",
                 () -> node.hints().refused());
         meters.gauge(
                 "dynamo.hints.stored", "hints on this node", () -> node.hints().count());
@@ -115,11 +117,11 @@ public final class NodeMetrics implements MeterBinder {
         });
         meters.byTarget(
                 "dynamo.missed-writes.waiting",
-                "keys that an owner has missed",
+                "keys with writes that a primary replica has missed",
                 id -> node.hints().missedBy(id));
         meters.gauge(
                 "dynamo.missed-writes.bytes",
-                "memory of missed writes",
+                "memory used to track missed writes",
                 () -> node.hints().missedWrites().bytes());
         meters.counter(
                 "dynamo.missed-writes.dropped",
@@ -130,23 +132,23 @@ public final class NodeMetrics implements MeterBinder {
     private void repair(Meters meters) {
         meters.counter(
                 "dynamo.anti-entropy.passes",
-                "Merkle-tree comparisons of a partition with another owner",
+                "Merkle-tree comparisons of a partition with another replica",
                 stats -> stats.exchanges().count());
         meters.counter(
                 "dynamo.anti-entropy.given-up",
-                "comparisons that ended because the other owner did not answer",
+                "comparisons that ended because the other replica did not answer",
                 stats -> stats.exchanges().givenUp());
         meters.counter(
                 "dynamo.anti-entropy.hashes",
-                "digests sent in comparisons",
+                "digests sent by anti-entropy",
                 stats -> stats.exchanges().hashes());
         meters.counter(
                 "dynamo.anti-entropy.repaired",
-                "records repaired by comparisons",
+                "records repaired by anti-entropy",
                 stats -> stats.exchanges().repaired());
         meters.counter(
                 "dynamo.recovery.lost",
-                "partitions of which every owner had lost its data, or was removed by force",
+                "partitions of which every replica had lost its data, or was removed by force",
                 stats -> stats.exchanges().lost());
         meters.gauge(
                 "dynamo.recovery.partitions",
@@ -157,7 +159,7 @@ public final class NodeMetrics implements MeterBinder {
                         .orElse(0));
         meters.gauge(
                 "dynamo.background.share",
-                "share of its rates that background work gets",
+                "fraction of its configured rates that background work may use",
                 () -> node.core().backgroundWork().getRateFraction());
     }
 
@@ -180,7 +182,7 @@ public final class NodeMetrics implements MeterBinder {
         for (String name : node.storageStats().keySet()) {
             meters.gauge(
                     "dynamo.storage." + name,
-                    "a figure of the storage engine",
+                    "a statistic reported by the storage engine",
                     () -> node.storageStats().getOrDefault(name, 0L));
         }
     }

@@ -123,7 +123,7 @@ final class RemoteAdmin implements ClusterAdmin, Inspection {
             return failure;
         }
         String doubt = failure.getCause() == null
-                ? "no node has confirmed the end; the change may continue: see members(); "
+                ? "no node has confirmed that the change has finished; the" + " change may continue: see members(); "
                 : "";
         return new IllegalStateException(doubt + failure.getMessage(), failure);
     }

@@ -163,7 +163,7 @@ final class RingCache {
             try {
                 take(node, fetch(node, settings.timeout().toNanos()));
             } catch (StatusRuntimeException e) {
-                LOG.debug("no time from {}", node, e);
+                LOG.debug("could not fetch the cluster time from {}", node, e);
             }
         }
     }
@@ -238,7 +238,7 @@ final class RingCache {
             @Override
             public void onError(Throwable thrown) {
                 ended.complete(null);
-                LOG.debug("no ring from {}", node, thrown);
+                LOG.debug("could not fetch the ring from {}", node, thrown);
             }
 
             @Override

@@ -125,7 +125,7 @@ abstract class ScanContract extends StoreFixture {
                 "after = {b}1; allowed: a key that begins with the prefix {a}",
                         () -> store.scan("{a}", Option.after("{b}1")),
                 "after is empty", () -> store.scan("", Option.after("")),
-                "half a surrogate pair", () -> store.scan("\ud800"),
+                "an unpaired surrogate", () -> store.scan("\ud800"),
                 "limits.key", () -> store.scan("x".repeat(2_000)).findAny(),
                 "r = 6", () -> store.getAll(List.of("k"), Option.r(6)),
                 "is empty", () -> store.putAll(entries(List.of(""))));

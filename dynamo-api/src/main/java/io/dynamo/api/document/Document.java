@@ -336,7 +336,7 @@ public final class Document implements DocumentValue<Document> {
         Objects.requireNonNull(text, what);
         for (int i = 0; i < text.length(); i++) {
             if (Character.isSurrogate(text.charAt(i)) && !Character.isSupplementaryCodePoint(text.codePointAt(i++))) {
-                throw new IllegalArgumentException("the " + what + " has half a surrogate pair; allowed: Unicode text");
+                throw new IllegalArgumentException("the " + what + " has an unpaired surrogate; allowed: Unicode text");
             }
         }
     }

@@ -145,7 +145,7 @@ final class TreeCodec {
         try {
             return new Decoder(ByteBuffer.wrap(bytes).position(Short.BYTES + 1)).tree();
         } catch (BufferUnderflowException e) {
-            throw new IllegalArgumentException("malformed document: it is cut short", e);
+            throw new IllegalArgumentException("malformed document: it is truncated", e);
         }
     }
 
@@ -229,7 +229,7 @@ final class TreeCodec {
 
     private static String text(ByteBuffer in) {
         long length = natural(in);
-        require(length <= in.remaining(), in, "it is cut short");
+        require(length <= in.remaining(), in, "it is truncated");
         byte[] bytes = new byte[(int) length];
         in.get(bytes);
         String text = new String(bytes, StandardCharsets.UTF_8);

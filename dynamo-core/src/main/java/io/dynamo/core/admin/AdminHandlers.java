@@ -187,7 +187,7 @@ final class AdminHandlers {
         if (feed == null) {
             if (feeds.size() == FEEDS_MAX) {
                 throw new UnavailableException(
-                        "node " + core.id() + " serves " + FEEDS_MAX + " pages already: close one");
+                        "node " + core.id() + " already serves " + FEEDS_MAX + " dashboard pages: close one");
             }
             feed = new EventFeed(core, id.store(), id.withValues());
             feeds.put(id, feed);

@@ -62,7 +62,7 @@ final class AdminRequests {
         services.lane().execute(() -> {
             Peer peer = core.membership().peer(member);
             if (peer == null || !peer.isLinked() || services.requests().isFull()) {
-                fail.accept("it cannot be asked now");
+                fail.accept("it cannot be queried at the moment");
                 return;
             }
             PeerRequest.ask(services.requests(), peer, new AskRequest(request), response -> {

@@ -61,18 +61,20 @@ final class Consequences {
         if (change instanceof StoreDrop drop) {
             sentences.add("store " + drop.store() + " would lose all its keys, on all members");
             if (settings.stores().containsKey(drop.store())) {
-                sentences.add(
-                        "the settings stores." + drop.store() + " would define it anew, empty: remove them first");
+                sentences.add("the settings stores." + drop.store()
+                        + " would recreate it as an empty store: remove them first");
             }
         } else if (after != before) {
             removed.stream()
                     .filter(survey::isUp)
-                    .forEach(id -> sentences.add(
-                            "node " + id + " is up, and would not hand its data over: let it leave, or stop it first"));
+                    .forEach(id ->
+                            sentences.add("node " + id + " is up, and removing it would not transfer its data: use"
+                                    + " leave instead, or stop it first"));
             if (needsOverruling()) {
                 sentences.add("no majority is up, so " + after.currentIds()
-                        + " would decide without a vote: writes that" + " only " + removed
-                        + " have are lost. If those still run, they go on as a second cluster");
+                        + " would decide without a vote: writes stored only on " + removed
+                        + " would be lost. If those nodes are still running, they"
+                        + " continue as a second cluster (split brain)");
             }
             storesByN(before.readers()).forEach(this::addLastCopies);
             storesByN(after.latest()).forEach(this::addTooFewMembers);
@@ -131,7 +133,7 @@ final class Consequences {
             sentences.add(gone.cardinality() + of + "copy, and all their keys (" + stores + ")");
         }
         if (atRisk > 0) {
-            sentences.add(atRisk + of + "known copy: their other owners " + needed + " are down or have lost data ("
+            sentences.add(atRisk + of + "known copy: their other replicas " + needed + " are down or have lost data ("
                     + stores + ")");
         }
         lost.or(gone);

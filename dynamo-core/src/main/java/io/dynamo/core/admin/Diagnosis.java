@@ -90,29 +90,32 @@ final class Diagnosis {
                 .toList();
         boolean isZoneDown = zone.stream().map(status::getStatesOrThrow).allMatch("down"::equals);
         if (member.address().isEmpty()) {
-            problem(id + " has not started yet.", "Start it with cluster.seeds, or end the change: dynamo abort.");
+            problem(
+                    id + " has not started yet.",
+                    "Start it with cluster.seeds, or cancel the membership change: dynamo abort.");
         } else if (isZoneDown && !member.zone().isEmpty()) {
             // One problem stands for all its members.
             if (id.equals(zone.get(0))) {
                 problem(
                         "Zone " + member.zone() + " is unreachable: " + and(zone) + (zone.size() == 1 ? " is" : " are")
-                                + " down, or cut off.",
-                        "Check its nodes and its network: it may still serve its own clients."
-                                + " If it is gone for good: dynamo remove " + String.join(" ", zone) + "." + why);
+                                + " down or unreachable.",
+                        "Check its nodes and its network: it may still serve its own"
+                                + " clients. If it is gone permanently: dynamo remove " + String.join(" ", zone) + "."
+                                + why);
             }
         } else if (silent.contains(id) && linked.isEmpty()) {
             problem(
-                    id + " is down, or cut off.",
-                    "Start it again, or check its network. If it is gone for good: dynamo remove " + id + "." + why);
+                    id + " is down or unreachable.",
+                    "Start it again, or check its network. If it is gone permanently: dynamo remove " + id + "." + why);
         } else if (!unlinked.isEmpty()) {
             problem(
-                    id + " is seen by " + (linked.isEmpty() ? "itself" : and(linked)) + ", but not by " + and(unlinked)
-                            + ".",
+                    id + " is reachable by " + (linked.isEmpty() ? "itself" : and(linked)) + ", but not by "
+                            + and(unlinked) + ".",
                     "If this lasts, check the network between them, and that " + member.address() + " is its address."
                             + why);
         } else if (silent.contains(id)) {
             problem(
-                    id + " does not answer, although its links are up.",
+                    id + " does not answer, although it is still connected.",
                     "It has just stopped, or is paused or overloaded. If this lasts, read its log.");
         }
     }
@@ -126,14 +129,14 @@ final class Diagnosis {
             problem(node.getId() + " has stopped: " + node.getProblem() + ".", "Read its log, and restart it.");
         } else if (!node.getServing()) {
             problem(
-                    node.getId() + " reaches too few members for R and W.",
+                    node.getId() + " cannot reach enough members for the read and write quorums (R and W).",
                     "Requests fail until more members are back.");
         }
         if (!node.getRecoveringList().isEmpty()) {
             problem(
                     node.getId() + " has lost data, and still has to recover "
                             + count(node.getRecoveringList().size(), "partition") + ".",
-                    "It copies them from all other owners: keep those running.");
+                    "It is copying them from the other replicas: keep those nodes running.");
         }
         if (node.getAcceptsSnapshot()) {
             note(
@@ -141,7 +144,9 @@ final class Diagnosis {
                     "Once all nodes are ready, remove the setting and restart the node.");
         }
         if (node.getCountingHints()) {
-            note(node.getId() + " is counting the hints on its disk.", "More writes may wait there than are shown.");
+            note(
+                    node.getId() + " is counting the hints on its disk.",
+                    "It may hold more undelivered writes than are shown.");
         }
     }
 
@@ -151,8 +156,8 @@ final class Diagnosis {
                 count(partitions, "partition") + (partitions == 1 ? " has " : " have ") + shortfall.getCopies() + " of "
                         + shortfall.getN() + " copies.",
                 shortfall.getCopies() == 0
-                        ? "Reads miss the data until an owner is back."
-                        : "Stop no other member until the missing copies are back.");
+                        ? "Their data cannot be read until a primary replica is back."
+                        : "Do not stop another member until the missing copies are back.");
     }
 
     private void hints() {
@@ -180,7 +185,7 @@ final class Diagnosis {
         String age = oldest.toSeconds() < 120 ? oldest.toSeconds() + " s" : oldest.toMinutes() + " min";
         String what = "Writes of " + count(keys, "key") + " wait for " + target
                 + (oldest.isZero() ? "." : ", for up to " + age + ".");
-        String where = "They are at " + and(holders);
+        String where = "They are stored on " + and(holders);
         // Under load there is nearly always a missed write, so those alone are not worth a note.
         if (silent.contains(target)) {
             problem(what, where + ", and are delivered when it is back.");
@@ -202,8 +207,8 @@ final class Diagnosis {
                 .distinct()
                 .sorted()
                 .toList();
-        String what =
-                "A change is moving " + count(moving, "partition") + (gaining.isEmpty() ? "" : " to " + and(gaining));
+        String what = "A membership change is moving " + count(moving, "partition")
+                + (gaining.isEmpty() ? "" : " to " + and(gaining));
         List<String> waitsFor = membership.waitsFor();
         if (waitsFor.stream().anyMatch(silent::contains)) {
             problem(

@@ -200,7 +200,7 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection {
         boolean isForced = (change instanceof MemberChange members && members.isForced())
                 || (change instanceof StoreDrop drop && drop.isForced());
         String refused = change instanceof StoreQuorum
-                ? "refused until there is room: "
+                ? "refused until there is enough storage space: "
                 : "refused unless forced (--force, or " + change.getClass().getSimpleName() + ".forced()): ";
         Consequences planned =
                 new Consequences(settings(), preview.before(), preview.after(), change, preview.survey());
@@ -355,7 +355,7 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection {
     }
 
     private static CancellationException overtaken() {
-        return new CancellationException("the change was aborted, or overtaken by another one: see members()");
+        return new CancellationException("the change was aborted, or superseded by another one: see members()");
     }
 
     private static boolean isJoined(String id, ClusterState state) {

@@ -265,8 +265,8 @@ final class PartitionRecovery {
                 && !hasWarned) {
             hasWarned = true;
             LOG.warn(
-                    "node {}: the change is blocked: some records of partition {} cannot be exchanged with {}; see the"
-                            + " logs of both",
+                    "node {}: the membership change is blocked: some records of partition {}"
+                            + " cannot be exchanged with {}; see the logs of both",
                     antiEntropy.services.self().id(),
                     partition,
                     peer.id());
@@ -298,7 +298,8 @@ final class PartitionRecovery {
         if (++attempts.count == ATTEMPTS_BEFORE_REBUILD && !hasWarned) {
             hasWarned = true;
             LOG.warn(
-                    "node {}: the change is blocked: {} does not confirm partition {}: it has {}, this node {}",
+                    "node {}: the membership change is blocked: {} does not confirm"
+                            + " partition {}: it has {}, this node {}",
                     antiEntropy.services.self().id(),
                     peer.id(),
                     partition,

@@ -266,8 +266,9 @@ public final class ClusterStates {
         String problem =
                 "cluster " + theirs.fullName(services.settings().cluster().name()) + " of "
                         + theirs.currentIds() + " lists this node as a member, but it belongs to " + cluster()
-                        + ": if they are right, restart it with an empty data directory and their seeds; if not, give it"
-                        + " another address, or remove it there";
+                        + ": to join that cluster, restart this node with an empty data directory and that"
+                        + " cluster's seeds; otherwise give this node another address, or remove it from that"
+                        + " cluster";
         if (calledByForeignCluster().isEmpty()) {
             LOG.warn("node {}: {}", services.id(), ForeignText.sanitize(problem));
         }
@@ -482,7 +483,8 @@ public final class ClusterStates {
         var unused = proposer.changeAtOnce(now -> now == state ? how.apply(now) : now)
                 .whenComplete((next, failure) -> {
                     if (failure != null && !(failure instanceof IllegalStateException)) {
-                        LOG.error("node {}: cannot advance from {}", services.id(), state, failure);
+                        LOG.error(
+                                "node {}: the membership change cannot advance from {}", services.id(), state, failure);
                     }
                 });
     }

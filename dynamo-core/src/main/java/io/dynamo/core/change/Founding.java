@@ -83,7 +83,7 @@ final class Founding {
             if (!answer.probe().seeds().equals(seeds())) {
                 return "cluster.seeds = " + seeds() + " here, "
                         + ForeignText.sanitize(answer.probe().seeds()) + " on node " + answer.id()
-                        + ": a cluster is founded only by seeds that have the same";
+                        + ": to bootstrap a cluster, give all seeds the same list";
             }
             List<String> differences = SharedSettings.differences(
                     SharedSettings.of(settings), answer.probe().node().settings(), first);

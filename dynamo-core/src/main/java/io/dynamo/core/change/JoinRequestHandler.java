@@ -38,8 +38,8 @@ final class JoinRequestHandler {
     /** The request id of a reply. It distinguishes a reply from the state that members send to a missing node. */
     static final long ANSWER = 1;
 
-    static final String NEEDS_SECRET =
-            "the certificate of a client is not enough: with TLS, set the same cluster.secret on all nodes first";
+    static final String NEEDS_SECRET = "a trusted certificate alone does not allow a node to join: with TLS,"
+            + " set the same cluster.secret on all nodes first";
 
     private final NodeServices services;
     private final List<Handshake.Setting> agreed;
@@ -108,7 +108,7 @@ final class JoinRequestHandler {
         boolean isMember = isIn(current, from);
         if (request.cluster().startsWith(cluster.name() + '/')) {
             return "its data directory belongs to cluster " + request.cluster() + ", its seeds to " + states.cluster()
-                    + ". Data is never merged: join with an empty directory, or take cluster.seeds away";
+                    + ". Data is never merged: join with an empty directory, or remove cluster.seeds";
         }
         if (!request.cluster().equals(cluster.name())) {
             return "cluster.name = " + cluster.name() + " here, " + request.cluster() + " there";
@@ -117,7 +117,7 @@ final class JoinRequestHandler {
             return NEEDS_SECRET;
         }
         if (!JoinProof.isOf(cluster, from, request.proof())) {
-            return "it has another cluster.secret";
+            return "its cluster.secret differs from the cluster's";
         }
         if (request.protocol() != Handshake.PROTOCOL) {
             return SharedSettings.otherProtocol(request.protocol());
@@ -133,8 +133,9 @@ final class JoinRequestHandler {
         }
         boolean losesData = services.engine().isInMemory() && !(services.engine() instanceof CloseShieldStorageEngine);
         if (!isMember && current.members().size() == 1 && losesData) {
-            return "node " + services.id() + " has no disk and no seed but itself, so after a restart it would found"
-                    + " a second cluster: give all nodes the same cluster.seeds, at least two, or use a disk";
+            return "node " + services.id()
+                    + " has no disk and no seed but itself, so after a restart it would bootstrap a second"
+                    + " cluster: give all nodes the same cluster.seeds, at least two, or use a disk";
         }
         return "";
     }

@@ -223,7 +223,7 @@ final class Paxos {
             return ClusterStateCodec.decode(state).number() != number;
         } catch (IllegalArgumentException e) {
             LOG.warn(
-                    "node {}: ignored a message of a vote: {}",
+                    "node {}: ignored a Paxos message: {}",
                     services.id(),
                     ForeignText.sanitize(String.valueOf(e.getMessage())));
             return true;
@@ -232,7 +232,7 @@ final class Paxos {
 
     private void logNotStored(StorageException failure) {
         LOG.warn(
-                "node {}: cannot vote on a change of members, as its storage has failed: {}",
+                "node {}: cannot vote on a membership change, as its storage has failed: {}",
                 services.id(),
                 failure.getMessage());
     }

@@ -134,13 +134,13 @@ public final class Proposer {
     private void again(Change change) {
         if (services.runtime().nanoTime() >= change.deadlineNanos()) {
             change.result()
-                    .completeExceptionally(
-                            new IllegalStateException(
-                                    "no majority of " + states.current().voters() + " has agreed within "
-                                            + TimeUnit.NANOSECONDS.toSeconds(CHANGE_LIMIT_NANOS)
-                                            + " s, or another change is running; if the vote had begun,"
-                                            + " the change may still take effect when a majority is back: see members()."
-                                            + " If the majority is gone for good, remove all members that are down with one forced command"));
+                    .completeExceptionally(new IllegalStateException(
+                            "no majority of " + states.current().voters() + " has agreed within "
+                                    + TimeUnit.NANOSECONDS.toSeconds(CHANGE_LIMIT_NANOS)
+                                    + " s, or another change is running; if the vote had begun, the change"
+                                    + " may still take effect when a majority is back: see members(). If"
+                                    + " the majority is gone permanently, remove all members that are down"
+                                    + " with one forced command"));
             return;
         }
         // Two nodes that propose at the same time must not keep colliding.

@@ -66,7 +66,8 @@ public final class ChangeWaits {
     public void await(StoredKey key, CausalContext seen, long nanos, CompletableFuture<CausalContext> result) {
         if (count.get() >= WAITS_MAX) {
             result.completeExceptionally(new OverloadedException(
-                    "wait for " + key + ": this node already holds " + WAITS_MAX + " waits: retry later", CHECK));
+                    "long poll for " + key + ": this node already has " + WAITS_MAX + " long polls open: retry later",
+                    CHECK));
             return;
         }
         PreferenceList list = PreferenceList.of(services.routing(), key.store(), key.partition());

@@ -440,7 +440,7 @@ public final class Coordinator {
         if (requests.isFull()) {
             services.stats().shed();
             result.completeExceptionally(new OverloadedException(
-                    requests.size() + " requests are pending on one lane of this node: retry later",
+                    requests.size() + " requests are pending on one lane (worker queue) of this node: retry later",
                     OperationLimit.RETRY_AFTER));
             return true;
         }

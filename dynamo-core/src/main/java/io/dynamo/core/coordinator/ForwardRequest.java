@@ -298,7 +298,7 @@ final class ForwardRequest extends CoordinatedRequest {
     private void succeed(Peer from, CoordinatePutResponse answer) {
         if (answer.dot().isEmpty()) {
             mayBeMinted = true;
-            next("it reported success without the dot of the new version");
+            next("it reported success without identifying the new version");
             return;
         }
         if (recorder != null) {

@@ -351,16 +351,19 @@ final class Quorum {
             if (!call.isOk()) {
                 continue;
             }
-            String why = list == null ? "all answers together were not enough" : whyNotCounted(call, list, ownersOnly);
+            String why = list == null
+                    ? "the responses received did not satisfy the request"
+                    : whyNotCounted(call, list, ownersOnly);
             if (why.isEmpty() && list != null && !isOwnerIn(list, call) && fallbacks-- <= 0) {
-                why = "the owners that this fallback stands in for are already counted";
+                why = "the primary replicas that this fallback node substitutes for are already counted";
             }
             String detail = why.isEmpty() ? "" : "does not count: " + why;
             ReplicaAnswer answer = answers.get(i);
             answers.set(i, new ReplicaAnswer(answer.node(), call.okStatus(), answer.elapsed(), detail));
         }
         String option = ownersOnly ? " with " + (isWrite() ? "pw" : "pr") + " = " + needed : "";
-        String owners = list != null && list != firstList() ? " at the next owners of its partition" : "";
+        String owners =
+                list != null && list != firstList() ? " at the replicas that are taking over its partition" : "";
         return new QuorumException(operation + option + owners, outcome, needed, counted, answers, id);
     }
 
@@ -369,11 +372,13 @@ final class Quorum {
         boolean isFallback =
                 call.status == Status.HINTED || (call.status != Status.ACKNOWLEDGED && list.contains(call.peer));
         if (!isOwnerIn(list, call) && (ownersOnly || !isFallback)) {
-            return "it is not an owner";
+            return "it is not a primary replica";
         }
         if (counts(call)) {
             return "";
         }
-        return call.isLost() ? "it has lost its data since" : "an owner may know more than this fallback";
+        return call.isLost()
+                ? "it lost its data after it had answered"
+                : "a primary replica may have newer data than this fallback node";
     }
 }

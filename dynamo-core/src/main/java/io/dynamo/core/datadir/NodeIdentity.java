@@ -117,11 +117,11 @@ public final class NodeIdentity {
         int n = settings.storeDefaults().n();
         // The configured N counts only until it is changed on the running cluster.
         if (state != null && n != state.firstN() && !state.latest().replicas().containsKey("")) {
-            return refuse("the data directory was written with another placement: quorum.n = " + n
+            return refuse("the data directory was written with a different replication factor: quorum.n = " + n
                     + " is configured, the data directory has " + state.firstN()
-                    + ". Data does not follow a change of the configuration, so acknowledged writes would not be"
-                    + " found: restore the setting on all nodes. Members and N change with DynamoNode.admin(), and a"
-                    + " new node joins with cluster.seeds");
+                    + ". Editing the configuration does not move data, so acknowledged writes would not"
+                    + " be found: restore the setting on all nodes. To change the members or N, use"
+                    + " DynamoNode.admin(); a new node joins with cluster.seeds");
         }
         return CompletableFuture.completedFuture(HexFormat.of().parseHex(stored.getOrDefault(DIRECTORY, "")));
     }

@@ -138,7 +138,8 @@ public final class StoreDefinitions {
                 .anyMatch(quorum -> quorum.store().equals(name)
                         || (own == null && quorum.store().isEmpty()));
         return stated.hasOwnN() && stated.n() != n && !isChanged
-                ? Optional.of(contradiction(name, "n = " + stated.n(), n) + ", or change N with the command quorum")
+                ? Optional.of(
+                        contradiction(name, "n = " + stated.n(), n) + ", or change N with the command dynamo quorum")
                 : Optional.empty();
     }
 

@@ -36,7 +36,7 @@ final class ConfigWarnings {
         int durable = store.defaults().durable();
         if (!chosen.isEmpty() || durable > 0) {
             warnings.add("stores." + name + (chosen.isEmpty() ? ".durable = " + durable : chosen)
-                    + " asks for a disk, but this storage engine has none: writes are acknowledged in memory");
+                    + " requires a disk, but this storage engine is not persistent: writes are acknowledged in memory");
         }
     }
 }

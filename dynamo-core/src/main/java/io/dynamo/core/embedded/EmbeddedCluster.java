@@ -293,7 +293,8 @@ final class EmbeddedCluster implements LocalCluster {
             throw new IllegalStateException("the cluster has had " + NODES_MAX + " nodes; that is the maximum");
         }
         if (running.isEmpty()) {
-            throw new IllegalStateException("all nodes are killed; restart one that the new node can ask");
+            throw new IllegalStateException(
+                    "all nodes are killed; restart one, so that the new node can join through it");
         }
         int number = members.size();
         String id = String.valueOf((char) ('a' + number));

@@ -108,7 +108,7 @@ public final class EmbeddedNode implements DynamoNode, Inspectable {
                 .store(name)
                 .reconciler()
                 .orElseThrow(() -> new IllegalArgumentException("stores." + name
-                        + ".reconciler is not configured; allowed: siblings, add-wins-cart,"
+                        + ".reconciler is not configured; allowed: siblings, lww, add-wins-cart,"
                         + " union-cart; or give your own to store(name, codec, reconciler)"));
         Reconciler<?> reconciler = switch (shipped) {
             case "siblings" -> Reconciler.siblings();

@@ -193,7 +193,7 @@ final class NodeByteStore implements ByteStore {
             String obstacle = Document.isEncoded(write.value()) ? node.routing().obstacle() : "";
             throw new IllegalArgumentException("the value of " + store + "/" + key + " has " + write.value().length
                     + " bytes; limits.value is " + valueMax + " bytes"
-                    + (obstacle.isEmpty() ? "" : "; a document cannot drop its old writers while " + obstacle));
+                    + (obstacle.isEmpty() ? "" : "; a document cannot compact its metadata while " + obstacle));
         }
         if (write.attempt() == Attempt.ANONYMOUS) {
             return;

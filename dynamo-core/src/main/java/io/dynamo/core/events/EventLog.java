@@ -38,7 +38,8 @@ public final class EventLog {
 
     private void memberChanged(MemberChanged event) {
         if (event.from() == State.UP && event.to() == State.SUSPECTED) {
-            LOG.info("node {}: {} is suspected, so it is asked last: {}", event.node(), event.member(), event.why());
+            LOG.info(
+                    "node {}: {} is suspected, so requests try it last: {}", event.node(), event.member(), event.why());
             warnOfFlapping(event);
         } else if ((event.from() == State.SUSPECTED || event.from() == State.PROBING) && event.to() == State.UP) {
             LOG.info("node {}: {} answers again", event.node(), event.member());
@@ -53,8 +54,8 @@ public final class EventLog {
         if (times.size() >= FLAPPING) {
             times.clear();
             LOG.warn(
-                    "node {}: {} fell silent {} times within a minute and came back each time: check it for long"
-                            + " pauses, a slow disk or a bad network",
+                    "node {}: {} stopped responding {} times within a minute and came back each"
+                            + " time: check it for long pauses, a slow disk or a bad network",
                     event.node(),
                     event.member(),
                     FLAPPING);

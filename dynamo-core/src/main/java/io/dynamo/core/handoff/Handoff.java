@@ -408,8 +408,8 @@ public final class Handoff {
     private void logRedirected() {
         if (redirected > 0) {
             LOG.info(
-                    "node {}: {} hints are older than hints.max-age; they are delivered to other owners, and the"
-                            + " unreachable owners get them later by anti-entropy",
+                    "node {}: {} hints are older than hints.max-age; they are delivered to the other"
+                            + " replicas, and the unreachable replicas get them later by anti-entropy",
                     services.self().id(),
                     redirected);
             redirected = 0;

@@ -71,7 +71,7 @@ final class HandshakePolicy {
                     handshake.clusterState() > clusterState.get().number();
             return Judgement.of(
                     mayHaveJoinedAgain
-                            ? Verdict.refused("node " + settings.nodeId() + " knows an earlier cluster state: retrying")
+                            ? Verdict.refused("node " + settings.nodeId() + " has an older cluster state: retrying")
                             : Verdict.removed(link.id()));
         }
         String difference = SharedSettings.difference(agreed, handshake, clusterState.get());
@@ -81,8 +81,8 @@ final class HandshakePolicy {
                 return Judgement.of(isRecovering ? Verdict.refusedAfterLoss(difference) : Verdict.refused(difference));
             }
             if (!link.follow(handshake)) {
-                return Judgement.of(Verdict.refused("node " + link.id() + " runs at " + link.address()
-                        + " as well, or did so a moment ago: never start a copy of its data directory"));
+                return Judgement.of(Verdict.refused("node " + link.id() + " is also running at " + link.address()
+                        + ", or was a moment ago: never start a copy of its data directory"));
             }
             Judgement judgement = directories.judge(link.id(), directory, nowNanos, mayHaveMissedHeartbeats);
             if (!judgement.isOfKnownDirectory()) {

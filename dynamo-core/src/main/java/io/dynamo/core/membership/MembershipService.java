@@ -525,7 +525,7 @@ public final class MembershipService {
         if (isNew) {
             onLinked.accept(link);
             heartbeats.sendIfAllAreLinked(links.values());
-            LOG.debug("node {}: linked to {}", services.id(), link.id());
+            LOG.debug("node {}: connected to {}", services.id(), link.id());
         }
         link.stored(true);
         services.meta().sync(batch, () -> {}, failure -> notStored(link, failure));
@@ -544,7 +544,7 @@ public final class MembershipService {
 
     private void refuse(PeerLink link, String reason) {
         if (link.refused(reason)) {
-            LOG.warn("node {}: no link to {}: {}", services.id(), link.id(), reason);
+            LOG.warn("node {}: not connected to {}: {}", services.id(), link.id(), reason);
         }
     }
 

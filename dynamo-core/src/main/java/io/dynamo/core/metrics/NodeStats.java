@@ -124,8 +124,8 @@ public final class NodeStats {
     public void lost(String node, List<Integer> partitions) {
         lostPartitions.add(partitions.size());
         LOG.error(
-                "data loss: all owners of partitions {} had lost their data when node {} recovered them; anything"
-                        + " written there before is gone",
+                "data loss: all replicas of partitions {} had lost their data when node {}"
+                        + " recovered them; anything written there before is gone",
                 partitions,
                 node);
     }

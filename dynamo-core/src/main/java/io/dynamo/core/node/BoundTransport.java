@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BoundTransport {
 
-    static final String ISOLATED = "it has no seeds and another address than its cluster knows, so it is taken for a"
-            + " copy and calls no member; if it has moved, set cluster.seeds";
+    static final String ISOLATED =
+            "it has no seeds, and its address differs from the one that its cluster knows, so it may be running"
+                    + " on a copied data directory and contacts no member; if it has moved, set cluster.seeds";
 
     private final Transport transport;
     private final Address address;

@@ -68,7 +68,7 @@ final class DamageRepair {
             services.control().schedule(CHECK_NANOS, this::rebuildWhenSafe);
             return;
         }
-        report("it keeps what is readable, and copies the rest from the other owners; check the disk");
+        report("it keeps what is readable, and copies the rest from the other replicas; check the disk");
         BitSet incomplete = new BitSet();
         services.engine()
                 .rebuild(
@@ -79,13 +79,14 @@ final class DamageRepair {
     /** Returns why damaged records must not be dropped now; empty if they may. */
     private String obstacle() {
         if (membership.state().currentIds().size() == 1 || membership.routing().replicasMin() == 1) {
-            return "some of its data has no other copy, so it drops nothing: restore the data directory from a backup";
+            return "some of its data has no other copy, so it cannot repair itself:"
+                    + " restore the data directory from a backup";
         }
         // Recovery would wait for the missing member, and reject reads of whole partitions. But a change, such as
         // the removal of that member, waits for the repair.
         boolean waits = membership.state().phase() == ClusterState.Phase.STABLE
                 && !membership.peers().stream().allMatch(Peer::isLinked);
-        return waits ? "it repairs itself as soon as all members are linked" : "";
+        return waits ? "it repairs itself as soon as all members are connected" : "";
     }
 
     /** Runs on the engine's thread. */
@@ -103,7 +104,7 @@ final class DamageRepair {
         }
         if (failure == null) {
             LOG.info(
-                    "node {}: its storage is rebuilt; {} partitions are recovered from their other owners",
+                    "node {}: its storage is rebuilt; {} partitions are recovered from their other replicas",
                     services.id(),
                     incomplete.cardinality());
             endWhenWritable();

@@ -56,7 +56,9 @@ final class FormerRecords implements Runnable {
             }
             data.replica().whenCommitted(this::committed);
         } catch (StorageException e) {
-            LOG.warn("cannot delete the records of former partitions, retrying in 1 s: {}", e.getMessage());
+            LOG.warn(
+                    "cannot delete the records of partitions that moved to other nodes, retrying in 1 s: {}",
+                    e.getMessage());
             services.lane().schedule(RETRY_NANOS, this);
         }
     }

@@ -77,7 +77,7 @@ public final class NodeCore {
 
     /** What an operator does about damage that the node cannot repair. */
     public static final String REPLACE_DIRECTORY =
-            "move the data directory away and start the node on an empty one, which it fills from the other owners";
+            "move the data directory away and start the node on an empty one, which it fills from the other replicas";
 
     /** Room in a frame for the key and the context of a record, and for messages that list many small records. */
     public static final int FRAME_BYTES_EXTRA = 512 << 10;
@@ -225,7 +225,7 @@ public final class NodeCore {
         });
         if (!isQueued) {
             result.completeExceptionally(new OverloadedException(
-                    "wait for " + placed + ": a quarter of limits.lane-queue is in use: retry later",
+                    "long poll for " + placed + ": a quarter of limits.lane-queue is in use: retry later",
                     OperationLimit.RETRY_AFTER));
         }
         return result;

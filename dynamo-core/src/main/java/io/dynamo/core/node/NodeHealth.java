@@ -101,10 +101,7 @@ final class NodeHealth {
                 reasons.add(peer.id() + ": " + peer.problem());
             }
         }
-        recoveryProgress()
-                .ifPresent(progress -> reasons.add((recovery.isAfterLoss() ? "rejects reads of " : "copies ")
-                        + progress.getPartitions() + " partitions until it has recovered their data; waits for "
-                        + progress.getWaitingForList()));
+        recoveryProgress().map(this::describe).ifPresent(reasons::add);
         if (reasons.isEmpty()) {
             addCatchingUp(reasons);
         }
@@ -114,21 +111,30 @@ final class NodeHealth {
         return new Health(settings.nodeId(), why.isEmpty(), isServing, isServing && reasons.isEmpty(), missing, said);
     }
 
+    private String describe(RecoveryProgress progress) {
+        String waiting = "; waiting for " + progress.getWaitingForList();
+        if (isUndecided()) {
+            return "has a new data directory, and is asking the members whether this is its first start" + waiting;
+        }
+        return recovery.isAfterLoss()
+                ? "rejects reads of " + progress.getPartitions() + " partitions until it has recovered them" + waiting
+                : "is copying " + progress.getPartitions() + " partitions" + waiting;
+    }
+
     /** Adds the nodes that still have to hand off writes or recover data, although all are linked. */
     private void addCatchingUp(List<String> reasons) {
         if (membership.state().phase() != ClusterState.Phase.STABLE) {
-            reasons.add("partitions move to other owners");
+            reasons.add("a membership change is moving partitions");
         }
         if (lanes.isCatchingUp()) {
-            reasons.add("hands off writes that a returned member has missed");
+            reasons.add("is handing off any writes that other members missed while they were not connected");
         }
         if (recovery.uncheckedLosses() > 0) {
-            reasons.add("has lost data, and waits until the owners have compared all partitions");
+            reasons.add("has lost data, and is waiting for anti-entropy to check all partitions");
         }
         for (Peer peer : membership.peers()) {
             if (peer.isCatchingUp() || peer.isCheckingRedundancy()) {
-                reasons.add(peer.id()
-                        + ": repairs or recovers data, or hands off writes that a returned member has missed");
+                reasons.add(peer.id() + ": has not yet reported that it is in sync");
             }
         }
     }

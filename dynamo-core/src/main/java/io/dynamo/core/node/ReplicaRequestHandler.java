@@ -113,7 +113,7 @@ final class ReplicaRequestHandler {
         } catch (StorageException e) {
             // Answer anyway: requests see the failure at once, and go to another replica.
             LOG.debug(
-                    "a probe from {} found that the storage fails",
+                    "a probe from {} found that this node's storage is failing",
                     caller.peer().id(),
                     e);
         }
@@ -223,14 +223,14 @@ final class ReplicaRequestHandler {
      */
     private String misplaced(StoredKey key, List<String> hintFor) {
         if (hintFor.isEmpty()) {
-            return owners.owns(key) ? "" : "this node is not an owner of " + key;
+            return owners.owns(key) ? "" : "this node is not a primary replica of " + key;
         }
         if (owners.owns(key) && !owners.isMoving(key)) {
-            return "this node is an owner of " + key + ", and stores no hint of it for " + hintFor;
+            return "this node is a primary replica of " + key + ", and stores no hint of it for " + hintFor;
         }
         for (String target : hintFor) {
             if (owners.owner(key, target) == null) {
-                return "hint for " + target + ", which is not an owner of " + key;
+                return "hint for " + target + ", which is not a primary replica of " + key;
             }
         }
         return "";

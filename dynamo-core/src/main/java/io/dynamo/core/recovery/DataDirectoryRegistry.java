@@ -104,9 +104,9 @@ public final class DataDirectoryRegistry {
         }
         heard.values().removeIf(nanos -> nowNanos - nanos >= PeerLink.SILENCE_NANOS);
         if (mayHaveMissedHeartbeats.getAsBoolean() || rivals.stream().anyMatch(heard::containsKey)) {
-            return Judgement.of(Verdict.refusedAfterLoss(
-                    "node " + member + " has a new data directory, but its known one may still be in use: retrying;"
-                            + " if this persists, two processes use this node id, so stop one"));
+            return Judgement.of(Verdict.refusedAfterLoss("node " + member
+                    + " has a new data directory, but its previous one may still be in use: retrying; if"
+                    + " this persists, two processes use this node id, so stop one"));
         }
         return new Judgement(Verdict.DATA_LOST, rivals);
     }

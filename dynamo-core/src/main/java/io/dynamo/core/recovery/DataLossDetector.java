@@ -61,8 +61,9 @@ public final class DataLossDetector {
         }
         if (state == State.UNKNOWN || state == State.FIRST_START) {
             LOG.warn(
-                    "node {}: data was lost: {} knows an earlier data directory of this node. Writes are accepted;"
-                            + " reads of a partition are served once it has been compared with its other owners",
+                    "node {}: data was lost: {} knows an earlier data directory of this"
+                            + " node. Writes are accepted; reads of a partition are served once it has"
+                            + " been compared with its other replicas",
                     services.id(),
                     member);
         }
@@ -112,7 +113,7 @@ public final class DataLossDetector {
 
     private void logNotStored(StorageException failure) {
         LOG.warn(
-                "node {}: could not store that no data was lost, will be decided again at the next start: {}",
+                "node {}: could not record that no data was lost; the check will run again at the next start: {}",
                 services.id(),
                 failure.getMessage());
     }

@@ -36,9 +36,10 @@ public final class StaleDiskDetector {
             Verdict.refused("a new or restored data directory lacks the cluster's purge history");
 
     /** Why a node on a refused snapshot has stopped. */
-    public static final String REFUSAL = "its data directory is a snapshot from before a purge of tombstones, and may"
-            + " contain deleted keys; its data is kept. Either start the node on an empty directory, but only if the other"
-            + " owners are intact; or set storage.accept-snapshot = true, which merges its data and may bring deleted keys back";
+    public static final String REFUSAL =
+            "its data directory is a snapshot from before a purge of tombstones, and may contain deleted keys;"
+                    + " its data is kept. Either start the node on an empty directory, but only if the other replicas are"
+                    + " intact; or set storage.accept-snapshot = true, which merges its data and may bring deleted keys back";
 
     private static final Logger LOG = LoggerFactory.getLogger(StaleDiskDetector.class);
 
@@ -105,8 +106,9 @@ public final class StaleDiskDetector {
         }
         isKnown = true;
         LOG.warn(
-                "node {}: data directory was restored from an old copy, as {} reports: {}. Writes are accepted; reads"
-                        + " of a partition are served once it has been compared with its other owners",
+                "node {}: data directory was restored from an old copy, as {} reports:"
+                        + " {}. Writes are accepted; reads of a partition are served once it has"
+                        + " been compared with its other replicas",
                 services.id(),
                 member,
                 theirs.reason());

@@ -389,8 +389,8 @@ public final class ClusterState {
      */
     public ClusterState abort() {
         if (phase == Phase.SWITCHING) {
-            throw new IllegalArgumentException(
-                    "too late to abort: reads already go to the new owners; undo the change with another one");
+            throw new IllegalArgumentException("too late to abort: reads already go to the new replicas; let the"
+                    + " change finish, then reverse it with another one");
         }
         return change(
                 all -> {

@@ -39,7 +39,7 @@ public final class ClusterStateCodec {
     static void checkFits(int members, int quorums) {
         if (members > MEMBERS_MAX) {
             throw new IllegalArgumentException("the cluster would have " + members + " node ids; allowed: "
-                    + MEMBERS_MAX + ", with those of removed members: give the new node one of these");
+                    + MEMBERS_MAX + ", including those of removed members: reuse the id of a removed member");
         }
         if (quorums >= QUORUMS_MAX) {
             throw new IllegalArgumentException(

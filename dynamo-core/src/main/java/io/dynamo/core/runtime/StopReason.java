@@ -24,7 +24,7 @@ public final class StopReason {
     /** Returns the first reason; empty while the node serves. */
     public String get() {
         return reason.isEmpty() && isBroken
-                ? BROKEN + ": the JVM lacked memory or stack for a task, and for a fuller report"
+                ? BROKEN + ": the JVM ran out of memory or stack space, so no further details are available"
                 : reason;
     }
 
@@ -68,10 +68,14 @@ public final class StopReason {
                             : cause.getClass().getName() + ", see the log");
         }
         if (cause instanceof VirtualMachineError) {
-            LOG.error("node {}: stopped, as the JVM lacked memory or stack for a task: restart the node", node, cause);
+            LOG.error(
+                    "node {}: stopped, because the JVM ran out of memory or stack space: restart the node",
+                    node,
+                    cause);
         } else {
             LOG.error(
-                    "node {}: a broken invariant, which is a defect: please report it, and restart the node",
+                    "node {}: stopped by a broken invariant, which is a bug in this"
+                            + " library: please report it, and restart the node",
                     node,
                     cause);
         }

@@ -124,7 +124,8 @@ final class MemoryStorageEngine implements StorageEngine {
         long deleted = tombstones.sum();
         long live = entries(KeySpace.RECORDS).sum() - deleted;
         String advice = deleted > live
-                ? "wait for the purge, which needs all members (see dynamo.tombstones.blocked)"
+                ? "wait for tombstones to be purged, which requires all members"
+                        + " to be up (see dynamo.tombstones.blocked)"
                 : "delete something";
         return "it holds " + live + " values, " + deleted + " tombstones of deleted or expired ones, "
                 + entries(KeySpace.HINTS).sum() + " hints and "

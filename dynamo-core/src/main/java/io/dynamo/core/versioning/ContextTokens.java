@@ -83,7 +83,8 @@ public final class ContextTokens {
         byte[] expected = mac(store, key, Arrays.copyOf(token, end));
         if (!MessageDigest.isEqual(expected, Arrays.copyOfRange(token, end, token.length))) {
             throw new InvalidContextException("the context token is not valid for " + where(store, key)
-                    + ": it was made for another key or cluster, or before a drop, or altered; read the key again");
+                    + ": it was issued for another key or cluster, or before the store was"
+                    + " dropped, or it was altered; read the key again");
         }
         return read(token, end, store, key);
     }

@@ -65,10 +65,10 @@ class DiagnosisTest {
                 .map(note -> note.getWhat() + " " + note.getAdvice())
                 .singleElement()
                 .asString()
-                .startsWith("A change is moving 1 partition to b. It waits for b.");
+                .startsWith("A membership change is moving 1 partition to b. It waits for b.");
         assertThat(status(Phase.COPYING, A).getProblemsList())
                 .extracting(Finding::getWhat)
-                .contains("A change is moving 1 partition to b, and is held up by b.");
+                .contains("A membership change is moving 1 partition to b, and is held up by b.");
     }
 
     @Test
@@ -91,16 +91,16 @@ class DiagnosisTest {
         NodeStatus b = A.toBuilder().setId("b").putUnlinked("c", "no route").build();
 
         assertThat(problemsWithBAndCIn("us", cutOff)).singleElement().satisfies(problem -> {
-            assertThat(problem.getWhat()).isEqualTo("Zone us is unreachable: b and c are down, or cut off.");
+            assertThat(problem.getWhat()).isEqualTo("Zone us is unreachable: b and c are down or unreachable.");
             assertThat(problem.getAdvice()).endsWith("dynamo remove b c. a reports: no route");
         });
         assertThat(problemsWithBAndCIn(
                         "us", cutOff.toBuilder().removeUnlinked("b").build(), b))
                 .extracting(Finding::getWhat)
-                .containsExactly("c is down, or cut off.");
+                .containsExactly("c is down or unreachable.");
         assertThat(problemsWithBAndCIn("", cutOff))
                 .extracting(Finding::getWhat)
-                .containsExactly("b is down, or cut off.", "c is down, or cut off.");
+                .containsExactly("b is down or unreachable.", "c is down or unreachable.");
     }
 
     private static List<Finding> problemsWithBAndCIn(String zone, NodeStatus... nodes) {

@@ -80,7 +80,7 @@ class QuorumTest {
         answer(quorum, b, Status.ACKNOWLEDGED);
         routing = new FakeRoutingTable(2, 3, new Peer[] {a, b, c}, new Peer[] {b, c, d});
         assertThat(quorum.followRouting()).isTrue();
-        assertUnmet(quorum, "at the next owners");
+        assertUnmet(quorum, "at the replicas that are taking over");
 
         answer(quorum, d, Status.ACKNOWLEDGED);
         assertThat(quorum.isMet()).isTrue();
@@ -92,7 +92,7 @@ class QuorumTest {
         answer(quorum, a, Status.NOT_FOUND);
         answer(quorum, b, Status.UNREACHABLE);
         answer(quorum, d, Status.NOT_FOUND);
-        assertUnmet(quorum, "an owner may know more");
+        assertUnmet(quorum, "a primary replica may have newer data");
 
         c.isLinked = false;
         assertThat(quorum.isMet()).isTrue();

@@ -19,7 +19,7 @@ class StopReasonTest {
         };
         StopReason reason = new StopReason("a");
         assertThatThrownBy(() -> reason.broken(full)).isSameAs(full);
-        assertThat(reason.get()).startsWith(StopReason.BROKEN).contains("lacked memory");
+        assertThat(reason.get()).startsWith(StopReason.BROKEN).contains("ran out of memory");
     }
 
     @Test

@@ -88,7 +88,7 @@ class ContextTokensTest {
         for (int bit = 0; bit < token.length * 8; bit++) {
             byte[] changed = token.clone();
             changed[bit / 8] ^= (byte) (1 << bit % 8);
-            assertRefused(() -> TOKENS.open(Context.ofBytes(changed), "carts", KEY), "or altered");
+            assertRefused(() -> TOKENS.open(Context.ofBytes(changed), "carts", KEY), "or it was altered");
         }
     }
 
@@ -99,10 +99,10 @@ class ContextTokensTest {
             byte[] cut = Arrays.copyOf(token, length);
             assertRefused(
                     () -> TOKENS.open(Context.ofBytes(cut), "carts", KEY),
-                    length > 12 ? "or altered" : "a context token of " + length + " bytes");
+                    length > 12 ? "or it was altered" : "a context token of " + length + " bytes");
         }
         byte[] longer = Arrays.copyOf(token, token.length + 1);
-        assertRefused(() -> TOKENS.open(Context.ofBytes(longer), "carts", KEY), "or altered");
+        assertRefused(() -> TOKENS.open(Context.ofBytes(longer), "carts", KEY), "or it was altered");
     }
 
     @Test

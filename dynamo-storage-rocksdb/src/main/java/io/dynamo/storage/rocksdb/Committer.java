@@ -352,8 +352,8 @@ final class Committer implements Runnable {
                 ? null
                 : new StorageException(
                         "the engine at " + path
-                                + " accepts no writes since one failed (nothing was written): open the engine again;"
-                                + " cause: "
+                                + " accepts no writes after a failed write (nothing was"
+                                + " written): open the engine again; cause: "
                                 + first.getMessage(),
                         first);
     }

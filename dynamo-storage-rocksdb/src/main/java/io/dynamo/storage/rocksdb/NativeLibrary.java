@@ -93,8 +93,9 @@ final class NativeLibrary {
 
     private static StorageException refused(@Nullable Path place, Throwable cause) {
         return new StorageException(
-                "the RocksDB library cannot be loaded from " + place + ": set storage.rocksdb.native-directory to a"
-                        + " directory whose file system allows programs (it is not mounted noexec): "
+                "the RocksDB library cannot be loaded from " + place
+                        + ": set storage.rocksdb.native-directory to a directory whose file"
+                        + " system allows execution (it is not mounted noexec): "
                         + cause.getMessage(),
                 cause);
     }

@@ -62,7 +62,7 @@ final class RollbackCheck {
         long missing = reading.synced() - recovered;
         return missing <= 0
                 ? ""
-                : "the storage at " + settings.path() + " went back in time: " + missing
+                : "the storage at " + settings.path() + " was rolled back: " + missing
                         + " synced changes are missing (the log ends at " + recovered + ", it had reached "
                         + reading.synced() + ")";
     }

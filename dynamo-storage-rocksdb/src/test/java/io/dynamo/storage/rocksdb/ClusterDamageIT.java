@@ -59,7 +59,7 @@ class ClusterDamageIT {
 
             // No request has touched the block.
             await().untilAsserted(() -> assertThat(c.health().problem())
-                    .contains("its storage is damaged", ".sst", "as soon as all members are linked"));
+                    .contains("its storage is damaged", ".sst", "as soon as all members are connected"));
             assertThat(cluster.lacking("c")).isPositive();
 
             cluster.nodes.restart("b");

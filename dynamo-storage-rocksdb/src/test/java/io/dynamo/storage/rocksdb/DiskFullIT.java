@@ -58,7 +58,7 @@ class DiskFullIT {
             assertThat(failure).hasMessageContaining("the disk is full").hasMessageContaining("open the engine again");
             assertThatThrownBy(() -> Engines.write(engine, batch(0), Durability.SYNC))
                     .isInstanceOf(StorageException.class)
-                    .hasMessageContaining("accepts no writes since one failed")
+                    .hasMessageContaining("accepts no writes after a failed write")
                     .hasMessageContaining("nothing was written");
             assertThat(engine.statistics()).containsEntry("failed", 1L);
             assertThat(engine.get(KeySpace.RECORDS, bytes("k0"))).isNotNull();

@@ -75,7 +75,7 @@ class RollbackCheckIT {
             try (StorageEngine engine = Engines.open(crashed)) {
                 assertThat(engine.detectedRollback())
                         .hasValueSatisfying(what -> assertThat(what)
-                                .contains("went back in time: " + lost + " synced changes are missing")
+                                .contains("was rolled back: " + lost + " synced changes are missing")
                                 .contains(crashed.toString()));
                 assertThat(engine.durableSequence()).isEqualTo(WRITES - lost);
             }
@@ -97,7 +97,7 @@ class RollbackCheckIT {
         try (StorageEngine engine = Engines.open(crashed)) {
             Engines.write(engine, new WriteBatch().put(KeySpace.META, bytes("m"), bytes("1")), Durability.SYNC);
         }
-        assertRolledBack("went back in time: 9 ");
+        assertRolledBack("was rolled back: 9 ");
     }
 
     @Test
@@ -120,7 +120,7 @@ class RollbackCheckIT {
     @Test
     void logCutWithinAWrite_isReported() throws Exception {
         Engines.cut(Engines.lastLog(crashed), LOG_LENGTHS.get(WRITES) - 5);
-        assertRolledBack("went back in time: 1 ");
+        assertRolledBack("was rolled back: 1 ");
     }
 
     @Test
@@ -128,7 +128,7 @@ class RollbackCheckIT {
         Path log = Engines.lastLog(crashed);
         Engines.cut(log, LOG_LENGTHS.get(WRITES - 20));
         Engines.cut(log, LOG_LENGTHS.get(WRITES));
-        assertRolledBack("went back in time: 20 ");
+        assertRolledBack("was rolled back: 20 ");
     }
 
     @Test
@@ -265,7 +265,7 @@ class RollbackCheckIT {
     void oneSlotTornAndLogCut_isStillReported() throws Exception {
         Engines.flipBit(crashed.resolve("sequence"), 20);
         Engines.cut(Engines.lastLog(crashed), LOG_LENGTHS.get(WRITES - 10));
-        assertRolledBack("went back in time");
+        assertRolledBack("was rolled back");
     }
 
     @Test

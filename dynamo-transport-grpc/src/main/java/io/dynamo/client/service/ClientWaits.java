@@ -87,11 +87,13 @@ final class ClientWaits {
     /** Counts a wait, or returns why it is refused. Only a unary wait has a connection. */
     private synchronized @Nullable String enter(@Nullable Object connection, long bytes) {
         if (heldBytes + bytes > bytesMax) {
-            return "waits may hold " + bytesMax + " bytes of this node's heap: poll, or wait at another node";
+            return "long polls have reached their limit of " + bytesMax
+                    + " bytes of this node's heap: use plain reads, or another node";
         }
         if (connection != null) {
             if (unary.getOrDefault(connection, 0) == UNARY_PER_CONNECTION_MAX) {
-                return "a connection may have " + UNARY_PER_CONNECTION_MAX + " waits open: use another connection";
+                return "a connection may have at most " + UNARY_PER_CONNECTION_MAX
+                        + " long polls open: use another connection";
             }
             unary.merge(connection, 1, Integer::sum);
         }

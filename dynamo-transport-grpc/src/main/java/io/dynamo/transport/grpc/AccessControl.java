@@ -185,17 +185,17 @@ final class AccessControl extends ServerTransportFilter implements ServerInterce
 
     private @Nullable String missing(List<String> names, @Nullable Rule rule, String store, boolean mayWrite) {
         if (rule == null) {
-            return "the rights of a member";
+            return "the permissions of a member";
         }
-        String read = rights.allow(names, Right.READ, store) ? null : "the right to read store " + store;
-        String write = mayWrite ? null : "the right to write store " + store;
-        String admin = rights.allow(names, Right.ADMIN, Rights.ALL) ? null : "the right admin";
+        String read = rights.allow(names, Right.READ, store) ? null : "permission to read store " + store;
+        String write = mayWrite ? null : "permission to write store " + store;
+        String admin = rights.allow(names, Right.ADMIN, Rights.ALL) ? null : "the admin permission";
         return switch (rule) {
             case NODE -> null;
             case CLIENT -> rights.knows(names) ? null : "all rights";
             case READ -> read;
             case WRITE -> write;
-            case READ_OR_WRITE -> read == null || mayWrite ? null : "the right to read or write store " + store;
+            case READ_OR_WRITE -> read == null || mayWrite ? null : "permission to read or write store " + store;
             case READ_AND_WRITE -> write == null ? read : write;
             case ADMIN_AND_WRITE -> admin != null || store.isEmpty() ? admin : write;
             case ADMIN_AND_READ -> admin != null || store.isEmpty() ? admin : read;

@@ -128,7 +128,7 @@ class AccessControlTest {
                 MembershipMapper.message(StoreDrop.of(store).forced(), false)));
 
         assertThat(drop.apply("copy")).isNull();
-        assertThat(drop.apply("carts")).hasMessageContaining("lacks the right to write store carts");
+        assertThat(drop.apply("carts")).hasMessageContaining("lacks permission to write store carts");
     }
 
     @Test
@@ -159,7 +159,7 @@ class AccessControlTest {
         assertThat(control(ACCESS).check(List.of("shop.example.com"), "dynamo.v1.KeyValue/Put", put))
                 .isSameAs(put);
         assertThat(catchThrowable(() -> control(ACCESS).check(List.of("writer"), "dynamo.v1.KeyValue/Put", put)))
-                .hasMessageContaining("the right to read store carts");
+                .hasMessageContaining("permission to read store carts");
     }
 
     private static boolean isAllowed(AccessControl control, String name, String method, String store) {

@@ -37,7 +37,7 @@ class ChangeLogIT {
 
             await().atMost(Duration.ofSeconds(60))
                     .untilAsserted(() -> assertThat(log.warnings())
-                            .anyMatch(line -> line.contains("the change is blocked"))
+                            .anyMatch(line -> line.contains("the membership change is blocked"))
                             .anyMatch(line -> line.contains("a frame holds at most 1572864")));
         }
     }
@@ -76,9 +76,9 @@ class ChangeLogIT {
 
             // This node fell silent later than c.
             await().atMost(Duration.ofSeconds(30))
-                    .untilAsserted(() ->
-                            assertThat(log.warnings()).anyMatch(line -> line.contains("no link to b: no answer")));
-            assertThat(log.warnings()).noneMatch(line -> line.contains("no link to c: no answer"));
+                    .untilAsserted(() -> assertThat(log.warnings())
+                            .anyMatch(line -> line.contains("not connected to b: no answer")));
+            assertThat(log.warnings()).noneMatch(line -> line.contains("not connected to c: no answer"));
         }
     }
 }

@@ -164,7 +164,7 @@ class GrpcTlsIT {
         }
         try (LocalCluster one = DynamoNode.local(1, member.with("cluster.secret", "known to members"))) {
             DynamoNode node = one.node("a");
-            assertThatThrownBy(() -> DynamoNode.open(joiner)).hasMessageContaining("it has another cluster.secret");
+            assertThatThrownBy(() -> DynamoNode.open(joiner)).hasMessageContaining("its cluster.secret differs");
             try (DynamoNode joined = DynamoNode.open(joiner.with("cluster.secret", "known to members"))) {
                 assertThat(node.status().getMembersList()).hasSize(2);
                 assertThat(joined.health().live()).isTrue();

@@ -213,7 +213,7 @@ class DashboardTest {
                     if (method.getName().equals("ask")
                             && !Inspection.reveals((AdminRequest) arguments[1]).isEmpty()) {
                         deniedFeeds.addAndGet(((AdminRequest) arguments[1]).hasEvents() ? 1 : 0);
-                        return CompletableFuture.failedFuture(new SecurityException("lacks the right to read"));
+                        return CompletableFuture.failedFuture(new SecurityException("lacks permission to read"));
                     }
                     return method.invoke(admin, arguments);
                 });
@@ -223,7 +223,7 @@ class DashboardTest {
             for (String path : List.of("data/alice", "merkle", "merkle?key=alice&a=B&b=C")) {
                 assertThat(send(console, "GET /stores/wages/api/" + path, "Host: localhost"))
                         .startsWith("HTTP/1.1 403")
-                        .contains("the right to read");
+                        .contains("permission to read");
             }
             assertThat(send(console, "GET /stores/wages/api/ring", "Host: localhost"))
                     .startsWith("HTTP/1.1 200");

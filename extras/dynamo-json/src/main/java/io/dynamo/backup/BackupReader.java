@@ -70,10 +70,10 @@ final class BackupReader implements Closeable {
                     return saved;
                 }
             }
-            require(hasEnded || isHandMade, "the file is cut short: it has no trailer");
+            require(hasEnded || isHandMade, "the file is truncated: it has no trailer");
             return null;
         } catch (EOFException e) {
-            throw damaged("the file is cut short", e);
+            throw damaged("the file is truncated", e);
         } catch (ZipException | CharacterCodingException e) {
             throw damaged("the file is damaged (" + e.getMessage() + ")", e);
         } catch (JacksonException e) {
@@ -118,7 +118,7 @@ final class BackupReader implements Closeable {
 
     private @Nullable SavedKey parse(String text) {
         JsonNode line = BackupWriter.JSON.readTree(text);
-        require(isHandMade || !hasEnded, "the file goes on after its trailer");
+        require(isHandMade || !hasEnded, "the file has data after its trailer");
         require(
                 isHandMade || line.has("format") == (lineNumber == 1),
                 "the first line, and no other, must be a header");
@@ -136,7 +136,7 @@ final class BackupReader implements Closeable {
     }
 
     private void parseHeader(JsonNode header) {
-        require(string(header, "format").equals(BackupWriter.FORMAT), "not a backup of Dynamo");
+        require(string(header, "format").equals(BackupWriter.FORMAT), "not a Dynamo backup");
         require(
                 header.path("version").asInt(0) == BackupWriter.VERSION,
                 "the backup has format version " + header.path("version") + "; this release reads version "
@@ -156,7 +156,7 @@ final class BackupReader implements Closeable {
         require(!key.isEmpty(), "key is empty");
         require(
                 line.path("values").isArray() && !line.path("values").isEmpty(),
-                "values must be a list of at least one");
+                "values must be a list of at least one value");
         stores.putIfAbsent(store, StoreMode.UNDECIDED);
         return new SavedKey(
                 store,

@@ -159,7 +159,8 @@ final class Shapes {
             String stored = storedName(component);
             if (stored.isEmpty()
                     || fields.stream().anyMatch(other -> other.name().equals(stored))) {
-                throw new IllegalArgumentException(name + " is stored as '" + stored + "'; allowed: a name of its own");
+                throw new IllegalArgumentException(
+                        name + " is stored as '" + stored + "'; allowed: a name that no other field uses");
             }
             fields.add(new Shape.Field(stored, shape));
         }

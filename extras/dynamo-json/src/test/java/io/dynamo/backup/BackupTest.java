@@ -168,7 +168,7 @@ class BackupTest {
 
             assertThatThrownBy(() -> backup.maxWait(Duration.ZERO).writeTo(out))
                     .isInstanceOf(UnavailableException.class);
-            assertThatThrownBy(() -> Restore.from(file).into(cluster.node("a"))).hasMessageContaining("cut short");
+            assertThatThrownBy(() -> Restore.from(file).into(cluster.node("a"))).hasMessageContaining("truncated");
         }
     }
 

@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
         name = "backup",
         description = {
             "Writes all stores of the running cluster to one gzipped JSON Lines file.",
-            "The file has every write that was acknowledged before the time that it names."
+            "The file contains every write acknowledged before the time that is reported."
         },
         footer = {
             "%nExamples:",
@@ -44,23 +44,23 @@ final class BackupCommand implements Callable<Integer> {
     @Option(
             names = "--output",
             paramLabel = "FILE",
-            description = "Writes to this file, and replaces an old one only when the backup is whole.")
+            description = "The file to write. An existing file is replaced only when the backup is complete.")
     private @Nullable Path output;
 
     @Option(names = "--store", paramLabel = "STORE", description = "Saves only this store; may be repeated.")
     private List<String> stores = new ArrayList<>();
 
-    @Option(names = "--degraded", description = "Goes on without members that are down; may miss recent writes.")
+    @Option(names = "--degraded", description = "Continues without members that are down; may miss recent writes.")
     private boolean mayDegrade;
 
-    @Option(names = "--full-speed", description = "Does not slow down for other requests.")
+    @Option(names = "--full-speed", description = "Runs at full speed, even if that slows other requests.")
     private boolean isFullSpeed;
 
     @Override
     public Integer call() throws IOException {
         if (output == null && ProgressBar.isTerminal("/dev/stdout")) {
             throw new ParameterException(
-                    spec.commandLine(), "A backup is not for a terminal: add > FILE or --output FILE");
+                    spec.commandLine(), "Cannot write a backup to a terminal: add > FILE or --output FILE");
         }
         PrintWriter err = dynamo.err();
         Backup.Summary saved;

@@ -12,12 +12,12 @@ import picocli.CommandLine.Parameters;
 /** Parses the commands that change a cluster. {@code dynamo} makes the change; {@code dynamo plan} only shows it. */
 abstract class ChangeCommands {
 
-    private static final String FORCE = "Goes ahead in spite of the consequences that plan shows.";
+    private static final String FORCE = "Proceeds despite the risks that dynamo plan reports.";
 
     abstract void run(ClusterChange change) throws ExecutionException, InterruptedException;
 
     @Command(
-            description = "Lets a new node join. Start it meanwhile, with the settings that this prints.",
+            description = "Adds a node. While this waits, start the node with the settings that it prints.",
             footer = {"%nExamples:", "  ${COMMAND-FULL-NAME} d --zone west"})
     void add(
             @Parameters(paramLabel = "NEW", description = "The id of the new node.") String id,
@@ -30,7 +30,7 @@ abstract class ChangeCommands {
     }
 
     @Command(
-            description = "Lets a member hand its partitions over. Stop it afterwards.",
+            description = "Decommissions a member: moves its data to the others. Stop it afterwards.",
             footer = {"%nExamples:", "  ${COMMAND-FULL-NAME} d"})
     void leave(
             @Parameters(paramLabel = "ID", description = "The id of the member.") String id,
@@ -41,7 +41,7 @@ abstract class ChangeCommands {
     }
 
     @Command(
-            description = "Gives the partitions of a member to a new node. Start that node meanwhile.",
+            description = "Replaces a member with a new node. Start the new node while this waits.",
             footer = {"%nExamples:", "  ${COMMAND-FULL-NAME} c d"})
     void replace(
             @Parameters(paramLabel = "ID", description = "The id of the member.") String id,
@@ -57,7 +57,7 @@ abstract class ChangeCommands {
             @Parameters(
                             paramLabel = "ID",
                             arity = "1..*",
-                            description = "Their ids. Without a majority: all that are down.")
+                            description = "The ids of the members. If no majority is up, list all that are down.")
                     String[] ids,
             @Option(names = "--force", description = FORCE) boolean isForced)
             throws ExecutionException, InterruptedException {
@@ -66,7 +66,7 @@ abstract class ChangeCommands {
     }
 
     @Command(
-            description = "Aborts the current change.",
+            description = "Aborts the current membership change.",
             footer = {"%nExamples:", "  ${COMMAND-FULL-NAME}"})
     void abort() throws ExecutionException, InterruptedException {
         run(MemberChange.abort());
@@ -80,17 +80,17 @@ abstract class ChangeCommands {
                             names = "--store",
                             paramLabel = "STORE",
                             defaultValue = "",
-                            description = "Default: all stores without numbers of their own.")
+                            description = "The store to change. Default: all stores without their own N, R and W.")
                     String store,
-            @Parameters(paramLabel = "N", description = "The replicas of each key.") int n,
-            @Parameters(paramLabel = "R", description = "The replicas that must answer a read.") int r,
-            @Parameters(paramLabel = "W", description = "The replicas that must acknowledge a write.") int w)
+            @Parameters(paramLabel = "N", description = "The number of replicas of each key.") int n,
+            @Parameters(paramLabel = "R", description = "The number of replicas that must answer a read.") int r,
+            @Parameters(paramLabel = "W", description = "The number of replicas that must acknowledge a write.") int w)
             throws ExecutionException, InterruptedException {
         run(new StoreQuorum(store, n, r, w));
     }
 
     @Command(
-            description = "Deletes a store with all its keys, for good. Stop its applications first.",
+            description = "Permanently deletes a store and all its keys. Stop its applications first.",
             footer = {"%nExamples:", "  ${COMMAND-FULL-NAME} carts-monday --force"})
     void drop(
             @Parameters(paramLabel = "STORE", description = "The name of the store.") String store,

@@ -20,7 +20,7 @@ import picocli.CommandLine.ParentCommand;
         name = "dashboard",
         description = {
             "Shows the whole cluster in the browser, until Ctrl-C stops it.",
-            "It changes nothing. With TLS it needs the right admin."
+            "The dashboard is read-only. With TLS, it requires the admin permission."
         },
         footer = {
             "%nExamples:",
@@ -38,14 +38,15 @@ final class DashboardCommand implements Callable<Integer> {
             names = "--port",
             paramLabel = "N",
             defaultValue = "8001",
-            description = "0 for any free port. Default: ${DEFAULT-VALUE}.")
+            description = "The HTTP port, or 0 for any free port. Default: ${DEFAULT-VALUE}.")
     private int port;
 
     @Option(
             names = "--address",
             paramLabel = "HOST",
             defaultValue = "127.0.0.1",
-            description = "The address to listen on. Any but loopback needs --token-file. Default: ${DEFAULT-VALUE}.")
+            description = "The address to listen on. A non-loopback address requires"
+                    + " --token-file. Default: ${DEFAULT-VALUE}.")
     private String address;
 
     @Option(
@@ -58,7 +59,7 @@ final class DashboardCommand implements Callable<Integer> {
             names = "--host-name",
             paramLabel = "NAME",
             split = ",",
-            description = "Names by which browsers reach it, besides localhost.")
+            description = "Host names under which browsers may reach the dashboard, besides localhost.")
     private List<String> hostNames = new ArrayList<>();
 
     @Option(

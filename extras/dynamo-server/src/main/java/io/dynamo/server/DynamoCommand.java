@@ -88,7 +88,7 @@ final class DynamoCommand extends ChangeCommands {
             names = "-D",
             paramLabel = "dynamo.NAME=VALUE",
             scope = ScopeType.INHERIT,
-            description = "Overrides a setting, as it does before -jar.")
+            description = "Overrides a setting, like a Java system property.")
     void override(Map<String, String> settings) {
         settings.forEach((name, value) -> {
             if (!name.startsWith("dynamo.")) {
@@ -99,7 +99,7 @@ final class DynamoCommand extends ChangeCommands {
     }
 
     @Command(
-            description = "Shows the members, which of them are down, and what moves now.",
+            description = "Shows the members, their state, and any membership change in progress.",
             footer = {"%nExamples:", "  dynamo --connect db1:7101 members"})
     void members() {
         try (DynamoClient client = connect()) {

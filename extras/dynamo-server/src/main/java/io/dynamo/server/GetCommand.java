@@ -22,10 +22,13 @@ final class GetCommand extends DataCommand {
     @Parameters(index = "1", paramLabel = "KEY", description = "The key.")
     private String key;
 
-    @Option(names = "--raw", description = "Gives the stored bytes, even if they look like a record.")
+    @Option(names = "--raw", description = "Prints the stored bytes, even if they look like a record.")
     private boolean isRaw;
 
-    @Option(names = "--sibling", paramLabel = "NUMBER", description = "Chooses among concurrent values, from 1.")
+    @Option(
+            names = "--sibling",
+            paramLabel = "NUMBER",
+            description = "Selects one of several concurrent values, numbered from 1.")
     private @Nullable Integer sibling;
 
     @Override

@@ -9,7 +9,7 @@ import picocli.CommandLine.ParentCommand;
 /** Shows the members and moves with which a change would begin. */
 @Command(
         name = "plan",
-        description = "Shows what a change would move or lose, and changes nothing.",
+        description = "Previews what a change would move or lose, without applying it.",
         footer = {"%nExamples:", "  dynamo plan leave d"})
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class PlanCommand extends ChangeCommands {

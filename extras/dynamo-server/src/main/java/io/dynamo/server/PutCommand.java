@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
 /** Replaces one value, unless that would put plain bytes among records. */
 @Command(
         name = "put",
-        description = "Replaces a value and its siblings. Creates a store that is missing.",
+        description = "Replaces a value and its siblings. Creates the store if necessary.",
         footer = {
             "%nExamples:",
             "  dynamo put notes todo 'buy tea'",
@@ -28,7 +28,10 @@ final class PutCommand extends DataCommand {
     @Parameters(index = "1", paramLabel = "KEY", description = "The key.")
     private String key;
 
-    @Parameters(index = "2", paramLabel = "VALUE", description = "A text, or - for the bytes of standard input.")
+    @Parameters(
+            index = "2",
+            paramLabel = "VALUE",
+            description = "The value as text, or - to read it from standard input.")
     private String value;
 
     @Option(names = "--raw", description = "Writes without checking whether the store holds records.")

@@ -22,8 +22,8 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "restore",
         description = {
-            "Checks a backup, and writes its keys that have no value in the cluster.",
-            "Keys that were deleted since come back. If it is interrupted, run it again.",
+            "Verifies a backup, and restores the keys that are missing from the cluster.",
+            "Keys deleted after the backup reappear. If interrupted, run it again.",
             "Lists the keys that it could not restore, and then exits with 1."
         },
         footer = {
@@ -54,10 +54,10 @@ final class RestoreCommand implements Callable<Integer> {
     @Option(names = "--into", paramLabel = "STORE", description = "Writes the store under this name.")
     private @Nullable String into;
 
-    @Option(names = "--overwrite", description = "Also replaces keys that have another value.")
+    @Option(names = "--overwrite", description = "Also replaces keys whose current value differs from the backup.")
     private boolean mayOverwrite;
 
-    @Option(names = "--exact", description = "Overwrites, and deletes the keys that the backup lacks.")
+    @Option(names = "--exact", description = "Like --overwrite, but also deletes keys that are not in the backup.")
     private boolean isExact;
 
     @Option(names = "--dry-run", description = "Only checks the file, and counts what would change.")
@@ -66,7 +66,7 @@ final class RestoreCommand implements Callable<Integer> {
     @Option(names = "--hand-made", description = "Accepts lines without header, trailer and checksum.")
     private boolean isHandMade;
 
-    @Option(names = "--full-speed", description = "Does not slow down for other requests.")
+    @Option(names = "--full-speed", description = "Runs at full speed, even if that slows other requests.")
     private boolean isFullSpeed;
 
     @Override
@@ -113,7 +113,7 @@ final class RestoreCommand implements Callable<Integer> {
         err.println(
                 (isDryRun ? "A dry run: nothing was changed. " : "") + BackupCommand.promise(done.completeBefore()));
         if (done.keys().containsKey(Restore.Effect.KEPT)) {
-            err.println("Kept keys have another value than in the file; --overwrite replaces it.");
+            err.println("Keys whose value differs from the backup were kept; --overwrite replaces them.");
         }
         return done.problems().isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
     }

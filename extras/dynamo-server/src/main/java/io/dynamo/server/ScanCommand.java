@@ -15,13 +15,17 @@ import picocli.CommandLine.Parameters;
         name = "scan",
         description = {
             "Lists keys and values, with a tab between them.",
-            "A record is JSON. Each sibling has a line. Other bytes than text show as \\xNN."
+            "Prints records as JSON, one line per sibling, and non-text bytes as \\xNN."
         },
         footer = {"%nExamples:", "  dynamo scan orders '{alice}'", "  dynamo scan --keys players | wc -l"})
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class ScanCommand extends DataCommand {
 
-    @Parameters(index = "1", paramLabel = "PREFIX", defaultValue = "", description = "Only keys that begin with it.")
+    @Parameters(
+            index = "1",
+            paramLabel = "PREFIX",
+            defaultValue = "",
+            description = "Lists only the keys with this prefix.")
     private String prefix;
 
     @Option(names = "--keys", description = "Lists only the keys.")

@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Runs a node until Ctrl-C or SIGTERM stops it.",
             "By default it listens on 127.0.0.1:7101, and keeps its data in ./data.",
-            "Any setting may be a variable too: DYNAMO_CLUSTER_SEEDS=a:7101,b:7101 sets cluster.seeds."
+            "Environment variables override settings: DYNAMO_CLUSTER_SEEDS=a:7101,b:7101 sets cluster.seeds."
         },
         footer = {"%nExamples:", "  dynamo serve", "  dynamo serve --config node.conf --http-port 7180"})
 @SuppressWarnings("NullAway.Init") // picocli sets the fields

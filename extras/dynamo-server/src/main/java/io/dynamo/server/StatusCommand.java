@@ -27,7 +27,7 @@ import tools.jackson.databind.json.JsonMapper;
 @Command(
         name = "status",
         description = {
-            "Says what is wrong and what to do, and shows the members by zone.",
+            "Reports problems and how to fix them, and shows the members by zone.",
             "Exits with status 1 if there is a problem. Keys and disk are estimates."
         },
         footer = {"%nExamples:", "  dynamo status", "  dynamo status --json | jq .problems"})

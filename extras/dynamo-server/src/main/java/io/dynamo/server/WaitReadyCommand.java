@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "wait-ready",
         description = {
-            "Waits until all members are up and in step, so that one may be stopped.",
+            "Waits until all members are up and in sync, so that one may be stopped.",
             "Also waits for a node that does not listen yet. Exits with status 1 after the timeout."
         },
         footer = {"%nExamples:", "  dynamo wait-ready --timeout 2m"})
@@ -46,7 +46,7 @@ final class WaitReadyCommand implements Callable<Integer> {
             names = "--timeout",
             paramLabel = "TIME",
             defaultValue = "10m",
-            description = "The longest wait, such as 90s. Default: ${DEFAULT-VALUE}.")
+            description = "The maximum time to wait, such as 90s. Default: ${DEFAULT-VALUE}.")
     private String timeout;
 
     private final CompletableFuture<Integer> ready = new CompletableFuture<>();

@@ -17,8 +17,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "watch",
         description = {
-            "Shows a value, and then each new one, until Ctrl-C.",
-            "Each is a line, written as by scan, with tabs between siblings. No value is an empty line."
+            "Prints the value of a key whenever it changes, until Ctrl-C.",
+            "Prints one line per value, as scan does, with tabs between siblings."
+                    + " An empty line means that the key has no value."
         },
         footer = {"%nExamples:", "  dynamo watch players alice", "  dynamo watch likes post-7 | jq .count"})
 @SuppressWarnings("NullAway.Init") // picocli sets the fields

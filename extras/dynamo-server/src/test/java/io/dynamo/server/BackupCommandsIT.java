@@ -39,7 +39,7 @@ class BackupCommandsIT {
 
             assertThat(cluster.run(restore + " --all-stores --exact --dry-run").out())
                     .containsPattern("created +1\\s+replaced +1\\s+deleted +1");
-            assertThat(cluster.run(restore).err()).contains("--overwrite replaces it");
+            assertThat(cluster.run(restore).err()).contains("--overwrite replaces them");
             assertThat(cluster.run(restore + " --store notes --into old").out()).containsPattern("created +2");
             assertThat(cluster.run(restore + " --store notes --key a --overwrite")
                             .out())
@@ -49,7 +49,7 @@ class BackupCommandsIT {
             Run refused = CommandLineCluster.dynamo(
                     "restore - --connect " + cluster.seed(), cut, new ByteArrayOutputStream());
             assertThat(refused.exitCode()).isEqualTo(1);
-            assertThat(refused.err()).contains("the file is cut short");
+            assertThat(refused.err()).contains("the file is truncated");
             assertThat(cluster.run("restore missing.gz").err()).startsWith("missing.gz: no such regular file");
         }
     }

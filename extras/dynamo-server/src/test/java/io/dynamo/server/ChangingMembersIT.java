@@ -108,7 +108,7 @@ class ChangingMembersIT {
         adds.awaitNothingIsLost("a node takes the place of another one");
 
         startCopyOf("h", cluster);
-        cluster.process("copy").awaitOutput("refused by a: node h runs at " + cluster.address("h") + " as well");
+        cluster.process("copy").awaitOutput("refused by a: node h is also running at " + cluster.address("h"));
         cluster.process("a").awaitOutput("two processes run as node h");
         adds.awaitNothingIsLost("a node and its copy run");
 

@@ -69,7 +69,7 @@ class MonitoringServerTest {
 
             server.watch(cluster.restart("a"));
             assertThat(passed()).containsExactly("live", "serving");
-            assertThat(get("/health/recovered").body()).contains("waits for [b");
+            assertThat(get("/health/recovered").body()).contains("waiting for [b");
 
             cluster.restart("b");
             patiently("the recovery").until(() -> passed().contains("recovered"));

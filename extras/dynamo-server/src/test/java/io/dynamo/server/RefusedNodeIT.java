@@ -70,7 +70,7 @@ class RefusedNodeIT {
         try (FileChannel channel = FileChannel.open(log, StandardOpenOption.WRITE)) {
             channel.truncate(channel.size() / 2);
         }
-        assertThat(startAndServeAll()).contains("went back in time", "synced changes are missing");
+        assertThat(startAndServeAll()).contains("was rolled back", "synced changes are missing");
     }
 
     /** Without the sequence file the node cannot tell which writes are missing. */

@@ -113,7 +113,7 @@ class ServeIT {
             node.awaitOutput(DynamoJar.OPEN);
 
             assertThat(output(4, tls("client", shop, trust), change))
-                    .contains("the certificate of shop-client lacks the right admin");
+                    .contains("the certificate of shop-client lacks the admin permission");
             assertThat(output(0, tls("client", operator, trust), change)).contains("n = 2, r = 1, w = 2");
         }
     }

@@ -65,7 +65,7 @@ record AttributeCodec(ConversionService conversion) {
         return info -> {
             Status status = filter.checkInput(info);
             if (status == Status.REJECTED || (status == Status.UNDECIDED && needsPattern(info.serialClass()))) {
-                throw new IllegalArgumentException("an attribute of a session contains " + info.serialClass()
+                throw new IllegalArgumentException("an HTTP session attribute contains " + info.serialClass()
                         + " at depth " + info.depth()
                         + "; allowed: up to depth " + DEPTH_MAX
                         + ", the classes in dynamo.http-session.allowed-classes");

@@ -47,7 +47,7 @@ final class BoundedObjectStream extends ConfigurableObjectInputStream {
             if (info.references() * largest > UNTIMED_STEPS
                     && System.nanoTime() - startNanos > TimeUnit.SECONDS.toNanos(SECONDS_MAX)) {
                 throw new IllegalArgumentException(
-                        "an attribute of a session takes over " + SECONDS_MAX + " s to read");
+                        "an HTTP session attribute takes over " + SECONDS_MAX + " s to read");
             }
             return filter.checkInput(info);
         });
@@ -67,7 +67,7 @@ final class BoundedObjectStream extends ConfigurableObjectInputStream {
             }
         }
         if (size > 1 && unfinished.contains(object) && (object instanceof Collection || object instanceof Map)) {
-            throw new IllegalArgumentException("an attribute of a session has a " + type + " that contains itself");
+            throw new IllegalArgumentException("an HTTP session attribute has a " + type + " that contains itself");
         }
         checkSize(size);
         sizes.put(object, size);
@@ -77,8 +77,8 @@ final class BoundedObjectStream extends ConfigurableObjectInputStream {
     private void checkSize(long size) {
         largest = Math.max(largest, size);
         if (size > sizeMax) {
-            throw new IllegalArgumentException("an attribute of a session unfolds to " + size + " objects; allowed: "
-                    + OBJECTS_PER_BYTE_MAX + " for each of its bytes");
+            throw new IllegalArgumentException("an HTTP session attribute expands to " + size + " objects; allowed: "
+                    + OBJECTS_PER_BYTE_MAX + " per serialized byte");
         }
     }
 

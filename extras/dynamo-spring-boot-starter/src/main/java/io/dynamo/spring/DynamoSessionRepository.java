@@ -109,7 +109,7 @@ final class DynamoSessionRepository implements FindByIndexNameSessionRepository<
                     .orElse(null);
         } catch (ConversionException e) {
             // An error would lock the user out until the session ends, for example after a class has changed.
-            LOG.warn("An attribute of a session cannot be read, so its user must log in again", e);
+            LOG.warn("An HTTP session attribute cannot be read, so its user must log in again", e);
             return null;
         }
     }

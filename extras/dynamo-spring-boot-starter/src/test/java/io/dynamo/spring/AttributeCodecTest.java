@@ -96,7 +96,7 @@ class AttributeCodecTest {
             level = next;
         }
 
-        assertRefused(SerializationUtils.serialize(root), "unfolds");
+        assertRefused(SerializationUtils.serialize(root), "expands");
     }
 
     static Stream<UnaryOperator<Object>> doublings() {
@@ -113,7 +113,7 @@ class AttributeCodecTest {
         assertRefused(
                 SerializationUtils.serialize(
                         Stream.iterate("x", doubling).limit(40).toArray()),
-                "unfolds");
+                "expands");
     }
 
     @Test
@@ -129,7 +129,7 @@ class AttributeCodecTest {
         byte[] bytes = SerializationUtils.serialize(new long[0]);
         ByteBuffer.wrap(bytes).putInt(bytes.length - 4, 999_999);
 
-        assertRefused(bytes, "unfolds");
+        assertRefused(bytes, "expands");
     }
 
     @Test

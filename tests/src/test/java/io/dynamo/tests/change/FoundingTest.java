@@ -41,6 +41,25 @@ class FoundingTest {
     }
 
     @Test
+    void newCluster_untilItIsReady_reportsNoRepairOrRecovery() {
+        List<CompletableFuture<DynamoNode>> nodes =
+                List.of(disks.start("a", 1), disks.start("b", 2), disks.start("c", 3));
+        List<String> problems = new ArrayList<>();
+
+        hosts.runUntil(() -> {
+            nodes.stream()
+                    .filter(CompletableFuture::isDone)
+                    .forEach(node -> problems.add(node.join().health().problem()));
+            return nodes.stream()
+                    .allMatch(node -> node.isDone() && node.join().health().ready());
+        });
+
+        assertThat(problems)
+                .anyMatch(problem -> problem.contains("in sync"))
+                .noneMatch(problem -> problem.matches(".*(repair|recover|lost).*"));
+    }
+
+    @Test
     void seedsThatDiffer_foundNothing() {
         memory.start("b", 2);
         memory.seeds(1, 2).start("a", 1);
@@ -223,7 +242,7 @@ class FoundingTest {
         other.run(A_WHILE);
 
         assertThat(other.found("b", disks.written, Option.r(1))).isEqualTo(old);
-        assertThat(other.node("b").health().problem()).contains("is taken for a copy");
+        assertThat(other.node("b").health().problem()).contains("may be running on a copied data directory");
         assertThat(disks.node("a").health().missing()).containsExactly("b");
     }
 

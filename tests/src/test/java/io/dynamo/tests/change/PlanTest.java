@@ -157,7 +157,7 @@ class PlanTest {
                     .hasSize(2)
                     .allMatch(sentence -> sentence.contains("would be full"));
             assertThatThrownBy(() -> admin.change(two).toCompletableFuture().join())
-                    .hasMessageContaining("refused until there is room: node a would be full");
+                    .hasMessageContaining("refused until there is enough storage space: node a would be full");
             assertThat(admin.members().number()).isZero();
         }
     }

@@ -66,7 +66,7 @@ class PutPaceTest {
         assertThatThrownBy(() -> work(1_000))
                 .rootCause()
                 .hasMessageMatching(
-                        ".*holds 0 values, \\d+ tombstones.*wait for the purge.*storage.memory.max-bytes.*");
+                        ".*holds 0 values, \\d+ tombstones.*wait for tombstones to be purged.*storage.memory.max-bytes.*");
     }
 
     @Test

@@ -86,9 +86,12 @@ class StatusTest {
             assertThat(status(cluster, "a").getSilentList()).isEmpty();
             assertThat(problems(status(cluster, "a")))
                     .satisfiesExactly(
-                            b -> assertThat(b).startsWith("b is seen by a, but not by c"),
-                            c -> assertThat(c).startsWith("c is seen by a, but not by b"));
-            assertThat(problems(status(cluster, "b"))).first().asString().startsWith("c is seen by a, but not by b");
+                            b -> assertThat(b).startsWith("b is reachable by a, but not by c"),
+                            c -> assertThat(c).startsWith("c is reachable by a, but not by b"));
+            assertThat(problems(status(cluster, "b")))
+                    .first()
+                    .asString()
+                    .startsWith("c is reachable by a, but not by b");
         }
     }
 

@@ -307,7 +307,7 @@ class DiskLossRecoveryTest {
             wipe(cluster, "a");
             cluster.time.run(Duration.ofSeconds(10));
             assertThat(recoveryProgress(cluster, "a")).hasValue(Recoveries.progress(8, "c"));
-            assertThat(cluster.node("a").health().problem()).contains("waits for [c]");
+            assertThat(cluster.node("a").health().problem()).contains("waiting for [c]");
             assertThat(cluster.node("a").health().serving())
                     .as("R = 2, and only b answers")
                     .isFalse();

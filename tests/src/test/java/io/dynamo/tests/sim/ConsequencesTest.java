@@ -77,7 +77,7 @@ class ConsequencesTest extends GrowingCluster {
         cluster.crash(owners.substring(0, 1));
         cluster.crash(owners.substring(1));
 
-        assertRefused(MemberChange.remove(owners.substring(0, 1)), "owners [" + owners.substring(1) + "] are down");
+        assertRefused(MemberChange.remove(owners.substring(0, 1)), "replicas [" + owners.substring(1) + "] are down");
     }
 
     @Test
@@ -127,7 +127,7 @@ class ConsequencesTest extends GrowingCluster {
         cluster.run(SECOND);
         cluster.crash("b");
         cluster.crash("c");
-        assertRefused(MemberChange.remove("b", "c"), "writes that only [b, c] have are lost");
+        assertRefused(MemberChange.remove("b", "c"), "writes stored only on [b, c] would be lost");
         assertThatThrownBy(() -> cluster.await(ask(MemberChange.remove("b").forced()), LIMIT))
                 .hasMessageContaining("remove all members that are down");
 

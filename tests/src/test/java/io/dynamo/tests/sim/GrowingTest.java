@@ -145,7 +145,7 @@ class GrowingTest extends GrowingCluster {
                 own.with(elsewhere, List.of(elsewhere.address())));
         repeat("copy of a node", () -> cluster.run(Duration.ofSeconds(10)));
         assertThat(copy.node().health().serving()).isFalse();
-        assertThat(copy.node().health().problem()).contains("refused by a: node d runs at virtual:4 as well");
+        assertThat(copy.node().health().problem()).contains("refused by a: node d is also running at virtual:4");
         assertThat(cluster.node("d").health().missing()).isEmpty();
     }
 

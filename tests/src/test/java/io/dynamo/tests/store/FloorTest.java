@@ -209,7 +209,7 @@ class FloorTest {
         cluster.noticeSilence();
 
         assertThatThrownBy(() -> store.update("k", old -> old.map(document -> document.set("/x", "x".repeat(900)))))
-                .hasMessageContainingAll("limits.value", "old writers", "member d is down");
+                .hasMessageContainingAll("limits.value", "compact its metadata", "member d is down");
         assertThat(meters.get("dynamo.settling.blocked").functionCounter().count())
                 .isOne();
         meters.close();

@@ -82,7 +82,7 @@ class NullArgumentsTest {
         for (String text : List.of("\ud83d", "a\ude00", "\ud83d\ud83d\ude00", "\ude00\ud83d")) {
             assertThatThrownBy(() -> Codec.utf8().encode(text))
                     .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessageContaining("half a surrogate pair");
+                    .hasMessageContaining("an unpaired surrogate");
         }
         String whole = "a\ud83d\ude00b";
         assertThat(Codec.utf8().decode(Codec.utf8().encode(whole))).isEqualTo(whole);

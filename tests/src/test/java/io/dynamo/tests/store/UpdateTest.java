@@ -55,7 +55,7 @@ class UpdateTest {
                     .failsWithin(Duration.ZERO)
                     .withThrowableOfType(ExecutionException.class)
                     .withCauseInstanceOf(OverloadedException.class)
-                    .withMessageContaining("update notes/k999: refused and not sent");
+                    .withMessageContaining("update notes/k999: the write was not sent");
         }
     }
 

@@ -155,7 +155,7 @@ class DashboardPageIT extends PageFixture {
             page.selectOption("#menu select", "B: 100 ms slower");
             assertThat(page.locator("#health")).containsText("Some links are bad");
             page.click(".disc >> text=A");
-            page.click("#menu >> text=Mend its links");
+            page.click("#menu >> text=Restore its links");
             assertThat(page.locator("#health")).hasText("All 5 nodes are up");
             page.click(".disc >> text=A");
             page.click("#menu >> text=Slow its disk");
@@ -165,7 +165,7 @@ class DashboardPageIT extends PageFixture {
                     .hasAttribute("aria-label", Pattern.compile("A: stored after [1-9]\\d\\d ms"));
             page.click(".disc >> text=A");
             assertThat(page.locator("#menu")).containsText("Its disk needs 100 ms more for each write.");
-            page.click("#menu >> text=Mend its disk");
+            page.click("#menu >> text=Restore its disk");
             assertThat(page.locator("#health")).hasText("All 5 nodes are up");
         }
         assertThat(faults).isEmpty();

@@ -49,7 +49,7 @@ class RegionsPageIT extends PageFixture {
             assertThat(page.locator(".tunable output")).hasText(new String[] {"6", "2", "2"});
             step(page, "Ada has her answer", "v1", "v1");
             step(page, "No message crosses the ocean", "v1", "v1");
-            assertThat(page.locator("#health")).containsText("The regions are cut apart");
+            assertThat(page.locator("#health")).containsText("The regions are disconnected");
             step(page, "Europe goes on", "v2", "v1");
             step(page, "America goes on too", "v2", "v3");
             step(page, "Both regions hold v2 and v3", "v2v3", "v2v3");

@@ -93,7 +93,7 @@ class TruthfulPageIT extends PageFixture {
             api.post("/api/nodes/E/revive", "");
             api.reset();
             put(page, "2", "v2");
-            assertThat(page.locator("#panel .footnote")).containsText("E₂ is E counting anew");
+            assertThat(page.locator("#panel .footnote")).containsText("E₂ is E with a new counter");
 
             page.click(".version >> text=v1");
             put(page, "3", "v3");

@@ -3,9 +3,9 @@
   const BEGINNINGS = [
     // Stories, in their order.
     "Machines fail", "No write may be lost with them", "Write a key, kill a node", "A key’s owners lead", "Which nodes will take the next one", "A sloppy quorum:",
-    "Two people change the same thing", "Who wins", "This is Figure 3", "Its vector clock records", "No clock on the wall", "It keeps the sibling with the latest",
+    "Two people change the same thing", "Who wins", "This is Figure 3", "Its vector clock records", "No wall clock", "It keeps the sibling with the latest",
     "The other writer was told", "The application decides",
-    "The network breaks in two", "Two shoppers add", "Next, the links", "This is why Amazon built it", "It has the items of the versions that were merged",
+    "A network partition splits the cluster", "Two shoppers add", "Next, the links", "This is why Amazon built it", "It has the items of the versions that were merged",
     "The fewer nodes a request waits for", "What does that cost", "One person changes a price", "While the network is fast", "With R = W = 1 that is luck",
     "What if the node that keeps a hint", "Then no node remembers", "How do you find one old key", "If . lives until", "It will not$", "Nodes do this all the time",
     "No node is in charge of knowing", "Each one finds out for itself", "A failure detector cannot tell", "No one had to tell them", "Each asks again by itself",

@@ -93,7 +93,7 @@ public final class InspectedCluster implements ClusterBackend {
                     .map(ClusterAdmin.Member::id)
                     .collect(Collectors.toSet());
         } catch (RuntimeException e) {
-            LOG.debug("the members stay as they were last known", e);
+            LOG.debug("cannot refresh the members; showing the last known list", e);
         }
     }
 

@@ -191,7 +191,7 @@ const heal = () => attempt(async () => {
   if (waited) await cluster.handedOver(started);
   const isWaiting = Object.keys(cluster.waitingFor()).length > 0;
   // Healing takes a while, and something else may have broken meanwhile.
-  if (!page.isPlaying && !cluster.isBroken) say("Everything works again", isWaiting ? "What waited is being handed over." : waited ? "What waited is handed over." : "Nothing had to be handed over.");
+  if (!page.isPlaying && !cluster.isBroken) say("Everything works again", isWaiting ? "Missed writes are being handed over." : waited ? "Missed writes were handed over." : "Nothing had to be handed over.");
   refresh();
   render();
 });
@@ -281,7 +281,7 @@ function movementWords({ kind, messages, count }) {
   if (kind === "copy") return [`${first.to} copied ${first.text} from ${first.from}`, "It lacked the partition, so it took all of it. No trees were compared."];
   return kind === "handoff"
     ? [`${and(names("from"))} handed ${what} over`, `${count === 1 ? "It was" : "They were"} kept until ${and(names("to"))} could be reached again.`]
-    : [`${first.from} and ${first.to} found ${first.text} that differed, and repaired ${count === 1 ? "it" : "them"}`, "They compared their hash trees, and went down to what was different."];
+    : [`${first.from} and ${first.to} found ${first.text} that differed, and repaired ${count === 1 ? "it" : "them"}`, "They compared their hash trees to find the keys that differ."];
 }
 
 /** Says something that has no picture. The last picture belongs to the last headline, so it goes, even while it plays. */

@@ -46,15 +46,15 @@ export function openMenu(id, page) {
   const controls = () => [
     h("div", { class: "wires", role: "group", "aria-label": `Links of ${id}` }, h("span", {}, "Links"), others.map((other) => {
       const works = !cluster.cuts.has(cluster.link(id, other));
-      return h("button", { type: "button", "aria-pressed": String(works), "aria-label": `Link to ${other}`, title: works ? `Cut the link to ${other}` : `Mend the link to ${other}`, onclick: () => toggle(other) }, token(other, works ? "" : "off"));
+      return h("button", { type: "button", "aria-pressed": String(works), "aria-label": `Link to ${other}`, title: works ? `Cut the link to ${other}` : `Restore the link to ${other}`, onclick: () => toggle(other) }, token(other, works ? "" : "off"));
     })),
     h("button", { type: "button", onclick: act(() => (cluster.isUp(id) ? kill(id) : revive(id))) }, cluster.isUp(id) ? "Kill" : cluster.isPaused(id) ? "Resume" : "Revive"),
     cluster.isPaused(id) && h("button", { type: "button", onclick: act(() => kill(id)) }, "Kill"),
     cluster.isUp(id) && h("button", { type: "button", onclick: act(() => cluster.change("POST", `nodes/${id}/pause`)) }, "Pause"),
-    h("button", { type: "button", onclick: act(() => cluster.change("POST", `nodes/${id}/disk`, { delayMillis: slow ? 0 : 100 })) }, slow ? "Mend its disk" : "Slow its disk by 100 ms"),
+    h("button", { type: "button", onclick: act(() => cluster.change("POST", `nodes/${id}/disk`, { delayMillis: slow ? 0 : 100 })) }, slow ? "Restore its disk" : "Slow its disk by 100 ms"),
     h("select", { "aria-label": `Change a link of ${id}`, onchange: (event) => { const [to, fault] = event.target.value.split(": "); act(() => network({ to, ...FAULTS[fault] }))(); } }, h("option", {}, "Change one link"),
       others.map((other) => h("optgroup", { label: `Link to ${other}` }, Object.keys(FAULTS).map((fault) => h("option", {}, `${other}: ${fault}`))))),
-    isBad && h("button", { type: "button", onclick: act(() => network({ to: others })) }, "Mend its links"),
+    isBad && h("button", { type: "button", onclick: act(() => network({ to: others })) }, "Restore its links"),
     !isCut && h("button", { type: "button", onclick: act(() => split([id])) }, "Cut it off"),
     !isBad && h("button", { type: "button", onclick: act(() => network({ to: others, delayMillis: 100 })) }, "Slow its links by 100 ms"),
     !cluster.isLeaving(id) && h("button", { type: "button", onclick: act(() => enter(via === id ? "" : id)) }, via === id ? "Send requests to any node" : "Send my requests here"),

@@ -15,7 +15,7 @@ export function purpose({ kind }, { from, to, what, sent, hint, key, text, lost 
   if (kind === "copy") return `${from} sends the whole partition, ${text}, which ${to} lacked.`;
   if (kind === "handoff") return what === "ack" ? `${from} has stored ${key}, so ${to} can drop its hint.` : `${from} hands over ${key}, which it kept for ${to}.`;
   if (sent?.what === "forward") return `${from} passes the request on, for ${to} to coordinate.`;
-  if (sent?.what === "repair") return `Read repair: ${to} had answered with less than this.`;
+  if (sent?.what === "repair") return `Read repair: ${to} had answered with stale data.`;
   if (what === "read") return `${from} asks for the versions that ${to} holds.`;
   if (what === "write") return hint ? `${to} is asked to keep this for ${hint}.` : `${to} is asked to store this.`;
   if (what === "answer") return lost ? `${from} has answered.` : sent.versions.length ? `${from} holds this.` : `${from} holds nothing of this key.`;

@@ -44,7 +44,7 @@ function doubtful(cluster, key, { n, r }) {
   const waiting = [...new Set([...Object.keys(cluster.waitingFor()), ...cluster.hints().filter((hint) => !cluster.isUp(hint.holder) && isDue(hint)).map(({ target }) => target)])];
   if (waiting.length) return `A read can miss what waits${waiting.length > 1 ? "" : ` for ${waiting[0]}`}.`;
   const isBroken = cluster.faults.length || cluster.ids.some((id) => !cluster.isUp(id));
-  if (isBroken && cluster.ids.length > n) return "Stand-ins can miss the last write.";
+  if (isBroken && cluster.ids.length > n) return "Fallbacks can miss the last write.";
   const holdings = cluster.holdings(key);
   const owners = cluster.primaries(key).filter((id) => !cluster.isUnseen(id));
   const rare = cluster.heads(key).findLast((version) => owners.filter((id) => !holds(holdings[id], version)).length >= r);

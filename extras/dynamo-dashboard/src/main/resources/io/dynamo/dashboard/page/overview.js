@@ -162,9 +162,9 @@ async function poll() {
   try {
     const response = await fetch("api/overview", { signal: AbortSignal.timeout(STALE_MILLIS) });
     if (response.ok) known = { page: await response.json(), at: Date.now() };
-    else failure = `The console answers with status ${response.status}.`;
+    else failure = `The dashboard answers with status ${response.status}.`;
   } catch {
-    failure = "The console does not answer.";
+    failure = "The dashboard does not answer.";
   }
   setTimeout(poll, POLL_MILLIS);
   const nowMillis = known.page.nowMillis + Date.now() - known.at;

@@ -144,7 +144,7 @@ export function createRing(root, cluster, act, player, regions) {
       const [mx, my] = [(from[0] + to[0]) / 2, (from[1] + to[1]) / 2];
       return s("g", { class: `link ${isCut ? "cut" : isBad ? "slow" : ""} ${dead ? "dead" : ""}`, onclick: () => act.cut(a, b) },
         s("line", line), s("line", { ...line, class: "hit" }), isCut && cuts.size <= CROSSES_MAX && s("path", { class: "cross", d: `M${mx - 5} ${my - 5}l10 10m0-10l-10 10` }),
-        s("title", {}, isCut ? `Mend the link ${a}–${b}` : `Cut the link ${a}–${b}`));
+        s("title", {}, isCut ? `Restore the link ${a}–${b}` : `Cut the link ${a}–${b}`));
     }));
     layers.links.replaceChildren(...lines);
   }

@@ -108,7 +108,7 @@ function footnotes(history) {
   const retried = entries.findLast(({ node }) => !node);
   const note = (entry, text) => h("p", { class: "verdict footnote" }, badge(entry), text);
   return [
-    restarted && note(restarted, ` is ${restarted.node} counting anew, as after a restart, so that no number is used twice.`),
+    restarted && note(restarted, ` is ${restarted.node} with a new counter, as after a restart, so that no number is used twice.`),
     retried && note(retried, " is a write that was retried at another node. With a dot of its own, it is stored only once."),
   ].filter(Boolean);
 }

@@ -36,7 +36,7 @@ final class VirtualStorageEngine implements StorageEngine {
         long missing = disk.missingCommits();
         return missing == 0
                 ? Optional.empty()
-                : Optional.of("the storage went back in time: " + missing + " synced changes are missing");
+                : Optional.of("the storage was rolled back: " + missing + " synced changes are missing");
     }
 
     @Override

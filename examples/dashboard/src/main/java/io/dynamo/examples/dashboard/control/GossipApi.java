@@ -60,7 +60,7 @@ final class GossipApi {
         Rumour rumour = new Rumour(NodeIds.format(ring.existing(asked)), "R = " + r, number);
         log.add(
                 EventLog.Kind.NODE,
-                rumour.node() + " changes R to " + r + ", and leaves the news to gossip",
+                rumour.node() + " changes R to " + r + ", and lets gossip spread the change",
                 List.of(rumour.node()));
         watch.news(rumour.news(), number);
         return rumour;

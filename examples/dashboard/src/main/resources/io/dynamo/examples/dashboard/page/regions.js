@@ -21,7 +21,7 @@ export async function createRegions({ cluster, attempt, say }) {
   const isApart = () => crossings() > 0 && cluster.isSplit(nodesIn("eu"));
   const cut = (isCut) => attempt(async () => {
     await cluster.cut(nodesIn("eu"), nodesIn("us"), isCut);
-    if (isApart()) say("The regions are cut apart", `${and(nodesIn("eu"))} in Europe cannot reach ${and(nodesIn("us"))} in America.`);
+    if (isApart()) say("The regions are disconnected", `${and(nodesIn("eu"))} in Europe cannot reach ${and(nodesIn("us"))} in America.`);
     else say("The regions are joined", "Each sends the other the writes that it has missed.");
   });
   const button = h("button", { type: "button", id: "ocean", onclick: () => cut(!isApart()) });
@@ -32,7 +32,7 @@ export async function createRegions({ cluster, attempt, say }) {
     roundTripMillis, nodesIn, isApart, cut,
     zoneOf: (id) => zones[id],
     /** What the top of the page says instead of counting cut links. */
-    cutWords: () => isApart() && cluster.cuts.size === crossings() && "The regions are cut apart",
+    cutWords: () => isApart() && cluster.cuts.size === crossings() && "The regions are disconnected",
     /** A node's place in the circle, from 0 to 1: each region has a half. */
     turn: (id) => (ZONES.indexOf(zones[id]) + (nodesIn(zones[id]).indexOf(id) + 0.5) / nodesIn(zones[id]).length) / 2,
     /** Updates the button, and returns the map. */
@@ -88,9 +88,9 @@ export function regionsTour(ui) {
         if (write.ok) await spread();
       }, (write) => [`Ada has her answer${took(write)}`, `${waited(write)}A trip to the other region and back takes ${regions.roundTripMillis} ms.`]),
 
-      step(() => "Cut the regions apart", () => press(true), () => (regions.isApart()
+      step(() => "Disconnect the regions", () => press(true), () => (regions.isApart()
         ? ["No message crosses the ocean", `A write needs W = ${cluster.config.w} nodes. Which side may go on selling?`]
-        : ["The regions are not cut apart", "The log says why."])),
+        : ["The regions are still connected", "The log says why."])),
 
       step(() => "Ada adds a lamp", () => put(list("book", "lamp"), { after, via: entry("eu") }), (write) =>
         [`Europe goes on: Ada has her answer${took(write)}`, `${waited(write)}Ben has not seen the lamp.`]),

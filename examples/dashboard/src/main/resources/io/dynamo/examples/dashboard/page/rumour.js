@@ -40,7 +40,7 @@ export function createRumours({ cluster, ring, attempt, say, until }) {
     const [node, r] = [firstUp(cluster), nextR(cluster)];
     const news = await follow(async () => {
       await cluster.change("POST", "gossip", { node, r });
-      say(`${node} has changed R to ${r}, and announced it to no one`, "Each second, each node compares notes with a random other one.");
+      say(`${node} has changed R to ${r}, and announced it to no one`, "Each second, each node exchanges its state with a random other node.");
     });
     say(reach(news), growth(news));
     return news;

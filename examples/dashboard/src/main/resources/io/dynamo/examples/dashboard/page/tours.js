@@ -92,7 +92,7 @@ function twoVersions(ui) {
         const { version } = await put(list("photo", "title"));
         after = version ? [version.name] : [];
       }, (_, write) =>
-        [follows(ui, write, "replaces"), "Its *vector clock* records what its writer had read. No clock on the wall was asked."], "panel"),
+        [follows(ui, write, "replaces"), "Its *vector clock* records what its writer had read. No wall clock is involved."], "panel"),
 
       step(() => "First person writes", () => put(list("photo", "title", "frame"), { after, via: at(1) }), (write) =>
         [follows(ui, write, "continues from"),
@@ -130,7 +130,7 @@ function splitCart(ui) {
     name: "A split cart",
     key: "cart_7",
     tab: "versions",
-    title: "The network breaks in two, and both halves go on selling.",
+    title: "A network partition splits the cluster, and both halves keep selling.",
     text: "Two shoppers add to the same cart, one on each side.",
     lacks: needs(cluster, 4),
     steps: [
@@ -229,7 +229,7 @@ function detection(ui) {
       step(() => `Cut ${cluster.ids.at(-1)} off`, async () => { lonely = cluster.ids.at(-1); await ui.split([lonely]); await notice((state) => state !== "up"); }, () =>
         (haveNoticed ? [`The others believe that ${lonely} is down`, `${lonely} believes the same of them. A *failure detector* cannot tell a dead node from a cut link.`] : [`Not all links of ${lonely} seem dead`, TABLE]), "panel"),
 
-      step(() => "Mend the links", async () => { await ui.heal(); await notice((state) => state === "up"); }, () =>
+      step(() => "Restore the links", async () => { await ui.heal(); await notice((state) => state === "up"); }, () =>
         (haveNoticed ? ["They have found each other again", "No one had to tell them. Each asks again by itself, at longer and longer intervals."] : [`Not all links of ${lonely} seem to work`, TABLE]), "panel"),
     ],
   };
