@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
@@ -28,6 +29,9 @@ public final class Snippets {
     private static final Pattern FILE =
             Pattern.compile("<!-- file: ([a-z.-]+) -->\\R```[a-z]+\\R(.*?)\\R```", Pattern.DOTALL);
     private static final Pattern IMPORT = Pattern.compile("(?m)^import [^;]+;$");
+    /** A type that is declared at the left margin, on one line or up to the closing brace at that margin. */
+    private static final Pattern TYPE = Pattern.compile(
+            "(?m)^(?:@\\w+\\s+)*(?:final )?(?:class|record|interface|enum) (?:.*}(?: *//.*)?$|.*\\{$(?s:.*?)^})");
 
     private final Path directory;
     private final TreeSet<String> imports = new TreeSet<>();
@@ -82,9 +86,16 @@ public final class Snippets {
         // A test cannot change the working directory of its process.
         String body = IMPORT.matcher(statements)
                 .replaceAll("")
-                .replace("Path.of(\"", "Path.of(\"" + directory.toString().replace('\\', '/') + "/");
-        String source = String.join("\n", imports) + "\npublic final class " + name
-                + " {\n  public static void run() throws Exception {\n" + body + "\n  }\n}\n";
+                .replace("Path.of(\"", "Path.of(\"" + directory.toString().replace('\\', '/') + "/")
+                .replaceAll("\\bDynamoNode(?=\\.(open|local)\\()", PatientNodes.class.getName());
+        // Types become members: since JDK 24, a static method of a local class cannot instantiate that class.
+        String members = TYPE.matcher(body)
+                .results()
+                .map(found -> "static " + found.group() + "\n")
+                .collect(Collectors.joining());
+        String source = String.join("\n", imports) + "\npublic final class " + name + " {\n" + members
+                + "  public static void run() throws Exception {\n"
+                + TYPE.matcher(body).replaceAll("") + "\n  }\n}\n";
         Path classes = compile(name, source);
         try (URLClassLoader loader = new URLClassLoader(
                 new URL[] {classes.toUri().toURL()}, getClass().getClassLoader())) {

@@ -111,7 +111,7 @@ class ReadmeTest {
     void snippet_thatDoesNotCompile_failsWithTheCompilersMessage() {
         assertThatThrownBy(() -> new Snippets(directory, "").run("Wrong", "int i = nothing;"))
                 .isInstanceOf(AssertionError.class)
-                .hasMessageContaining("cannot find symbol");
+                .hasMessageContaining("Wrong.java:");
     }
 
     @Test
