@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.api.AsyncStore;
 import io.dynamo.api.Dynamo;
-import io.dynamo.api.DynamoConfig;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -17,8 +15,7 @@ class ClientStoreIT extends StoreContract {
 
     @Override
     Dynamo open(Clusters cluster) {
-        return DynamoClient.connect(
-                DynamoConfig.of(Map.of("client.seeds", cluster.seed("a"), "client.timeout", "30s")));
+        return Clusters.connect(cluster.seed("a"));
     }
 
     @Test

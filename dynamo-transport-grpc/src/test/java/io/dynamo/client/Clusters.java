@@ -11,16 +11,26 @@ import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import java.util.Map;
 
-/** Starts clusters of real nodes with gRPC on free ports. */
+/** Starts clusters of real nodes with gRPC on free ports, and clients. Their timeouts suit a cold JVM on a busy machine. */
 record Clusters(LocalCluster cluster, int firstPort) implements AutoCloseable {
 
     static Clusters open(int nodes, String... keysAndValues) {
         int port = FreePorts.inARow(nodes);
-        DynamoConfig config = DynamoConfig.of(Map.of("transport.type", "grpc", "transport.grpc.port", "" + port));
+        DynamoConfig config = DynamoConfig.of(Map.of("transport.type", "grpc", "transport.grpc.port", "" + port))
+                .with("request.timeout", "10s");
         for (int i = 0; i < keysAndValues.length; i += 2) {
             config = config.with(keysAndValues[i], keysAndValues[i + 1]);
         }
         return new Clusters(DynamoNode.local(nodes, config), port);
+    }
+
+    static DynamoConfig clientConfig(String... seeds) {
+        return DynamoConfig.of(Map.of(
+                "client.seeds", String.join(",", seeds), "client.timeout", "30s", "client.connect-timeout", "60s"));
+    }
+
+    static DynamoClient connect(String... seeds) {
+        return DynamoClient.connect(clientConfig(seeds));
     }
 
     int port(String node) {

@@ -1,7 +1,9 @@
 package io.dynamo.client;
 
+import static io.dynamo.testkit.ChildProcess.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
@@ -29,10 +31,8 @@ import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.URI;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -83,8 +83,7 @@ class ConnectIT {
                 .addService(service)
                 .build()
                 .start();
-        DynamoConfig config =
-                DynamoConfig.of(Map.of("client.seeds", "127.0.0.1:" + server.getPort(), "client.timeout", "500ms"));
+        DynamoConfig config = seedAt(server.getPort()).with("client.timeout", "500ms");
         try (DynamoClient client = DynamoClient.connect(config)) {
             assertThat(service.requests).hasValueGreaterThan(3);
             assertThat(client).isNotNull();
@@ -114,13 +113,27 @@ class ConnectIT {
 
     @Test
     void seedThatStaysDown_failsAfterTheTimeout_andErrorDoesNotBlameTls() {
-        DynamoConfig config = seedAt(FreePorts.inARow(1));
+        int port = FreePorts.inARow(1);
+        DynamoConfig config = seedAt(port);
         long startNanos = System.nanoTime();
 
         assertThatThrownBy(() -> DynamoClient.connect(config.with("client.connect-timeout", "700ms")))
-                .hasMessageContainingAll("Connection refused", "client.connect-timeout")
+                .hasMessageContainingAll("127.0.0.1:" + port, "client.connect-timeout")
                 .hasMessageNotContaining("client.tls");
         assertThat(System.nanoTime() - startNanos).isGreaterThan(700_000_000);
+    }
+
+    @Test
+    void seedThatRefusesTheConnection_errorGivesTheReasonOfTheSystem() {
+        int port = FreePorts.inARow(1);
+        // The text depends on the language of the system. Windows appends the call that failed.
+        String reason = catchThrowable(() -> new Socket("127.0.0.1", port).close())
+                .getMessage()
+                .replaceAll(":.*", "");
+
+        assertThatThrownBy(() -> DynamoClient.connectIfRunning(seedAt(port)))
+                .hasMessageContaining(reason)
+                .hasMessageNotContaining("client.tls");
     }
 
     @Test
@@ -129,7 +142,7 @@ class ConnectIT {
         CompletableFuture<DynamoClient> connected;
         try (ServerSocket proxy = new ServerSocket(port, 1, InetAddress.getByName("127.0.0.1"))) {
             connected = CompletableFuture.supplyAsync(
-                    () -> DynamoClient.connect("127.0.0.1:" + port), task -> new Thread(task).start());
+                    () -> Clusters.connect("127.0.0.1:" + port), task -> new Thread(task).start());
             proxy.accept().close();
         }
 
@@ -143,10 +156,10 @@ class ConnectIT {
     void client_ofAClusterThatWasCreatedAnew_isNotHealthy_andDoesNotAdministerTheNewOne() {
         int port = FreePorts.inARow(1);
         DynamoNode lost = nodeAt(port);
-        try (DynamoClient client = DynamoClient.connect("127.0.0.1:" + port)) {
+        try (DynamoClient client = Clusters.connect("127.0.0.1:" + port)) {
             lost.close();
             try (DynamoNode anew = nodeAt(port)) {
-                Awaitility.await().until(() -> !client.health().problem().contains("no node has answered"));
+                patiently("an answer").until(() -> !client.health().problem().contains("no node has answered"));
 
                 assertThat(anew.health().serving()).isTrue();
                 assertThat(client.health()).returns(false, Health::serving).returns(false, Health::live);
@@ -171,7 +184,7 @@ class ConnectIT {
     }
 
     private static DynamoConfig seedAt(int port) {
-        return DynamoConfig.empty().with("client.seeds", "127.0.0.1:" + port);
+        return Clusters.clientConfig("127.0.0.1:" + port);
     }
 
     @Test
@@ -188,7 +201,7 @@ class ConnectIT {
                 throw new AssertionError("the proxy was asked", failure);
             }
         });
-        try (DynamoClient client = DynamoClient.connect(nodes.seed("a"))) {
+        try (DynamoClient client = Clusters.connect(nodes.seed("a"))) {
             client.store("notes", Codec.utf8(), Reconciler.siblings()).put("k", "v", Context.none());
         } finally {
             ProxySelector.setDefault(before);

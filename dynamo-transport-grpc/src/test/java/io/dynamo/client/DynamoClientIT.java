@@ -58,7 +58,7 @@ class DynamoClientIT {
     @BeforeAll
     static void open() {
         nodes = Clusters.open(5, "stores.last.mode", "lww");
-        client = DynamoClient.connect(nodes.seed("a"), nodes.seed("b"));
+        client = Clusters.connect(nodes.seed("a"), nodes.seed("b"));
     }
 
     @AfterAll
@@ -118,7 +118,7 @@ class DynamoClientIT {
 
     @Test
     void clockJump_refusesNoWrite() {
-        try (DynamoClient caller = DynamoClient.connect(nodes.seed("a"))) {
+        try (DynamoClient caller = Clusters.connect(nodes.seed("a"))) {
             Store<String> store = caller.store("clocks", Codec.utf8(), Reconciler.siblings());
             // As if this process had been ten minutes behind when the nodes reported their time.
             for (String node : List.of("a", "b", "c", "d", "e")) {
@@ -173,7 +173,7 @@ class DynamoClientIT {
     @Test
     void concurrentUpdatesOfTwoClients_loseNothing() throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(16);
-        try (DynamoClient second = DynamoClient.connect(nodes.seed("c"))) {
+        try (DynamoClient second = Clusters.connect(nodes.seed("c"))) {
             List<Store<AddWinsCart>> stores = List.of(
                     client.store("carts", CART, AddWinsCart.RECONCILER),
                     second.store("carts", CART, AddWinsCart.RECONCILER));
@@ -207,7 +207,7 @@ class DynamoClientIT {
     void nodeKilledUnderLoad_everyUpdateEnds_andNoAcknowledgedOneIsLost() throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(8);
         try (Clusters three = Clusters.open(3);
-                DynamoClient caller = DynamoClient.connect(three.seed("a"), three.seed("b"), three.seed("c"))) {
+                DynamoClient caller = Clusters.connect(three.seed("a"), three.seed("b"), three.seed("c"))) {
             Store<AddWinsCart> carts = caller.store("carts", CART, AddWinsCart.RECONCILER);
             Set<String> acknowledged = new ConcurrentSkipListSet<>();
             Set<String> notApplied = new ConcurrentSkipListSet<>();

@@ -209,7 +209,7 @@ class GrowingIT {
     @Test
     void client_showsMembersAndPlans_asANodeDoes() {
         try (Clusters four = Clusters.open(4);
-                DynamoClient client = DynamoClient.connect(four.seed("a"))) {
+                DynamoClient client = Clusters.connect(four.seed("a"))) {
             assertThat(client.admin()
                             .plan(MemberChange.leave("d"))
                             .toCompletableFuture()
@@ -233,7 +233,7 @@ class GrowingIT {
     @Test
     void abortedChange_failsForItsCaller() {
         try (Clusters three = Clusters.open(3);
-                DynamoClient client = DynamoClient.connect(three.seed("a"))) {
+                DynamoClient client = Clusters.connect(three.seed("a"))) {
             CompletableFuture<?> replaced =
                     client.admin().change(MemberChange.replace("c", "d")).toCompletableFuture();
             Awaitility.await()
@@ -252,7 +252,7 @@ class GrowingIT {
     @Tag("nightly")
     void change_withoutAMajority_failsAsOnAnEmbeddedNode() {
         try (Clusters three = Clusters.open(3);
-                DynamoClient client = DynamoClient.connect(three.seed("a"))) {
+                DynamoClient client = Clusters.connect(three.seed("a"))) {
             three.cluster().kill("b");
             three.cluster().kill("c");
             assertThat(client.admin().change(MemberChange.remove("c").forced()))
@@ -268,7 +268,7 @@ class GrowingIT {
     @Tag("deep")
     void planOfAJoin_withZoneAndWeight_showsTheNextOwners() {
         try (Clusters three = Clusters.open(3);
-                DynamoClient client = DynamoClient.connect(three.seed("a"))) {
+                DynamoClient client = Clusters.connect(three.seed("a"))) {
             List<Move> planned = client.admin()
                     .plan(MemberChange.join("d", 2, "west"))
                     .toCompletableFuture()
@@ -289,7 +289,7 @@ class GrowingIT {
     @Tag("deep")
     void client_changesTheQuorumOfAStore() {
         try (Clusters three = Clusters.open(3);
-                DynamoClient client = DynamoClient.connect(three.seed("a"))) {
+                DynamoClient client = Clusters.connect(three.seed("a"))) {
             StoreQuorum two = new StoreQuorum("notes", 2, 1, 2);
             writeAll(three.cluster().node("a"), "old");
             assertThat(client.admin().plan(two).toCompletableFuture().join().moves())

@@ -337,6 +337,7 @@ class KeyValueServiceIT {
     }
 
     @Test
+    @Tag("deep")
     void callDeadline_shortensTheTimeout_andNeverExtendsIt() {
         try (Clusters two = Clusters.open(
                 2, "quorum.n", "2", "quorum.w", "2", "request.timeout", "20s", "write-id.retention", "30s")) {

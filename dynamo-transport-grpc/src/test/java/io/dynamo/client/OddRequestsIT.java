@@ -56,7 +56,7 @@ class OddRequestsIT {
             new byte[] {0, 0, 0, 3, -1},
             new byte[70_000]);
 
-    private final Clusters nodes = Clusters.open(3, "cluster.partitions", "4", "request.timeout", "10s");
+    private final Clusters nodes = Clusters.open(3, "cluster.partitions", "4");
     private final ManagedChannel channel = nodes.channel("a");
 
     @AfterEach

@@ -38,6 +38,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The contract of a store, on an embedded node and on a remote client. */
@@ -80,6 +81,7 @@ abstract class StoreContract extends WatchContract {
     }
 
     @Test
+    @Tag("deep")
     void update_retriedWithItsWriteId_countsOnce() throws Exception {
         Option retry = Option.retryOf(unconfirmedUpdate("retried").writeId().orElseThrow());
 
@@ -94,6 +96,7 @@ abstract class StoreContract extends WatchContract {
     }
 
     @Test
+    @Tag("deep")
     void update_retriedWithAnUnknownWriteId_failsAndChangesNothing() throws Exception {
         WriteId id = unconfirmedUpdate("forgotten").writeId().orElseThrow();
 
@@ -257,7 +260,7 @@ abstract class StoreContract extends WatchContract {
 
     @Test
     void explicitQuorum_aboveTheNumberOfMembers_isRefused() {
-        try (Clusters one = Clusters.open(1, "request.timeout", "10s");
+        try (Clusters one = Clusters.open(1);
                 Dynamo alone = open(one)) {
             Store<String> store = alone.store("notes", Codec.utf8(), Reconciler.siblings());
 

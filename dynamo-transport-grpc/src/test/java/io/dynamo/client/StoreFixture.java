@@ -31,7 +31,7 @@ abstract class StoreFixture {
 
     @BeforeAll
     void openCluster() {
-        nodes = Clusters.open(3, "stores.last.mode", "lww", "storage.engine", "held", "request.timeout", "10s");
+        nodes = Clusters.open(3, "stores.last.mode", "lww", "storage.engine", "held");
         dynamo = open(nodes);
     }
 

@@ -24,13 +24,15 @@ import org.junit.jupiter.api.Test;
 
 class CloseTest {
 
+    private static final DynamoConfig PATIENT = DynamoConfig.empty().with("request.timeout", "10s");
+
     private static Store<String> store(DynamoNode node) {
         return node.store("notes", Codec.utf8(), Reconciler.siblings());
     }
 
     @Test
     void close_inACallback_closesTheNode() {
-        DynamoNode node = DynamoNode.open(DynamoConfig.empty().with("node.id", "closing"));
+        DynamoNode node = DynamoNode.open(PATIENT.with("node.id", "closing"));
         Store<String> store = store(node);
 
         endInACallback(store, node::close);
@@ -45,7 +47,7 @@ class CloseTest {
 
     @Test
     void kill_inACallback_freesAddressAndStorage() {
-        try (LocalCluster cluster = DynamoNode.local(3)) {
+        try (LocalCluster cluster = DynamoNode.local(3, PATIENT)) {
             Store<String> store = store(cluster.node("a"));
             store.put("k", "one", Context.none());
 
@@ -58,7 +60,7 @@ class CloseTest {
 
     @Test
     void clusterClose_inACallback_closesAllNodes() {
-        LocalCluster cluster = DynamoNode.local(2);
+        LocalCluster cluster = DynamoNode.local(2, PATIENT);
         DynamoNode b = cluster.node("b");
 
         endInACallback(store(b), cluster::close);
@@ -69,7 +71,7 @@ class CloseTest {
 
     @Test
     void close_byAnInterruptedThread_releasesTheNodeAndKeepsTheFlag() {
-        DynamoNode node = DynamoNode.open(DynamoConfig.empty().with("node.id", "interrupted"));
+        DynamoNode node = DynamoNode.open(PATIENT.with("node.id", "interrupted"));
         store(node).put("k", "one", Context.none());
         Thread.currentThread().interrupt();
 
@@ -83,7 +85,7 @@ class CloseTest {
 
     @Test
     void close_withOperationsInFlight_completesThemAll() {
-        DynamoNode node = DynamoNode.open(DynamoConfig.empty());
+        DynamoNode node = DynamoNode.open(PATIENT);
         Store<String> store = store(node);
         List<CompletableFuture<Optional<String>>> updates = new ArrayList<>();
         for (int i = 0; i < 300; i++) {

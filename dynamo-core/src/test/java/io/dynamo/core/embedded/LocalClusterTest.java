@@ -19,9 +19,11 @@ import org.junit.jupiter.api.Test;
 
 class LocalClusterTest {
 
+    private static final DynamoConfig PATIENT = DynamoConfig.empty().with("request.timeout", "10s");
+
     @Test
     void put_onOneNode_isReadOnAnother() {
-        try (LocalCluster cluster = DynamoNode.local(3)) {
+        try (LocalCluster cluster = DynamoNode.local(3, PATIENT)) {
             Store<String> a = cluster.node("a").store("notes", Codec.utf8(), Reconciler.siblings());
             Store<String> b = cluster.node("B").store("notes", Codec.utf8(), Reconciler.siblings());
 
@@ -39,7 +41,7 @@ class LocalClusterTest {
 
     @Test
     void nodesInMemory_shareTheHeap() {
-        try (LocalCluster cluster = DynamoNode.local(3)) {
+        try (LocalCluster cluster = DynamoNode.local(3, PATIENT)) {
             long all = cluster.nodes().stream()
                     .mapToLong(node -> ((EmbeddedNode) node).storageStats().getOrDefault("bytes.max", 0L))
                     .sum();
@@ -62,8 +64,8 @@ class LocalClusterTest {
 
     @Test
     void contextToken_isValidOnAllNodesOfItsCluster_andInNoOther() {
-        try (LocalCluster one = DynamoNode.local(2);
-                LocalCluster other = DynamoNode.local(1)) {
+        try (LocalCluster one = DynamoNode.local(2, PATIENT);
+                LocalCluster other = DynamoNode.local(1, PATIENT)) {
             Context token =
                     Context.fromToken(notes(one.node("a")).get("k").context().toToken());
 

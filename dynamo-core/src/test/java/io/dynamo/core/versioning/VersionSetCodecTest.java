@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -151,6 +152,7 @@ class VersionSetCodecTest {
     }
 
     @Test
+    @Tag("deep")
     void tenThousandEntries_takeReasonableTime() {
         List<Dot> runs = new ArrayList<>();
         List<Dot> apart = new ArrayList<>();

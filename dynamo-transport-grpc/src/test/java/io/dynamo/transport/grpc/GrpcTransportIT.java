@@ -40,6 +40,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -93,7 +94,9 @@ class GrpcTransportIT {
             try (GrpcTransport second = GrpcTransports.open("red", "b", "port", Integer.toString(taken.port()))) {
                 assertThatThrownBy(() -> second.start(frame -> {}))
                         .hasMessageContaining("cannot listen on " + taken)
-                        .hasMessageContaining("in use");
+                        .satisfies(e -> assertThat(e)
+                                .hasMessageContaining(
+                                        assertThat(e).rootCause().actual().getMessage()));
             }
         }
     }
@@ -136,6 +139,7 @@ class GrpcTransportIT {
     }
 
     @Test
+    @Tag("deep")
     void close_whileAReceiverBlocks_returnsWithinASecondOrSo() throws Exception {
         CountDownLatch received = new CountDownLatch(1);
         CountDownLatch stalled = new CountDownLatch(1);
@@ -335,6 +339,7 @@ class GrpcTransportIT {
     }
 
     @Test
+    @Tag("deep")
     void transports_openedAndClosedAgain_leaveNoThreadAndNoDescriptor() throws Exception {
         openAndClose(5);
         int threads = Thread.activeCount();

@@ -7,6 +7,7 @@ import io.dynamo.spi.PluginConfig;
 import io.dynamo.spi.TransportProvider.Identity;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Creates transports for tests from settings as text. */
 final class GrpcTransports {
@@ -19,7 +20,9 @@ final class GrpcTransports {
 
     /** Returns settings with a free port, unless they name a port. */
     static GrpcSettings settings(String... keysAndValues) {
-        PluginConfig config = config(keysAndValues);
+        // Frames that wait for a connection are dropped after this time, and a cold JVM connects slowly.
+        PluginConfig config = config(Stream.concat(Stream.of("connect-timeout", "10s"), Stream.of(keysAndValues))
+                .toArray(String[]::new));
         GrpcSettings settings = GrpcSettings.read(config);
         assertThat(config.problems()).isEmpty();
         return settings;

@@ -1,5 +1,6 @@
 package io.dynamo.transport.grpc;
 
+import static io.dynamo.testkit.ChildProcess.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -35,7 +36,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 /** Clients that flood a node cost it little, and do not delay its members. */
@@ -85,7 +85,7 @@ class OverloadIT {
                 for (int i = 0; i < CALLS; i++) {
                     var unused = KeyValueGrpc.newFutureStub(client).put(put(false));
                 }
-                Awaitility.await().until(() -> begun.get() + shed.get() == CALLS);
+                patiently("all calls").until(() -> begun.get() + shed.get() == CALLS);
                 assertThat(begun.get()).isLessThan(CALLS / 2);
 
                 assertRefused(client, put(false), Outcome.NOT_APPLIED);
@@ -115,7 +115,7 @@ class OverloadIT {
                             .build()
                             .toByteArray()));
                 }
-                Awaitility.await().until(() -> begun.get() + replies.size() == CALLS);
+                patiently("all calls").until(() -> begun.get() + replies.size() == CALLS);
                 assertThat(begun.get()).isLessThan(CALLS / 2);
 
                 // The second is read only after a pause.
@@ -126,7 +126,7 @@ class OverloadIT {
                             .setPut(put(false))
                             .build()
                             .toByteArray()));
-                    Awaitility.await().until(() -> begun.get() + replies.size() == expected);
+                    patiently("all calls").until(() -> begun.get() + replies.size() == expected);
                 }
                 assertThat(ErrorMapper.fromProto(Reply.parseFrom(replies.take()).getFailure()))
                         .hasMessageStartingWith("RESOURCE_EXHAUSTED");

@@ -52,6 +52,7 @@ class SilentLinkIT {
     }
 
     @Test
+    @Tag("deep")
     void peerThatNeverResponds_timesOut() throws Exception {
         Traffic traffic = new Traffic();
         try (GrpcTransport to = GrpcTransports.open("red", "b");

@@ -15,10 +15,14 @@ import picocli.CommandLine.Help;
 /** Runs a cluster on gRPC in this JVM, and the command line against its first node. */
 record CommandLineCluster(LocalCluster nodes, String seed) implements AutoCloseable {
 
+    private static final String CLIENT_TIMEOUT = "dynamo.client.timeout";
+
     /** The exit code and output of a command. */
     record Run(int exitCode, String out, String err) {}
 
     static CommandLineCluster open(int nodes, DynamoConfig config) {
+        // The default is too short for a cold JVM on a busy machine.
+        System.setProperty(CLIENT_TIMEOUT, "10s");
         int port = FreePorts.inARow(nodes);
         return new CommandLineCluster(DynamoNode.local(nodes, onGrpc(config, port)), "127.0.0.1:" + port);
     }
@@ -31,7 +35,7 @@ record CommandLineCluster(LocalCluster nodes, String seed) implements AutoClosea
         return config.with("transport.type", "grpc")
                 .with("transport.grpc.port", port)
                 .with("cluster.partitions", 16)
-                .with("request.timeout", "5s");
+                .with("request.timeout", "10s");
     }
 
     Run run(String line) {
@@ -54,11 +58,16 @@ record CommandLineCluster(LocalCluster nodes, String seed) implements AutoClosea
                 .setColorScheme(Help.defaultColorScheme(Help.Ansi.OFF))
                 .setErr(new PrintWriter(err))
                 .execute(args);
-        return new Run(exitCode, out.toString(StandardCharsets.UTF_8), err.toString());
+        return new Run(exitCode, withLineFeeds(out.toString(StandardCharsets.UTF_8)), withLineFeeds(err.toString()));
+    }
+
+    private static String withLineFeeds(String text) {
+        return text.replace(System.lineSeparator(), "\n");
     }
 
     @Override
     public void close() {
+        System.clearProperty(CLIENT_TIMEOUT);
         nodes.close();
     }
 }

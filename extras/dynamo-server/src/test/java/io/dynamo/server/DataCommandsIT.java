@@ -69,7 +69,8 @@ class DataCommandsIT {
 
     @Test
     void drop_needsForce_freesTheSpace_andLetsARunningClientDefineTheStoreAnew() {
-        try (DynamoClient client = DynamoClient.connect(cluster.seed())) {
+        try (DynamoClient client = DynamoClient.connect(
+                DynamoConfig.empty().with("client.seeds", cluster.seed()).with("client.timeout", "10s"))) {
             Store<String> old = client.store("copy", Codec.utf8(), Reconciler.siblings());
             old.put("k", "x".repeat(500_000), Context.none());
             long bytes = ((EmbeddedNode) node).storageStats().get("bytes");

@@ -130,6 +130,7 @@ class MonitoringServerTest {
     @ParameterizedTest
     @ValueSource(strings = {"GET /hea", "POST /health/live HTTP/1.1\r\nContent-Length: 9\r\n\r\n"})
     @Timeout(9) // After ten seconds the JDK ends such requests itself.
+    @Tag("deep")
     void unfinishedRequests_takeFewThreads_andProbesAreAnswered(String start) throws IOException {
         int before = Thread.activeCount();
         List<Socket> stalled = new ArrayList<>();

@@ -31,8 +31,8 @@ class DynamoAutoConfigurationTest {
             new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(DynamoAutoConfiguration.class));
 
     @Test
-    void noProperties_giveOneNode_withMetrics_thatClosesWithTheApplication() {
-        application.run(context -> {
+    void noClusterProperties_giveOneNode_withMetrics_thatClosesWithTheApplication() {
+        application.withPropertyValues("dynamo.request.timeout=10s").run(context -> {
             Store<String> names = names(context.getBean(DynamoNode.class));
             MeterRegistry meters = meters(context);
             names.put("alice", "Alice");
@@ -52,9 +52,12 @@ class DynamoAutoConfigurationTest {
     void client_ofANodeOverGrpc_isUpUntilTheNodeStops() {
         int port = FreePorts.inARow(1);
         application
-                .withPropertyValues("dynamo.transport.type=grpc", "dynamo.transport.grpc.port=" + port)
+                .withPropertyValues(
+                        "dynamo.transport.type=grpc",
+                        "dynamo.transport.grpc.port=" + port,
+                        "dynamo.request.timeout=10s")
                 .run(node -> application
-                        .withPropertyValues("dynamo.client.seeds[0]=127.0.0.1:" + port)
+                        .withPropertyValues("dynamo.client.seeds[0]=127.0.0.1:" + port, "dynamo.client.timeout=10s")
                         .run(client -> {
                             names(client.getBean(DynamoClient.class)).put("alice", "Alice");
                             assertThat(names(node.getBean(DynamoNode.class))

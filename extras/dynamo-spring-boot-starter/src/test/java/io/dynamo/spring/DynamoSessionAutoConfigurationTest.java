@@ -33,6 +33,7 @@ class DynamoSessionAutoConfigurationTest {
     void properties_chooseStoreTimeoutAndClasses() {
         application
                 .withPropertyValues(
+                        "dynamo.request.timeout=10s",
                         "spring.session.timeout=5m",
                         "dynamo.httpSession.store=logins",
                         "dynamo.http-session.allowed-classes[0]=org.acme.**",

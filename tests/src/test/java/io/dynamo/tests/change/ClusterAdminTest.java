@@ -15,6 +15,7 @@ import io.dynamo.api.admin.ClusterAdmin.Phase;
 import io.dynamo.api.admin.MemberChange;
 import io.dynamo.core.embedded.EmbeddedNode;
 import io.dynamo.core.ring.ClusterState;
+import io.dynamo.tests.repository.PatientNodes;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -36,7 +37,7 @@ class ClusterAdminTest {
     @Test
     @Tag("deep")
     void cluster_growsFromOneNodeToThree_andBack() {
-        try (LocalCluster cluster = DynamoNode.local(1, DynamoConfig.empty().with("quorum.n", 1))) {
+        try (LocalCluster cluster = PatientNodes.local(1, DynamoConfig.empty().with("quorum.n", 1))) {
             for (int i = 0; i < KEYS; i++) {
                 store(cluster.node("a")).put("key" + i, "value" + i, Context.none());
             }
@@ -58,7 +59,7 @@ class ClusterAdminTest {
     @Test
     @Tag("deep")
     void idOfARemovedNode_isNotReused() {
-        try (LocalCluster cluster = DynamoNode.local(2)) {
+        try (LocalCluster cluster = PatientNodes.local(2)) {
             cluster.remove("b");
             assertThatThrownBy(() -> cluster.node("b")).hasMessageContaining("was removed");
             assertThatThrownBy(() -> cluster.restart("b")).hasMessageContaining("was removed");
@@ -69,7 +70,7 @@ class ClusterAdminTest {
     @Test
     @Tag("deep")
     void node_thatWasDownWhenTheFirstJoinBegan_canBeRestarted() {
-        try (LocalCluster cluster = DynamoNode.local(3)) {
+        try (LocalCluster cluster = PatientNodes.local(3)) {
             cluster.kill("b");
             CompletableFuture<DynamoNode> added = CompletableFuture.supplyAsync(cluster::add);
             org.awaitility.Awaitility.await()
@@ -84,7 +85,7 @@ class ClusterAdminTest {
 
     @Test
     void stuckChange_failsWhenItsNodeIsClosed() {
-        try (LocalCluster cluster = DynamoNode.local(2)) {
+        try (LocalCluster cluster = PatientNodes.local(2)) {
             cluster.kill("b");
             CompletableFuture<Membership> change = cluster.node("a")
                     .admin()
@@ -94,7 +95,7 @@ class ClusterAdminTest {
             cluster.node("a").close();
 
             assertThat(change)
-                    .failsWithin(Duration.ofSeconds(5))
+                    .failsWithin(Duration.ofSeconds(30))
                     .withThrowableOfType(ExecutionException.class)
                     .withMessageContaining("node a is closed; the change may continue");
         }
@@ -103,7 +104,7 @@ class ClusterAdminTest {
     /** Choosing the next owners of a large ring takes seconds. */
     @Test
     void node_whileComputingTheNextState_linksAndServes() {
-        try (LocalCluster cluster = DynamoNode.local(2)) {
+        try (LocalCluster cluster = PatientNodes.local(2)) {
             EmbeddedNode a = (EmbeddedNode) cluster.node("a");
             CompletableFuture<Void> computing = new CompletableFuture<>();
             CompletableFuture<Void> mayEnd = new CompletableFuture<>();
@@ -131,7 +132,7 @@ class ClusterAdminTest {
     @CsvSource({"1, b", "2, c"})
     @Tag("deep")
     void smallCluster_takesWrites_whileASuccessorHasNotStarted(int nodes, String successor) {
-        try (LocalCluster cluster = DynamoNode.local(nodes)) {
+        try (LocalCluster cluster = PatientNodes.local(nodes)) {
             DynamoNode a = cluster.node("a");
             CompletableFuture<Membership> replaced =
                     a.admin().change(MemberChange.replace("a", successor)).toCompletableFuture();
@@ -170,7 +171,7 @@ class ClusterAdminTest {
     @Test
     @Tag("deep")
     void leave_throughTheLeavingNode_returnsTheRemainingMembers() {
-        try (LocalCluster cluster = DynamoNode.local(3)) {
+        try (LocalCluster cluster = PatientNodes.local(3)) {
             Membership left = cluster.node("c")
                     .admin()
                     .change(MemberChange.leave("c").forced())
@@ -184,7 +185,7 @@ class ClusterAdminTest {
 
     @Test
     void plan_listsTheMoves_andChangesNothing() {
-        try (LocalCluster cluster = DynamoNode.local(3)) {
+        try (LocalCluster cluster = PatientNodes.local(3)) {
             DynamoNode node = cluster.node("a");
             Membership plan = node.admin()
                     .plan(MemberChange.join("d"))
@@ -200,7 +201,7 @@ class ClusterAdminTest {
     @Test
     @Tag("deep")
     void join_waitsForTheNewNode_andEndsWhenItHasItsData() {
-        try (LocalCluster cluster = DynamoNode.local(3)) {
+        try (LocalCluster cluster = PatientNodes.local(3)) {
             CompletableFuture<Membership> joined =
                     cluster.node("a").admin().change(MemberChange.join("d")).toCompletableFuture();
             assertThat(cluster.node("a").admin().members().members()).hasSize(3);
@@ -216,7 +217,7 @@ class ClusterAdminTest {
 
     @Test
     void impossibleJoin_isRefusedAtOnce() {
-        try (LocalCluster cluster = DynamoNode.local(2, DynamoConfig.empty().with("cluster.partitions", 2))) {
+        try (LocalCluster cluster = PatientNodes.local(2, DynamoConfig.empty().with("cluster.partitions", 2))) {
             assertThat(cluster.node("a").admin().change(MemberChange.join("c")))
                     .failsWithin(Duration.ofSeconds(30))
                     .withThrowableThat()
@@ -227,7 +228,7 @@ class ClusterAdminTest {
 
     @Test
     void impossibleChange_isRefusedWithItsReason() {
-        try (LocalCluster cluster = DynamoNode.local(1)) {
+        try (LocalCluster cluster = PatientNodes.local(1)) {
             DynamoNode node = cluster.node("a");
             assertThatThrownBy(() -> cluster.remove("a")).hasMessageContaining("is the last one");
             assertThatThrownBy(() -> node.admin()

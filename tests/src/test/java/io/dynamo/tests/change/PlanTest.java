@@ -19,6 +19,7 @@ import io.dynamo.api.admin.MemberChange;
 import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.api.inspect.NodeInspector;
 import io.dynamo.core.embedded.EmbeddedNode;
+import io.dynamo.tests.repository.PatientNodes;
 import io.dynamo.tests.scripted.TestCluster;
 import java.time.Duration;
 import java.util.List;
@@ -63,7 +64,7 @@ class PlanTest {
     @Tag("deep")
     void keyCounts_matchWhatTheNewNodeGets_forAnyN() {
         DynamoConfig config = FEW_PARTITIONS.with("stores.wide.n", 5).with("stores.narrow.n", 2);
-        try (LocalCluster cluster = DynamoNode.local(6, config)) {
+        try (LocalCluster cluster = PatientNodes.local(6, config)) {
             write(cluster, "notes", 3, 300, 10);
             write(cluster, "wide", 5, 500, 10);
             write(cluster, "narrow", 2, 200, 10);
@@ -83,7 +84,7 @@ class PlanTest {
 
     @Test
     void eachPartition_hasItsOwnSize_evenIfPlannedOnANonOwner() {
-        try (LocalCluster cluster = DynamoNode.local(5, FEW_PARTITIONS)) {
+        try (LocalCluster cluster = PatientNodes.local(5, FEW_PARTITIONS)) {
             String key = IntStream.range(0, 100)
                     .mapToObj(i -> "key" + i)
                     .filter(one -> NodeInspector.of(cluster.node("a"))
@@ -117,7 +118,7 @@ class PlanTest {
     @Test
     @Tag("deep")
     void partitionsOfADeadMember_areCountedByTheirOtherOwners() {
-        try (LocalCluster cluster = DynamoNode.local(4, FEW_PARTITIONS)) {
+        try (LocalCluster cluster = PatientNodes.local(4, FEW_PARTITIONS)) {
             write(cluster, "notes", 3, 300, 10);
             cluster.kill("d");
 
@@ -130,7 +131,7 @@ class PlanTest {
     @Test
     void leave_thatWouldFillTheOthers_saysSo() {
         try (LocalCluster cluster =
-                DynamoNode.local(2, FEW_PARTITIONS.with("quorum.n", 1).with("storage.memory.max-bytes", "1MiB"))) {
+                PatientNodes.local(2, FEW_PARTITIONS.with("quorum.n", 1).with("storage.memory.max-bytes", "1MiB"))) {
             Supplier<List<String>> consequences = () -> cluster.node("a")
                     .admin()
                     .plan(MemberChange.leave("b"))
@@ -148,7 +149,7 @@ class PlanTest {
     @Test
     void largerN_thatWouldFillTheMembers_isRefused() {
         try (LocalCluster cluster =
-                DynamoNode.local(2, FEW_PARTITIONS.with("quorum.n", 1).with("storage.memory.max-bytes", "1MiB"))) {
+                PatientNodes.local(2, FEW_PARTITIONS.with("quorum.n", 1).with("storage.memory.max-bytes", "1MiB"))) {
             ClusterAdmin admin = cluster.node("a").admin();
             StoreQuorum two = new StoreQuorum("notes", 2, 1, 1);
             write(cluster, "notes", 1, 110, 10_000);
@@ -165,7 +166,7 @@ class PlanTest {
     @Test
     @Tag("deep")
     void partitionsWithoutALiveOwner_getTheMeanSize() {
-        try (LocalCluster cluster = DynamoNode.local(3, FEW_PARTITIONS.with("stores.notes.n", 1))) {
+        try (LocalCluster cluster = PatientNodes.local(3, FEW_PARTITIONS.with("stores.notes.n", 1))) {
             write(cluster, "notes", 1, 800, 10);
             cluster.kill("c");
 
@@ -178,7 +179,7 @@ class PlanTest {
 
     @Test
     void largeValuesAtTheFirstKeys_doNotSkewTheEstimate() {
-        try (LocalCluster cluster = DynamoNode.local(1, DynamoConfig.empty().with("cluster.partitions", 2))) {
+        try (LocalCluster cluster = PatientNodes.local(1, DynamoConfig.empty().with("cluster.partitions", 2))) {
             write(cluster, "notes", 1, 6_000, 100);
             var notes = cluster.node("a").store("notes", Codec.utf8(), Reconciler.siblings());
             for (int i = 0; i < 600; i++) {
@@ -216,7 +217,7 @@ class PlanTest {
     @Tag("deep")
     void largePartition_isEstimated() {
         int keys = 24_000;
-        try (LocalCluster cluster = DynamoNode.local(1, DynamoConfig.empty().with("cluster.partitions", 2))) {
+        try (LocalCluster cluster = PatientNodes.local(1, DynamoConfig.empty().with("cluster.partitions", 2))) {
             write(cluster, "notes", 1, keys, 2_000);
 
             assertThat(plan(cluster, MemberChange.join("b"))).hasSize(2).allSatisfy(move -> {

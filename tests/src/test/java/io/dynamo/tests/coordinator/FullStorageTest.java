@@ -8,7 +8,6 @@ import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoException;
-import io.dynamo.api.DynamoNode;
 import io.dynamo.api.LocalCluster;
 import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
@@ -16,6 +15,7 @@ import io.dynamo.api.Reconciler;
 import io.dynamo.api.StorageFailedException;
 import io.dynamo.api.Store;
 import io.dynamo.api.WriteResult;
+import io.dynamo.tests.repository.PatientNodes;
 import io.dynamo.tests.scripted.TestCluster;
 import java.time.Duration;
 import java.util.List;
@@ -30,7 +30,7 @@ class FullStorageTest {
     @CsvSource({"1, 20", "1, 100", "3, 20", "3, 100"})
     void fullMemory_acceptsDeletesAndSmallerValues(int nodes, int size) {
         try (LocalCluster cluster =
-                DynamoNode.local(nodes, DynamoConfig.empty().with("storage.memory.max-bytes", "256KiB"))) {
+                PatientNodes.local(nodes, DynamoConfig.empty().with("storage.memory.max-bytes", "256KiB"))) {
             Store<String> store = cluster.node("a").store("t", Codec.utf8(), Reconciler.siblings());
             int stored = fill(store, size);
 
@@ -62,7 +62,7 @@ class FullStorageTest {
     @Test
     void fullMemory_lastWriteWins_acceptsSmallerBlindPuts() {
         DynamoConfig config = DynamoConfig.empty().with("storage.memory.max-bytes", "256KiB");
-        try (LocalCluster cluster = DynamoNode.local(1, config)) {
+        try (LocalCluster cluster = PatientNodes.local(1, config)) {
             Store<String> store = cluster.node("a").store("t", Codec.utf8(), Reconciler.lastWriteWins());
             fill(store, 100);
 

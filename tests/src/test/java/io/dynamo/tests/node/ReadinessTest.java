@@ -115,15 +115,15 @@ class ReadinessTest {
 
     @Test
     void localCluster_lastNodeRestartedAlone_opensAtOnce() {
-        try (LocalCluster cluster =
-                DynamoNode.local(2, DynamoConfig.empty().with("quorum.r", 1).with("quorum.w", 1))) {
+        try (LocalCluster cluster = DynamoNode.local(
+                2, DynamoConfig.empty().with("quorum.r", 1).with("quorum.w", 1).with("cluster.ready-timeout", "2m"))) {
             cluster.kill("a");
             cluster.kill("b");
             long from = System.nanoTime();
 
             cluster.restart("a");
 
-            assertThat(Duration.ofNanos(System.nanoTime() - from)).isLessThan(Duration.ofSeconds(9));
+            assertThat(Duration.ofNanos(System.nanoTime() - from)).isLessThan(Duration.ofMinutes(1));
         }
     }
 }

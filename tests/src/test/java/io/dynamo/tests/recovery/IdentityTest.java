@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoException;
-import io.dynamo.api.DynamoNode;
 import io.dynamo.api.LocalCluster;
 import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
@@ -19,6 +18,7 @@ import io.dynamo.spi.Durability;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageException;
 import io.dynamo.spi.WriteBatch;
+import io.dynamo.tests.repository.PatientNodes;
 import io.dynamo.tests.scripted.TestCluster;
 import io.dynamo.tests.scripted.TestEngine;
 import io.dynamo.tests.scripted.TestNetwork.Sent;
@@ -326,8 +326,8 @@ class IdentityTest {
 
     @Test
     void twoClustersInOneJvm_doNotMeet() {
-        try (LocalCluster one = DynamoNode.local(2);
-                LocalCluster two = DynamoNode.local(2, DynamoConfig.empty().with("cluster.partitions", 64))) {
+        try (LocalCluster one = PatientNodes.local(2);
+                LocalCluster two = PatientNodes.local(2, DynamoConfig.empty().with("cluster.partitions", 64))) {
             Store<String> inOne = one.node("a").store("notes", TestCluster.TEXT, Reconciler.siblings());
             Store<String> inTwo = two.node("b").store("notes", TestCluster.TEXT, Reconciler.siblings());
 

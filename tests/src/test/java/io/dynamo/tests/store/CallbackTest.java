@@ -5,14 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.api.AsyncStore;
 import io.dynamo.api.Context;
-import io.dynamo.api.DynamoNode;
 import io.dynamo.api.LocalCluster;
+import io.dynamo.api.Option;
 import io.dynamo.api.OverloadedException;
 import io.dynamo.api.QuorumException;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.internal.CallbackThreads;
+import io.dynamo.tests.repository.PatientNodes;
 import io.dynamo.tests.scripted.TestCluster;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -47,7 +49,7 @@ class CallbackTest {
 
     @Test
     void callbacks_getTheExceptionOfTheBlockingCall() {
-        try (LocalCluster cluster = DynamoNode.local(3)) {
+        try (LocalCluster cluster = PatientNodes.local(3)) {
             Store<String> store = store(cluster);
             cluster.kill("b");
             cluster.kill("c");
@@ -64,7 +66,7 @@ class CallbackTest {
     @ParameterizedTest
     @ValueSource(ints = {20, 500})
     void callbacks_thatJoinAnotherOperation_allComplete(int callbacks) {
-        try (LocalCluster cluster = DynamoNode.local(1)) {
+        try (LocalCluster cluster = PatientNodes.local(1)) {
             Store<String> store = store(cluster);
             List<CompletableFuture<String>> all = new ArrayList<>();
             for (int i = 0; i < callbacks; i++) {
@@ -80,7 +82,7 @@ class CallbackTest {
     @Test
     @Tag("deep")
     void moreWaitingCallbacksThanThreads_failWithAdvice_andNoneHangs() {
-        try (LocalCluster cluster = DynamoNode.local(1)) {
+        try (LocalCluster cluster = PatientNodes.local(1)) {
             Store<String> store = store(cluster);
             List<CompletableFuture<String>> all = new ArrayList<>();
             for (int i = 0; i < 2 * CallbackThreads.EXTRA_MAX; i++) {
@@ -102,7 +104,7 @@ class CallbackTest {
 
     @Test
     void slowUpdateFunctions_blockNoOtherOperation() {
-        try (LocalCluster cluster = DynamoNode.local(1)) {
+        try (LocalCluster cluster = PatientNodes.local(1)) {
             Store<String> store = store(cluster);
             CountDownLatch end = new CountDownLatch(1);
             List<CompletableFuture<Optional<String>>> slow = new ArrayList<>();
@@ -130,7 +132,7 @@ class CallbackTest {
 
     @Test
     void blockingCalls_workInCallbacks() {
-        try (LocalCluster cluster = DynamoNode.local(1)) {
+        try (LocalCluster cluster = PatientNodes.local(1)) {
             Store<String> store = store(cluster);
 
             assertThat(store.async()
@@ -143,11 +145,14 @@ class CallbackTest {
 
     @Test
     void updateOfTheSameKey_inItsOwnFunction_endsAfterTheTimeout() {
-        try (LocalCluster cluster = DynamoNode.local(1)) {
+        try (LocalCluster cluster = PatientNodes.local(1)) {
             Store<String> store = store(cluster);
 
             assertThatThrownBy(() -> store.async()
-                            .update("k", old -> store.update("k", same -> Optional.of("x")))
+                            .update(
+                                    "k",
+                                    old -> store.update(
+                                            "k", same -> Optional.of("x"), Option.timeout(Duration.ofMillis(100))))
                             .toCompletableFuture()
                             .join())
                     .hasRootCauseInstanceOf(OverloadedException.class);

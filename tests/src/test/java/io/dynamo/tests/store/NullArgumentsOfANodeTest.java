@@ -16,6 +16,7 @@ import io.dynamo.api.inspect.EventSubscription;
 import io.dynamo.api.inspect.Inspectable;
 import io.dynamo.core.admin.StagingInspector;
 import io.dynamo.testkit.contract.NullArguments;
+import io.dynamo.tests.repository.PatientNodes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -44,7 +45,7 @@ class NullArgumentsOfANodeTest {
 
     @Test
     void allMethods_refuseNull_withTheParametersName() {
-        try (LocalCluster cluster = DynamoNode.local(1)) {
+        try (LocalCluster cluster = PatientNodes.local(1)) {
             DynamoNode node = cluster.nodes().get(0);
             Store<String> store = node.store("notes", Codec.utf8(), Reconciler.siblings());
             List<String> wrong = new ArrayList<>();
@@ -64,7 +65,7 @@ class NullArgumentsOfANodeTest {
     @Test
     @SuppressWarnings("NullAway") // null is the case under test
     void putOfNull_deletesNothing() {
-        try (LocalCluster cluster = DynamoNode.local(1)) {
+        try (LocalCluster cluster = PatientNodes.local(1)) {
             Store<String> store = cluster.nodes().get(0).store("notes", Codec.utf8(), Reconciler.siblings());
             Context seen = store.put("k", "v", Context.none()).context();
 

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
-import io.dynamo.api.DynamoNode;
 import io.dynamo.api.LocalCluster;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.api.ValueException;
+import io.dynamo.tests.repository.PatientNodes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -45,7 +45,7 @@ class UnreadableValueTest {
 
     private static void check(Consumer<Store<String>> read, int siblings) {
         for (boolean isDelete : new boolean[] {false, true}) {
-            try (LocalCluster cluster = DynamoNode.local(1)) {
+            try (LocalCluster cluster = PatientNodes.local(1)) {
                 Store<String> store = cluster.nodes().get(0).store("notes", STRICT, FAILING);
                 for (int i = 0; i < siblings; i++) {
                     store.put("k", siblings == 1 ? BAD : "sibling", Context.none());
@@ -82,7 +82,7 @@ class UnreadableValueTest {
                         return isCodec ? UnreadableValueTest.<String, RuntimeException>fail(thrown) : "sibling";
                     }
                 };
-                try (LocalCluster cluster = DynamoNode.local(1)) {
+                try (LocalCluster cluster = PatientNodes.local(1)) {
                     Store<String> store = cluster.node("a")
                             .store(
                                     "notes",

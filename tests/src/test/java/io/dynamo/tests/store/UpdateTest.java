@@ -21,6 +21,7 @@ import io.dynamo.api.cart.AddWinsCart;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
 import io.dynamo.internal.WriteWindow;
+import io.dynamo.tests.repository.PatientNodes;
 import io.dynamo.tests.scripted.TestCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -395,10 +396,13 @@ class UpdateTest {
 
     @Test
     void update_insideItsOwnChange_endsInsteadOfWaitingForItself() {
-        try (LocalCluster cluster = DynamoNode.local(1, DynamoConfig.empty().with("request.timeout", "200ms"))) {
+        try (LocalCluster cluster = PatientNodes.local(1)) {
             Store<String> store = cluster.node("a").store("notes", Codec.utf8(), Reconciler.siblings());
 
-            assertThatThrownBy(() -> store.update("k", old -> store.update("k", inner -> Optional.of("inner"))))
+            assertThatThrownBy(() -> store.update(
+                            "k",
+                            old -> store.update(
+                                    "k", inner -> Optional.of("inner"), Option.timeout(Duration.ofMillis(100)))))
                     .isInstanceOf(OverloadedException.class)
                     .hasMessageContaining("update notes/k");
             assertThat(store.update("k", old -> Optional.of("next"))).contains("next");

@@ -8,6 +8,7 @@ import io.dynamo.api.DynamoNode;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.api.Watch;
+import io.dynamo.tests.repository.PatientNodes;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class WatchListenerTest {
     private static final Duration SOON = Duration.ofSeconds(30);
 
-    private final DynamoNode node = DynamoNode.open(DynamoConfig.empty());
+    private final DynamoNode node = PatientNodes.open(DynamoConfig.empty());
     private final Store<String> store = node.store("notes", Codec.utf8(), Reconciler.siblings());
     private final CompletableFuture<Void> released = new CompletableFuture<>();
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoException;
-import io.dynamo.api.DynamoNode;
 import io.dynamo.api.LocalCluster;
 import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
@@ -21,6 +20,7 @@ import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
 import io.dynamo.spi.Durability;
 import io.dynamo.spi.KeySpace;
+import io.dynamo.tests.repository.PatientNodes;
 import io.dynamo.tests.scripted.TestCluster;
 import io.dynamo.tests.scripted.TestEngine;
 import io.dynamo.tests.scripted.TestNetwork;
@@ -151,7 +151,7 @@ class MintingTest {
 
     @Test
     void restartedNodeOfALocalCluster_neverReusesAnActor() {
-        try (LocalCluster cluster = DynamoNode.local(1)) {
+        try (LocalCluster cluster = PatientNodes.local(1)) {
             Store<String> before = cluster.node("a").store("notes", TestCluster.TEXT, Reconciler.siblings());
             WriteResult first = before.put("k", "one", Context.none());
             cluster.kill("a");

@@ -3,6 +3,7 @@ package io.dynamo.examples.dashboard;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.dynamo.api.DynamoConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -20,6 +21,9 @@ import tools.jackson.databind.ObjectMapper;
 
 /** Calls the HTTP API. */
 final class ApiClient {
+
+    /** Settings for nodes in a cold JVM on a busy machine. */
+    static final DynamoConfig PATIENT = DynamoConfig.empty().with("request.timeout", "10s");
 
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final HttpClient HTTP =

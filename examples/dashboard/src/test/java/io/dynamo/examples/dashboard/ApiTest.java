@@ -35,7 +35,7 @@ class ApiTest {
     @BeforeAll
     static void start() {
         // Otherwise anti-entropy could repair a difference before a test has seen it.
-        DynamoConfig config = DynamoConfig.empty().with("anti-entropy.interval", "5m");
+        DynamoConfig config = ApiClient.PATIENT.with("anti-entropy.interval", "5m");
         server = DashboardServer.start(InProcessCluster.open(5, "memory", config), 0);
         api = new ApiClient(server.port());
     }
@@ -141,6 +141,7 @@ class ApiTest {
 
     /** The nodes share a clock, so a trace shows the true time of each direction. */
     @Test
+    @Tag("deep")
     void oneWayDelay_appearsInThatDirectionOfTheTrace() {
         List<String> list = api.get("/api/ring/key/parcel").texts("/preferenceList");
         String slow = list.get(1);
@@ -160,6 +161,7 @@ class ApiTest {
 
     /** The forwarding node's own trace only estimates what the coordinator did. */
     @Test
+    @Tag("deep")
     void forwardedWrite_overASlowLink_showsTheDelayInItsTrace() {
         List<String> list = api.get("/api/ring/key/letter").texts("/preferenceList");
         String outsider = list.get(4);

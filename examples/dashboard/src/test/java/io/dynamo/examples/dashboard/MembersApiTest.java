@@ -21,8 +21,7 @@ class MembersApiTest {
     @Test
     @Tag("deep")
     void nodeJoins_anotherLeaves_andADeadOneIsRemoved_losingNoKey() {
-        try (DashboardServer server =
-                DashboardServer.start(InProcessCluster.open(5, "memory", DynamoConfig.empty()), 0)) {
+        try (DashboardServer server = DashboardServer.start(InProcessCluster.open(5, "memory", ApiClient.PATIENT), 0)) {
             growsAndShrinks(new ApiClient(server.port()));
         }
     }
@@ -31,8 +30,7 @@ class MembersApiTest {
     @Test
     @Tag("deep")
     void reads_whileTheirNodeLeaves_areAnswered() {
-        try (DashboardServer server =
-                DashboardServer.start(InProcessCluster.open(4, "memory", DynamoConfig.empty()), 0)) {
+        try (DashboardServer server = DashboardServer.start(InProcessCluster.open(4, "memory", ApiClient.PATIENT), 0)) {
             readsWhileTheFirstNodeLeaves(new ApiClient(server.port()));
         }
     }
@@ -53,7 +51,7 @@ class MembersApiTest {
 
     @Test
     void plan_countsTheCopiesOfTheShownStoreOnly() {
-        DynamoConfig config = DynamoConfig.empty().with("stores.data.n", 1).with("stores.other.n", 5);
+        DynamoConfig config = ApiClient.PATIENT.with("stores.data.n", 1).with("stores.other.n", 5);
         try (DashboardServer server = DashboardServer.start(InProcessCluster.open(5, "memory", config), 0)) {
             Answer plan = new ApiClient(server.port()).get("/api/nodes/plan");
 

@@ -2,7 +2,6 @@ package io.dynamo.examples.dashboard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dynamo.api.DynamoConfig;
 import io.dynamo.examples.dashboard.ApiClient.Answer;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -17,7 +16,7 @@ class VersionsApiTest {
 
     @BeforeAll
     static void start() {
-        server = DashboardServer.start(InProcessCluster.open(3, "memory", DynamoConfig.empty()), 0);
+        server = DashboardServer.start(InProcessCluster.open(3, "memory", ApiClient.PATIENT), 0);
         api = new ApiClient(server.port());
     }
 

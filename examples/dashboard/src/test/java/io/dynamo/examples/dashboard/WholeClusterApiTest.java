@@ -4,7 +4,6 @@ import static io.dynamo.examples.dashboard.ApiClient.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.admin.ClusterAdmin;
 import io.dynamo.api.admin.MemberChange;
 import io.dynamo.dashboard.http.Failures;
@@ -17,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class WholeClusterApiTest {
 
     private final InProcessCluster cluster =
-            InProcessCluster.open(3, "memory", DynamoConfig.empty().with("anti-entropy.interval", "1h"));
+            InProcessCluster.open(3, "memory", ApiClient.PATIENT.with("anti-entropy.interval", "1h"));
     private final DashboardServer server = DashboardServer.start(cluster, 0);
     private final ApiClient api = new ApiClient(server.port());
 

@@ -273,6 +273,7 @@ class CartServiceTest {
     }
 
     @Test
+    @Tag("deep")
     void write_withoutAQuorum_is503InTimeWithOutcomeAndRetryAfter() {
         Duration timeout = Duration.ofSeconds(3);
         try (LocalCluster cluster = DynamoNode.local(3);
@@ -414,6 +415,7 @@ class CartServiceTest {
     }
 
     @Test
+    @Tag("deep")
     void unfinishedBodies_blockNoOtherClient() throws IOException {
         List<Socket> half = new ArrayList<>();
         try {

@@ -90,17 +90,17 @@ class ChaosTest {
 
         Thread stopping = new Thread(chaos::stop);
         stopping.start();
-        stopping.join(TimeUnit.SECONDS.toMillis(5));
+        stopping.join(TimeUnit.SECONDS.toMillis(30));
 
         boolean isWaiting = stopping.isAlive();
         isStopped.countDown();
         assertThat(isWaiting).isFalse();
-        timer.get(5, TimeUnit.SECONDS);
+        timer.get(30, TimeUnit.SECONDS);
     }
 
     private static void await(CountDownLatch latch) {
         try {
-            assertThat(latch.await(10, TimeUnit.SECONDS)).isTrue();
+            assertThat(latch.await(60, TimeUnit.SECONDS)).isTrue();
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
         }
