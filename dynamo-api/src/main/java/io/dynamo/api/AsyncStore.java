@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 /**
  * Reads and writes a store without blocking: the operations of {@link Store}, returning {@link CompletionStage}s.
  *
- * <p>Thread: any; no method blocks. Stages complete on callback threads, which the node itself does not need. So
+ * <p>Thread-safe; no method blocks. Stages complete on callback threads, which the node itself does not need. So
  * callbacks and {@code update} functions may be slow, and may wait for other operations. Extra threads run the queued
  * callbacks meanwhile. While 1,000 callbacks wait, an operation that a callback begins fails at once with
  * {@link OverloadedException}: use {@code thenCompose} instead of waiting. A callback that is added to a completed

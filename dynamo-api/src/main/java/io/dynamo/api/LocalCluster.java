@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * Runs a whole cluster in one JVM, for tests, demonstrations and development.
  *
- * <p>Thread: any. Node ids are {@code a}, {@code b}, {@code c} and so on; upper case is accepted.
+ * <p>Thread-safe. Node ids are {@code a}, {@code b}, {@code c} and so on; upper case is accepted.
  */
 public interface LocalCluster extends AutoCloseable {
 

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * Runs the application's callbacks, which may wait. Two threads are enough for quick callbacks. While callbacks are
  * slow, extra threads take the queued ones, so that a callback may wait for another operation of the same store.
  *
- * <p>Thread: any. All threads are daemons, and end when they are idle.
+ * <p>Thread-safe. All threads are daemons, and end when they are idle.
  */
 public final class CallbackThreads implements Executor, AutoCloseable {
 

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Remembers the last dot of each document of one store, and decides when they are settled (ADR 0045). Thread: any. */
+/** Remembers the last dot of each document of one store, and decides when they are settled (ADR 0045). Thread-safe. */
 final class DocumentWriter {
     private static final int KEYS_MAX = 1 << 16;
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);

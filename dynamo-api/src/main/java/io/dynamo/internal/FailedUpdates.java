@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Remembers the writes of the last failed updates of a node or client, so that they can be retried. Thread: any. */
+/** Remembers the writes of the last failed updates of a node or client, so that they can be retried. Thread-safe. */
 final class FailedUpdates {
     private static final long BYTES_MAX = 8 << 20;
     private static final long ENTRY_BYTES = 512;

@@ -15,7 +15,7 @@ import java.util.function.Function;
 
 /**
  * Reserves heap for the documents that one remote call decodes (ADR 0045). A call that finds no room drops what it has
- * read, waits, and starts again. All nodes in a process share one budget, because they share the heap. Thread: any.
+ * read, waits, and starts again. All nodes in a process share one budget, because they share the heap. Thread-safe.
  */
 public final class HeapReservation {
     /** In encoded bytes. A decoded document of tiny fields needs 50 times as much heap. */

@@ -3,7 +3,7 @@ package io.dynamo.internal;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Estimates how long a member takes to answer, from the mean and the mean deviation, as TCP does (RFC 6298). Thread: any.
+ * Estimates how long a member takes to answer, from the mean and the mean deviation, as TCP does (RFC 6298). Thread-safe.
  * A race may lose a sample, which is harmless.
  */
 public final class LatencyEstimate {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Passes one read along the waiting updates of a key, and collects their changes in one write (ADR 0061). The first
  * update that changes something is the <em>leader</em>, and sends the write. Those after it are <em>followers</em>.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 final class SharedWrite {
     static final int UPDATES_MAX = 64;

@@ -4,7 +4,7 @@ package io.dynamo.internal;
  * Refuses an operation whose caller has used up its stack, before the operation touches anything that other threads
  * need. Such a caller gets the {@link StackOverflowError} a little earlier than it otherwise would.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class StackReserve {
 

@@ -10,7 +10,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Orders the updates of each key of a store. Thread: any. */
+/** Orders the updates of each key of a store. Thread-safe. */
 final class UpdateQueue {
     /** The first entry of each queue may run. */
     private final Map<String, Deque<Turn>> queues = new HashMap<>();

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** Limits the watches of one node or client, and paces their reads so that requests keep their room. Thread: any. */
+/** Limits the watches of one node or client, and paces their reads so that requests keep their room. Thread-safe. */
 final class Watches {
     private static final int OPEN_MAX = 10_000;
     private static final int RETRIES_PER_SECOND_MAX = 2_000;

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
  * <p>A process that has just started is slow, so it sends few writes at once, and the others wait unsent. That limit
  * grows by one for every eight completed writes.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class WriteWindow {
 

@@ -14,7 +14,7 @@ import java.util.concurrent.Executor;
  * Serves clients outside the node's process; a transport makes it available on the network. Values are bytes: each
  * client has its own codec and reconciler.
  *
- * <p>Thread: any; no method blocks.
+ * <p>Thread-safe; no method blocks.
  */
 public interface ClientService {
 

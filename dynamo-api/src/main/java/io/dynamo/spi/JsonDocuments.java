@@ -6,7 +6,7 @@ import io.dynamo.api.document.Document;
  * Shows and changes documents as JSON, for a transport that serves clients in other languages. The module
  * {@code dynamo-json} provides it to {@link java.util.ServiceLoader}, so that no other module needs a JSON library.
  *
- * <p>Thread: any. Errors: {@link IllegalArgumentException} if a path or a text is malformed, or a change does not fit
+ * <p>Thread-safe. Errors: {@link IllegalArgumentException} if a path or a text is malformed, or a change does not fit
  * what the document has at its path.
  */
 public interface JsonDocuments {

@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 
-/** Records requests in meters with the tag {@code store}, which appear with the first request to a store. Thread: any. */
+/** Records requests in meters with the tag {@code store}, which appear with the first request to a store. Thread-safe. */
 final class StoreMeters implements RequestObserver {
 
     /** Clients choose the names of stores, and each name costs about 40 time series. Further stores share one tag. */

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * Collects the gets and puts of one bulk call into batches for each node (ADR 0060). A batch has one attempt, and half of
  * the timeout. A key that it has not served is repeated as a single call, under the same write id.
  *
- * <p>Thread: any. Futures complete on callback threads.
+ * <p>Thread-safe. Futures complete on callback threads.
  */
 final class Batches {
     // Together below the size of the largest call that a stream takes.

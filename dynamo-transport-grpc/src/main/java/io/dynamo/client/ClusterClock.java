@@ -8,7 +8,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
  * Estimates the time of the cluster for write ids. It is the median of the clocks of the nodes and of this process, so that
- * one wrong clock changes nothing. Thread: any.
+ * one wrong clock changes nothing. Thread-safe.
  */
 final class ClusterClock {
 

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Once the outcome of a write is unknown it stays unknown, even if a later node refuses the write.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 final class FailoverCall<Q, A> {
 

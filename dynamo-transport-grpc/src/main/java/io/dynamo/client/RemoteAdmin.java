@@ -25,7 +25,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** Changes a remote cluster through any of its nodes. Thread: any. */
+/** Changes a remote cluster through any of its nodes. Thread-safe. */
 final class RemoteAdmin implements ClusterAdmin, Inspection {
 
     /**

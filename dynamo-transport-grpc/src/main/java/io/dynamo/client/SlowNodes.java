@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Tracks the nodes that have paused recently, so that a client asks another owner (ADR 0055). A node stays slow for two
- * seconds even if it answers, since pauses come in series. Thread: any.
+ * seconds even if it answers, since pauses come in series. Thread-safe.
  */
 final class SlowNodes {
 

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Sends one wait to one node. Unlike a {@link FailoverCall} it asks no second node, and neither its silence nor its answer
- * counts towards the node's health. The read that follows it finds a node that works. Thread: any.
+ * counts towards the node's health. The read that follows it finds a node that works. Thread-safe.
  */
 record WaitCall(CompletableFuture<Context> result) implements Calls.Listener<WaitResponse> {
 

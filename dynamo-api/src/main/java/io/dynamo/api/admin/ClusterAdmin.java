@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionStage;
  * node.admin().change(StoreDrop.of("cart-copy").forced());                     // deletes a store
  * }</pre>
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public interface ClusterAdmin {
 

@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 /**
  * The connection between a node and a listener.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public interface EventSubscription extends AutoCloseable {
 

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletionStage;
 /**
  * Exposes the state and data of one node, for tools and tests. Only {@link #compareNow} involves other nodes.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public interface NodeInspector {
 

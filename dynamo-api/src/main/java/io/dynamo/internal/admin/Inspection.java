@@ -11,7 +11,7 @@ public interface Inspection {
     int WATCHED_MAX = 64;
 
     /**
-     * Asks a member. Thread: any; does not block.
+     * Asks a member. Thread-safe; does not block.
      *
      * @return the answer; fails if the member refuses, or is silent for about two seconds. May not complete if the node
      *     or client is closed meanwhile

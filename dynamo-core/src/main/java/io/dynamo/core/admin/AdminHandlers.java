@@ -27,7 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.zip.CRC32;
 
-/** Answers each kind of {@link AdminRequest} from the state of this node (ADR 0052). Thread: any. */
+/** Answers each kind of {@link AdminRequest} from the state of this node (ADR 0052). Thread-safe. */
 final class AdminHandlers {
 
     /** The most keys in a request. */

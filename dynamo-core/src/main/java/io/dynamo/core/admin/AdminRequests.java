@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Sends admin requests to members, this node included, and serves theirs (ADR 0052). Thread: any. */
+/** Sends admin requests to members, this node included, and serves theirs (ADR 0052). Thread-safe. */
 final class AdminRequests {
 
     private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);

@@ -45,7 +45,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
-/** Changes the cluster through one node. Thread: any. */
+/** Changes the cluster through one node. Thread-safe. */
 public final class EmbeddedAdmin implements ClusterAdmin, Inspection {
 
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);

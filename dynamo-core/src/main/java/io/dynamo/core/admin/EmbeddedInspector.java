@@ -32,7 +32,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Exposes the state and data of one node to tools. Thread: any. */
+/** Exposes the state and data of one node to tools. Thread-safe. */
 public final class EmbeddedInspector implements StagingInspector {
 
     private static final int LEAVES_MAX = 100;

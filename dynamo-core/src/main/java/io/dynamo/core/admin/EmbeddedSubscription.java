@@ -9,7 +9,7 @@ import io.dynamo.internal.Stores;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
-/** Connects a listener with its node. Thread: any. */
+/** Connects a listener with its node. Thread-safe. */
 public final class EmbeddedSubscription implements EventSubscription {
 
     private final NodeCore core;

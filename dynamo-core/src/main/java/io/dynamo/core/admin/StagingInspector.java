@@ -7,7 +7,7 @@ import io.dynamo.api.inspect.NodeInspector;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
-/** Delays repairs and announcements, so that anti-entropy and gossip can be watched. Thread: any. */
+/** Delays repairs and announcements, so that anti-entropy and gossip can be watched. Thread-safe. */
 public interface StagingInspector extends NodeInspector {
 
     static StagingInspector of(DynamoNode node) {

@@ -29,7 +29,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
-/** Collects what the members report: their status, their free space, and the sizes of partitions. Thread: any. */
+/** Collects what the members report: their status, their free space, and the sizes of partitions. Thread-safe. */
 final class StatusCollector {
 
     /** Any client may ask, and each survey costs a request to every member. */

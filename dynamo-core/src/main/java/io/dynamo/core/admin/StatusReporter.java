@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-/** Reports the state of this node, from counters alone. Thread: any. */
+/** Reports the state of this node, from counters alone. Thread-safe. */
 final class StatusReporter {
 
     private final NodeCore core;

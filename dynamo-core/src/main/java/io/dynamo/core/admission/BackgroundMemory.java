@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * limit may therefore be exceeded by a few records when their size changes. A record larger than the limit is handled
  * alone.
  *
- * <p>Thread: any; a {@link Room} is confined to a lane.
+ * <p>Thread-safe; a {@link Room} is confined to a lane.
  */
 public final class BackgroundMemory {
 

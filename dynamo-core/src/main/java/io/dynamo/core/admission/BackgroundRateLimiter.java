@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Limits the rate of one kind of background work (Dynamo §6.5): a number of bytes per second, times the share that
- * {@link BackgroundThrottle} allows. Work asks for permission before each slice. Thread: any.
+ * {@link BackgroundThrottle} allows. Work asks for permission before each slice. Thread-safe.
  */
 public final class BackgroundRateLimiter {
 

@@ -15,7 +15,7 @@ import java.util.function.Supplier;
  * The admission controller for background work (Dynamo §6.5): adapts its share of the configured rate to the latency of
  * requests. The rules are in the package's description. The share is never 0, so repairs finish even under load.
  *
- * <p>Recomputes the share on demand, and needs no timer. Thread: any.
+ * <p>Recomputes the share on demand, and needs no timer. Thread-safe.
  */
 public final class BackgroundThrottle {
 

@@ -111,7 +111,7 @@ public final class AntiEntropy implements PartitionListener {
     }
 
     /**
-     * Returns the members with which partitions must still be compared before they are recovered. Thread: any.
+     * Returns the members with which partitions must still be compared before they are recovered. Thread-safe.
      *
      * @return node ids, as of the last round
      */

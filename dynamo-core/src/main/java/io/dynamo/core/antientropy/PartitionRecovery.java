@@ -135,7 +135,7 @@ final class PartitionRecovery {
         isClosed = true;
     }
 
-    /** Returns the ids of the members with which some partition must still be compared. Thread: any. */
+    /** Returns the ids of the members with which some partition must still be compared. Thread-safe. */
     List<String> waitingFor() {
         return waitingFor;
     }

@@ -40,12 +40,12 @@ public final class RedundancyCheck {
         this.recovery = services.recovery();
     }
 
-    /** Starts a check if there was a loss since the last one began. Thread: any. */
+    /** Starts a check if there was a loss since the last one began. Thread-safe. */
     public void begin() {
         services.lane().execute(this::beginIfDue);
     }
 
-    /** Sends no more requests, so that the node can drain. Thread: any. */
+    /** Sends no more requests, so that the node can drain. Thread-safe. */
     public void close() {
         services.lane().execute(() -> isClosed = true);
     }

@@ -132,7 +132,7 @@ public final class ClusterStates {
         return current.fullName(services.settings().cluster().name());
     }
 
-    /** Describes another cluster that recently listed this node as a member; empty if none has. Thread: any. */
+    /** Describes another cluster that recently listed this node as a member; empty if none has. Thread-safe. */
     public String calledByForeignCluster() {
         Call last = foreignCluster;
         return services.runtime().nanoTime() - last.nanos() < CALL_NANOS ? last.problem() : "";

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds the cluster of a new node (ADR 0043): asks the seeds in turn to admit it, and founds the cluster if none of them
- * has one. Thread: any; its state is confined to a lane.
+ * has one. Thread-safe; its state is confined to a lane.
  */
 public final class Joining implements Transport.Receiver {
 

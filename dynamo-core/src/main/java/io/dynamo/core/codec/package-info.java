@@ -1,7 +1,7 @@
 /**
  * Encodes the messages between nodes as frames. No other package uses protobuf.
  *
- * <p>May use {@code wire} and the packages below it. Thread: any.
+ * <p>May use {@code wire} and the packages below it. Thread-safe.
  */
 @NullMarked
 package io.dynamo.core.codec;

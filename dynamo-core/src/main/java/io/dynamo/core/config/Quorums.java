@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** N, R and W of each store. N is the cluster's; R and W are this node's, unless a command has set them. Immutable. Thread: any. */
+/** N, R and W of each store. N is the cluster's; R and W are this node's, unless a command has set them. Immutable. Thread-safe. */
 public final class Quorums {
 
     private final StoreQuorum others;

@@ -51,7 +51,7 @@ public final class ChangeWaits {
         this.count = count;
     }
 
-    /** Queues a task of a wait, unless that would take room from requests. Thread: any. */
+    /** Queues a task of a wait, unless that would take room from requests. Thread-safe. */
     public boolean offer(Runnable task) {
         return services.lane().offer(task, services.settings().limits().laneQueueMax() / 4);
     }

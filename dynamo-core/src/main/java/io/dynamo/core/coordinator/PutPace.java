@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * minute, in which a fast writer could fill any memory.
  *
  * <p>Puts are spaced so that the free space would last for a third of that time. The rate falls as the free space
- * shrinks, so some is still left when the first tombstones are purged. Thread: any.
+ * shrinks, so some is still left when the first tombstones are purged. Thread-safe.
  */
 public final class PutPace {
 

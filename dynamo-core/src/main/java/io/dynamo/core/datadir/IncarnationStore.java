@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * because the lost writes may have been sent to other replicas already. The node coordinates no writes until a new
  * incarnation is durable, which also shows that the storage accepts writes again.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class IncarnationStore {
 

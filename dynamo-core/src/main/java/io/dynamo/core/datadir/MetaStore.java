@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and writes the values of {@link MetaKey}s. A read that fails throws a {@link StorageException}. A write never
- * throws: its callback gets the failure. Thread: any.
+ * throws: its callback gets the failure. Thread-safe.
  */
 public final class MetaStore {
 

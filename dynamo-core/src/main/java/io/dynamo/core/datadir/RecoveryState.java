@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * recovery is done. The state is stored, so that a crash during recovery does not end it. See the package for the
  * states.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class RecoveryState {
 

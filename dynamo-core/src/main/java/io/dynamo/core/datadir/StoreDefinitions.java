@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * Keeps the mode and N of all stores of the cluster (ADR 0044). This node decides only what it knows to be undecided,
  * and merges what other nodes have decided.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class StoreDefinitions {
 

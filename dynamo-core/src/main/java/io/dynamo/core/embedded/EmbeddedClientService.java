@@ -20,7 +20,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Executor;
 
-/** Serves remote clients, whose calls a transport receives, on an embedded node. Thread: any. */
+/** Serves remote clients, whose calls a transport receives, on an embedded node. Thread-safe. */
 final class EmbeddedClientService implements ClientService {
 
     private final EmbeddedNode node;

@@ -34,7 +34,7 @@ import java.util.function.UnaryOperator;
 
 /**
  * Runs a whole cluster in one JVM. All transports are bound before the first node starts, so that each node knows the
- * addresses of the others. Thread: any.
+ * addresses of the others. Thread-safe.
  */
 final class EmbeddedCluster implements LocalCluster {
 

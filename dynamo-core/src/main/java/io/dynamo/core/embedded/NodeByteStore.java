@@ -38,7 +38,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Translates between the keys, contexts and options of one store and the requests of the coordinator. Thread: any. */
+/** Translates between the keys, contexts and options of one store and the requests of the coordinator. Thread-safe. */
 final class NodeByteStore implements ByteStore {
 
     private final NodeCore node;

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Resolves the options of a request to a quorum and a timeout (Dynamo §4.5). An option overrides
- * the store's settings and then the node's. Thread: any.
+ * the store's settings and then the node's. Thread-safe.
  */
 final class RequestOptionResolver {
     private final NodeCore node;

@@ -7,7 +7,7 @@ import io.dynamo.core.versioning.ContextTokens;
 import io.dynamo.core.versioning.HybridClock;
 import java.util.function.LongSupplier;
 
-/** Turns contexts that are given as session tokens into guarantees for reads (Dynamo §6.4). Thread: any. */
+/** Turns contexts that are given as session tokens into guarantees for reads (Dynamo §6.4). Thread-safe. */
 final class SessionTokens {
 
     private final NodeSettings settings;

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * Holds the events for one listener until it takes them, one at a time. A listener that is too slow loses events and
  * receives their count.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class EventQueue {
 

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
  * Delivers the events of one node: directly to its own subscribers (counters and log lines), and through a queue to the
  * application's listeners. An event without a subscriber is never created.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class EventSink {
 

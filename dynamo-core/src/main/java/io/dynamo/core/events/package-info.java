@@ -3,7 +3,7 @@
  * ({@code metrics}), log lines ({@link io.dynamo.core.events.EventLog}) and the listeners of applications subscribe to
  * it.
  *
- * <p>May use only the api and the SPI. Thread: any.
+ * <p>May use only the api and the SPI. Thread-safe.
  */
 @NullMarked
 package io.dynamo.core.events;

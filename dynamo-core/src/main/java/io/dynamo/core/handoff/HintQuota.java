@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * Limits the hints of all lanes of this node to {@code hints.bytes}, keys included. When the limit is reached, new
  * hints are rejected; stored hints are never dropped. Also counts missed writes, which take no space on disk.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class HintQuota {
 

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.LongAdder;
  * Counts the missed writes of all lanes, and limits their memory. Only an optimization: anti-entropy finds the writes
  * that are not recorded here, or that are forgotten in a restart.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 final class MissedWrites {
 

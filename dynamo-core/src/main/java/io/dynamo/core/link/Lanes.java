@@ -4,7 +4,7 @@ import io.dynamo.core.peer.RoutingTable;
 import java.util.BitSet;
 import java.util.Set;
 
-/** The lanes of this node, as membership controls them. Thread: any. */
+/** The lanes of this node, as membership controls them. Thread-safe. */
 public interface Lanes {
 
     /**

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
-/** The links to all members, by node id, and the routing table that connects them with partitions. Thread: any. */
+/** The links to all members, by node id, and the routing table that connects them with partitions. Thread-safe. */
 public final class Links implements PeerLink.Sender {
 
     private final Transport transport;

@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The link to one member: its incarnation id, latency and state. Thread: any. */
+/** The link to one member: its incarnation id, latency and state. Thread-safe. */
 public final class PeerLink implements Peer {
     /** A link ends after three heartbeats without an answer, and one round of 200 ms. */
     public static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(3_200);

@@ -2,7 +2,7 @@ package io.dynamo.core.link;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Tracks how long a member has not answered requests. Thread: any. */
+/** Tracks how long a member has not answered requests. Thread-safe. */
 final class ResponseTracker {
 
     private static final long NOTHING_WAITS = Long.MIN_VALUE;

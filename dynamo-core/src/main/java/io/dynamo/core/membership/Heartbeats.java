@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** Creates this node's heartbeats: numbered {@link Handshake} messages. Thread: any. */
+/** Creates this node's heartbeats: numbered {@link Handshake} messages. Thread-safe. */
 final class Heartbeats {
 
     private final NodeServices services;

@@ -49,7 +49,7 @@ import org.slf4j.LoggerFactory;
  * Keeps a link to each member (Dynamo §4.8): sends heartbeats, answers those of others and decides which nodes are
  * accepted. Requests go only to linked members, and only to the incarnation that answered.
  *
- * <p>Thread: any; handshakes are confined to the control lane.
+ * <p>Thread-safe; handshakes are confined to the control lane.
  */
 public final class MembershipService {
 

@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Histogram of request latencies with 16 buckets per power of two, as the paper reports 99.9th percentiles (Dynamo
- * §2.2). Counts only grow: compare two snapshots for an interval. Thread: any.
+ * §2.2). Counts only grow: compare two snapshots for an interval. Thread-safe.
  */
 public final class LatencyHistogram {
 

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Counts a node's requests, repairs and events since its start. Thread: any. */
+/** Counts a node's requests, repairs and events since its start. Thread-safe. */
 public final class NodeStats {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeStats.class);

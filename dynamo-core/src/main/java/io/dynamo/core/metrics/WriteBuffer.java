@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
  * Limits how many writes of a node are acknowledged before the storage engine has them (Dynamo §6.1). The records
  * themselves are in {@code UncommittedRecords}.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class WriteBuffer {
 

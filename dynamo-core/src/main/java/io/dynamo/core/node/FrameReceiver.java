@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Decodes incoming frames and passes on the messages of members, and the few that others may send.
  *
- * <p>Thread: any. A message is passed on by the thread that received its frame.
+ * <p>Thread-safe. A message is passed on by the thread that received its frame.
  */
 final class FrameReceiver implements Transport.Receiver {
 

@@ -71,7 +71,7 @@ import java.util.function.Function;
 /**
  * Connects the parts of a node, and dispatches client requests and frames of other nodes to the lanes. Never blocks.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class NodeCore {
 

@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Reports whether a node is ready, and how it sees the cluster. Thread: any. */
+/** Reports whether a node is ready, and how it sees the cluster. Thread-safe. */
 final class NodeHealth {
 
     private final NodeSettings settings;

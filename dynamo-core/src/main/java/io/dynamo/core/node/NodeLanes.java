@@ -61,7 +61,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Creates the lanes of a node, and starts and stops the work on each of them. Thread: any. */
+/** Creates the lanes of a node, and starts and stops the work on each of them. Thread-safe. */
 final class NodeLanes implements Lanes {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeLanes.class);

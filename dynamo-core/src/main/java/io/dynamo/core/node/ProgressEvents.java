@@ -8,7 +8,7 @@ import io.dynamo.core.events.EventSink;
  * Emits events for the rate of background work and the progress of recovery. Checks with each heartbeat, as both may
  * change with every partition or request. A change that had no listener is emitted to the first one.
  *
- * <p>Thread: any; two concurrent checks may both emit.
+ * <p>Thread-safe; two concurrent checks may both emit.
  */
 final class ProgressEvents {
 

@@ -13,7 +13,7 @@ import io.dynamo.core.wire.ReplicaProtocol.Rejection;
 
 /**
  * Rejects requests that were sent to another incarnation of this node, use another placement, come from a removed
- * member, or are too old. Thread: any.
+ * member, or are too old. Thread-safe.
  */
 final class RequestFilter {
 

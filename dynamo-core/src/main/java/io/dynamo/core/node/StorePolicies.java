@@ -14,7 +14,7 @@ import io.dynamo.core.versioning.Truncation;
 import io.dynamo.spi.Durability;
 import java.time.Duration;
 
-/** Derives the policy of each store, and that of purging, from its definition and the configuration. Thread: any. */
+/** Derives the policy of each store, and that of purging, from its definition and the configuration. Thread-safe. */
 final class StorePolicies {
 
     private final NodeSettings settings;

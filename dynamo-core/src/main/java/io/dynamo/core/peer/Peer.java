@@ -3,7 +3,7 @@ package io.dynamo.core.peer;
 import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.core.wire.Message;
 
-/** Represents a member of the cluster as this node sees it; this node itself is a peer too. Thread: any. */
+/** Represents a member of the cluster as this node sees it; this node itself is a peer too. Thread-safe. */
 public interface Peer {
 
     /** Returns the node id. */

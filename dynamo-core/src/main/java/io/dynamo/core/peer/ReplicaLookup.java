@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the owners of a key: the first N nodes of its preference list (Dynamo §4.3). While its partition moves, these
- * are the current and the next owners. Thread: any.
+ * are the current and the next owners. Thread-safe.
  */
 public final class ReplicaLookup implements OwnedKeys {
 

@@ -2,7 +2,7 @@ package io.dynamo.core.replica;
 
 import io.dynamo.core.ring.StoredKey;
 
-/** Decides which keys this node owns. Thread: any. */
+/** Decides which keys this node owns. Thread-safe. */
 @FunctionalInterface
 public interface OwnedKeys {
 

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Emits events for the hints and the watched records that a commit has changed. Thread: any. */
+/** Emits events for the hints and the watched records that a commit has changed. Thread-safe. */
 public final class RecordEvents {
 
     private final EventSink sink;

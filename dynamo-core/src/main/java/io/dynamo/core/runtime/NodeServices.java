@@ -15,7 +15,7 @@ import io.dynamo.spi.StorageEngine;
 import java.util.BitSet;
 
 /**
- * The services that all parts of a node share. Thread: any.
+ * The services that all parts of a node share. Thread-safe.
  *
  * @param control the lane of membership: handshakes, gossip and changes of the cluster state
  */

@@ -4,7 +4,7 @@ import io.dynamo.core.ring.ClusterState;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Remembers why a node has stopped serving. Thread: any. */
+/** Remembers why a node has stopped serving. Thread-safe. */
 public final class StopReason {
 
     /** The prefix of the stop reason when a bug has stopped the node. */

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Stores records in memory, in hash tables that are sorted only when a range is scanned.
  * {@code storage.memory.max-bytes} limits its size. Its data is lost when it closes.
  *
- * <p>Thread: any. A write calls its completion before it returns. Batches run in parallel: if two of them write the
+ * <p>Thread-safe. A write calls its completion before it returns. Batches run in parallel: if two of them write the
  * same key, the later one wins. A scan blocks writers while it takes its snapshot.
  */
 // Exempt from the ban of locks in core: many lanes call an engine, and a scan must see whole batches only. Batches

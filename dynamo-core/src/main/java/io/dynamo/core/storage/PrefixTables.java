@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Stores keys and values in one hash table per prefix of two bytes, which is one partition of the ring. A look-up
  * searches one table, and a scan sorts only the tables in its range.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 final class PrefixTables {
 

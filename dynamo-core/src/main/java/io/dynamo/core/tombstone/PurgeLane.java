@@ -117,7 +117,7 @@ public final class PurgeLane implements PartitionListener {
                 }));
     }
 
-    /** Returns the members that blocked the latest purge rounds, with the number of partitions. Thread: any. */
+    /** Returns the members that blocked the latest purge rounds, with the number of partitions. Thread-safe. */
     public Map<String, Integer> blocked() {
         return blocked;
     }

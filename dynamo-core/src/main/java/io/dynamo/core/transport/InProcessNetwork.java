@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Connects the nodes of one process. Nodes reach each other if they share the same network object, so that several
  * clusters can run in one JVM.
  *
- * <p>Thread: any. On a single-threaded runtime, frames arrive in the order in which they were sent, and a run can be
+ * <p>Thread-safe. On a single-threaded runtime, frames arrive in the order in which they were sent, and a run can be
  * replayed.
  */
 public final class InProcessNetwork {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * store and key and carries a MAC under the cluster's token key. Tokens that were altered, or made for another key, are
  * rejected.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class ContextTokens {
 

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * that a later incarnation of a directory shows that earlier ones have ended ({@link KnownIncarnations}); 48 random
  * ones, which distinguish copies of a directory that start in the same millisecond.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class Incarnation {
 

@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
  * <p>This does not hold if a directory and a copy of it run at the same time. The uniqueness of dots does not depend on
  * it.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class KnownIncarnations {
 

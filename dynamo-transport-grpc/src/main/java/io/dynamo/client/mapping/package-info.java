@@ -1,5 +1,5 @@
 /**
- * Converts between the types of the API and the messages of the gRPC services. Client and service share it. Thread: any.
+ * Converts between the types of the API and the messages of the gRPC services. Client and service share it. Thread-safe.
  */
 @NullMarked
 package io.dynamo.client.mapping;

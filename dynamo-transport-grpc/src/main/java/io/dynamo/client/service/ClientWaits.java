@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Serves {@code KeyValue/Wait} within limits of its own. A wait is idle for seconds, so in the {@link Admission} it would
  * take the place of thousands of requests.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 final class ClientWaits {
 

@@ -1,7 +1,7 @@
 /**
  * Decides which certificates are trusted, in the same way for nodes and clients. Not part of the API.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 @NullMarked
 package io.dynamo.client.tls;

@@ -8,7 +8,7 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Settings;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Changes how many calls or bytes a caller may have in flight on a connection, using HTTP/2 settings. Thread: any. */
+/** Changes how many calls or bytes a caller may have in flight on a connection, using HTTP/2 settings. Thread-safe. */
 final class CallLimits {
 
     /**

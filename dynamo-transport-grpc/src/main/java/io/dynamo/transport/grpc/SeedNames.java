@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
-/** Resolves the host names of seeds in the background, and remembers their addresses. Thread: any. */
+/** Resolves the host names of seeds in the background, and remembers their addresses. Thread-safe. */
 final class SeedNames {
 
     /** Looks a name up; may block. */

@@ -39,7 +39,7 @@ import java.util.stream.Stream;
  * Dashboard dashboard = Dashboard.start(dynamo, 8001);
  * }</pre>
  *
- * <p>Thread: any. Like any server, it keeps the JVM running until it is closed.
+ * <p>Thread-safe. Like any server, it keeps the JVM running until it is closed.
  */
 public final class Dashboard implements AutoCloseable {
 

@@ -12,7 +12,7 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary.Failure;
 
-/** Runs scripted tests and simulations on a patched copy of the product. Thread: any. */
+/** Runs scripted tests and simulations on a patched copy of the product. Thread-safe. */
 final class PatchedProduct {
 
     // The listeners and settings of the surrounding build must not see tests that are meant to fail.

@@ -34,7 +34,7 @@ import tools.jackson.databind.JsonNode;
  * Calls the methods of a node in another process and receives its events, as lines of JSON. {@link NodeMain} is the
  * other end.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 final class NodeCalls {
 

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs a node as a child process, which ends with this process.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 final class NodeProcess {
 

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends a watched cart to one browser, as server-sent events. A slow browser skips to the latest cart.
  *
- * <p>Thread: any. Writes never block, so an open stream holds no thread.
+ * <p>Thread-safe. Writes never block, so an open stream holds no thread.
  */
 final class CartStream implements WriteListener {
 

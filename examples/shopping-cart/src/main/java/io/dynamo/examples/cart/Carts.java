@@ -30,7 +30,7 @@ import java.util.function.UnaryOperator;
 /**
  * Reads and changes carts through one node.
  *
- * <p>Thread: any; every call ends within the request timeout.
+ * <p>Thread-safe; every call ends within the request timeout.
  */
 final class Carts {
 

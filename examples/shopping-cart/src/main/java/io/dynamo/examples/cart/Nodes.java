@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Gives access to the nodes of this process. Thread: any. */
+/** Gives access to the nodes of this process. Thread-safe. */
 interface Nodes extends AutoCloseable {
 
     /** Returns the ids of the nodes. Requests that name no node use the first one. */

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 /**
  * Gives the dashboard read access to a cluster. Node ids are those of the cluster, not those shown on the page.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public interface ClusterBackend extends AutoCloseable {
 

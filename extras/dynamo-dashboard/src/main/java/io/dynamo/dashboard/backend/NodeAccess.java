@@ -14,7 +14,7 @@ import java.util.concurrent.CompletionStage;
 /**
  * Reads from one node. Values are JSON texts.
  *
- * <p>Thread: any; requests block.
+ * <p>Thread-safe; requests block.
  */
 public interface NodeAccess {
 

@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 /**
  * The keys for which nodes emit events. Only the most recently used are kept, because each costs memory on every node.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class WatchedKeys {
 

@@ -1,7 +1,7 @@
 /**
  * The HTTP server, with JSON, error responses, input checks and static pages. The shopping cart uses some of them too.
  *
- * <p>Uses the api, the JDK's HTTP server and Jackson. Thread: any.
+ * <p>Uses the api, the JDK's HTTP server and Jackson. Thread-safe.
  */
 @NullMarked
 package io.dynamo.dashboard.http;

@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Polls the views of all nodes twice a second, and publishes the cluster's state when it has changed.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class ClusterWatch implements AutoCloseable {
 

@@ -9,7 +9,7 @@ import java.util.Map;
 /**
  * Keeps the last exchange that found a difference, by partition and pair of replicas (anti-entropy, Dynamo §4.7).
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class Comparisons {
 

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 /**
  * Dispatches the events of all nodes to the parts of the model.
  *
- * <p>Thread: any; each node emits its events in order.
+ * <p>Thread-safe; each node emits its events in order.
  */
 public final class EventReceiver implements Consumer<NodeEvent> {
 

@@ -14,7 +14,7 @@ import java.util.TreeMap;
  * Collects the gossip between nodes (Dynamo §4.8), and publishes it once a second. Also tracks how the last step of a
  * cluster change has spread.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class GossipNews {
 

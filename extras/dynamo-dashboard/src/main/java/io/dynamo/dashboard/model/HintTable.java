@@ -11,7 +11,7 @@ import java.util.Set;
 /**
  * Lists the hints that fallbacks store for primaries (hinted handoff, Dynamo §4.6).
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class HintTable {
 

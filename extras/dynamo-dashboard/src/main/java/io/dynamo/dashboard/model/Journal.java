@@ -9,7 +9,7 @@ import java.util.Optional;
 /**
  * Numbers the events for the pages and keeps the last ones, so that a page can resume after losing its connection.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class Journal {
 

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps the histories of the watched keys.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class KeyHistories {
 

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Samples the status of a cluster for the console's first page, and keeps ten minutes of rates and latencies. Visitors
- * cause no requests to the cluster. Thread: any.
+ * cause no requests to the cluster. Thread-safe.
  */
 public final class Overview implements AutoCloseable {
 

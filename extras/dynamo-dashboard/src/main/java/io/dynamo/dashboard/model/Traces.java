@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 /**
  * Keeps the traces of the last requests, and matches them to the dashboard's own requests.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class Traces {
 

@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 /**
  * Logs one line when several nodes notice at about the same time that a member is silent, or answers again.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 final class ViewChanges {
 

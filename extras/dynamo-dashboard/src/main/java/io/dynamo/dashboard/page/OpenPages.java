@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 
 /**
  * Opens the page of a store at its first request, and closes it after a minute without one. So the nodes send events only while
- * somebody looks. Thread: any.
+ * somebody looks. Thread-safe.
  */
 public final class OpenPages implements AutoCloseable {
 

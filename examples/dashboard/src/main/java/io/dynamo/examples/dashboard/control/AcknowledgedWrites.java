@@ -11,7 +11,7 @@ import java.util.TreeSet;
 /**
  * Tracks the acknowledged writes of the background workload, and which of them are missing.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 final class AcknowledgedWrites {
 

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Injects a random fault every few seconds, and repairs it later. At most two nodes are affected at a time.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 final class Chaos implements AutoCloseable {
 

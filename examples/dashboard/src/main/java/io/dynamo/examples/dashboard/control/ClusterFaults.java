@@ -18,7 +18,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 /**
  * Holds the link and disk faults of one cluster. Each direction of a link has its own fault.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 public final class ClusterFaults implements AutoCloseable {
 

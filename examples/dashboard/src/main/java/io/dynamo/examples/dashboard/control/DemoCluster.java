@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** A cluster whose nodes the example starts, stops and breaks. Thread: any. */
+/** A cluster whose nodes the example starts, stops and breaks. Thread-safe. */
 public interface DemoCluster extends ClusterBackend {
 
     @Override

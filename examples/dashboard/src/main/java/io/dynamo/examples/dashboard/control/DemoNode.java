@@ -12,7 +12,7 @@ import io.dynamo.dashboard.backend.NodeAccess;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** A node of the example, which also takes writes and changes. Thread: any; requests block. */
+/** A node of the example, which also takes writes and changes. Thread-safe; requests block. */
 public interface DemoNode extends NodeAccess {
 
     /** Reads a key from all its N primaries; fails if one of them cannot answer. */

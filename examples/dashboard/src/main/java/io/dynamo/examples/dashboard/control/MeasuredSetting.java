@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Measures staleness and latency for one setting of N, R and W.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 final class MeasuredSetting {
 

@@ -30,7 +30,7 @@ import java.util.stream.IntStream;
  * Writes and reads in the background, and checks that no acknowledged write is lost. Each value lists the writes that
  * its writer had seen. A write counts as found if a stored version lists it.
  *
- * <p>Thread: any.
+ * <p>Thread-safe.
  */
 final class Workload implements AutoCloseable {
 
