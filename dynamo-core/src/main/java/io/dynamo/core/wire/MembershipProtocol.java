@@ -206,7 +206,7 @@ public final class MembershipProtocol {
     /**
      * Carries what the sender knows about the data directories of all members.
      *
-     * @param table the encoded table; its codec is in {@code membership}, which stores the same bytes on disk
+     * @param table the encoded table; its codec is in {@code recovery}, which stores the same bytes on disk
      * @param isAnswer whether this answers another such message; answers are not answered
      */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
