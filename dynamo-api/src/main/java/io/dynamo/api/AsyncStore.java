@@ -9,17 +9,25 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * Reads and writes a store without blocking: the operations of {@link Store}, returning {@link CompletionStage}s.
+ * Provides the operations of a {@link Store} as non-blocking methods that return a {@link CompletionStage}.
  *
- * <p>Thread-safe; no method blocks. Stages complete on callback threads, which the node itself does not need. So
- * callbacks and {@code update} functions may be slow, and may wait for other operations. Extra threads run the queued
- * callbacks meanwhile. While 1,000 callbacks wait, an operation that a callback begins fails at once with
- * {@link OverloadedException}: use {@code thenCompose} instead of waiting. A callback that is added to a completed
- * stage runs on the thread that adds it.
+ * <pre>{@code
+ * AsyncStore<String> names = dynamo.store("names", Codec.utf8(), Reconciler.lastWriteWins()).async();
+ * CompletionStage<String> name = names.put("user-1", "Alice")
+ *         .thenCompose(written -> names.get("user-1"))
+ *         .thenApply(read -> read.value().orElse("unknown"));
+ * }</pre>
  *
- * <p>Errors: a stage fails with the exception that the blocking call would throw. If a request is refused at once, for
- * example beyond {@code limits.in-flight}, the returned stage has already failed. Only a null argument is
- * thrown at the call.
+ * <p>A stage completes exceptionally with the exception that the blocking method would throw. If a request is rejected
+ * immediately, for example because {@code limits.in-flight} is reached, the returned stage has already failed. The
+ * methods themselves throw only if an argument is null.
+ *
+ * <p>This interface is thread-safe. Stages complete on callback threads, which are separate from the node's internal
+ * threads. Callbacks and {@code update} functions may therefore be slow, and may wait for other operations. A callback
+ * that is added to an already completed stage runs on the thread that adds it.
+ *
+ * <p>Prefer {@code thenCompose} to waiting inside a callback. Each waiting callback occupies a thread. If too many are
+ * waiting, an operation started from a callback fails immediately with {@link OverloadedException}.
  */
 public interface AsyncStore<V> {
 
@@ -27,13 +35,15 @@ public interface AsyncStore<V> {
      * Reads a key; see {@link Store#get}.
      *
      * @return the value, its siblings and the context
+     * @throws NullPointerException if an argument is null; all other failures are reported through the stage
      */
     CompletionStage<ReadResult<V>> get(String key, Option... options);
 
     /**
      * Writes a key and replaces its current value; see {@link Store#put(String, Object, Option...)}.
      *
-     * @return the result, with the context for a following write
+     * @return the result, with the context for a subsequent write
+     * @throws NullPointerException if an argument is null; all other failures are reported through the stage
      */
     CompletionStage<WriteResult> put(String key, V value, Option... options);
 
@@ -41,7 +51,8 @@ public interface AsyncStore<V> {
      * Writes a key; see {@link Store#put(String, Object, Context, Option...)}.
      *
      * @param context the context of the read or write that this write builds on
-     * @return the result, with the context for a following write
+     * @return the result, with the context for a subsequent write
+     * @throws NullPointerException if an argument is null; all other failures are reported through the stage
      */
     CompletionStage<WriteResult> put(String key, V value, Context context, Option... options);
 
@@ -49,16 +60,22 @@ public interface AsyncStore<V> {
      * Reads, merges, changes and writes a key; see {@link Store#update}.
      *
      * @param change computes the new value from the current one
+     * @throws NullPointerException if an argument is null; all other failures are reported through the stage
      */
     CompletionStage<Optional<V>> update(String key, UnaryOperator<Optional<V>> change, Option... options);
 
-    /** Deletes the current value; see {@link Store#delete(String, Option...)}. */
+    /**
+     * Deletes the current value; see {@link Store#delete(String, Option...)}.
+     *
+     * @throws NullPointerException if an argument is null; all other failures are reported through the stage
+     */
     CompletionStage<WriteResult> delete(String key, Option... options);
 
     /**
      * Deletes a key; see {@link Store#delete(String, Context, Option...)}.
      *
      * @param context the context of the read that this delete builds on
+     * @throws NullPointerException if an argument is null; all other failures are reported through the stage
      */
     CompletionStage<WriteResult> delete(String key, Context context, Option... options);
 
@@ -66,9 +83,10 @@ public interface AsyncStore<V> {
     CompletionStage<List<String>> keys(Option... options);
 
     /**
-     * Reads the first entries whose keys begin with a prefix; see {@link Store#scan}. Continue with {@link Option#after}.
+     * Reads the first entries whose keys begin with a prefix; see {@link Store#scan}. To read the next page, pass the
+     * last key to {@link Option#after}.
      *
-     * @param limit the most entries to return, at least 1
+     * @param limit the maximum number of entries to return, at least 1
      * @return the entries; fewer than the limit only at the end of the scan
      */
     CompletionStage<List<Entry<V>>> scan(String prefix, int limit, Option... options);
@@ -79,7 +97,7 @@ public interface AsyncStore<V> {
     /**
      * Writes many entries; see {@link Store#putAll}.
      *
-     * @param entries read lazily on callback threads, one at a time
+     * @param entries the entries, which are consumed lazily on callback threads, one at a time
      */
     CompletionStage<BulkWriteResult> putAll(
             Stream<? extends Map.Entry<String, ? extends V>> entries, Option... options);

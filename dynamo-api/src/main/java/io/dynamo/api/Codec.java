@@ -6,8 +6,8 @@ import java.util.function.Function;
 /**
  * Encodes the values of a store as bytes and decodes them. The library stores the bytes and never interprets them.
  *
- * <p>Thread: called by many threads at once, never by an I/O thread. Must be deterministic: equal values have equal
- * bytes.
+ * <p>Implementations must be thread-safe. They must also be deterministic: equal values must encode to equal bytes. A
+ * codec is never called on an I/O thread.
  */
 public interface Codec<V> {
 
@@ -25,7 +25,10 @@ public interface Codec<V> {
      */
     V decode(byte[] bytes);
 
-    /** {@return a new codec that calls two functions} Keep it in a constant. */
+    /**
+     * Creates a codec from an encoding and a decoding function. Keep the codec in a constant, because a store must be
+     * reopened with the same instance.
+     */
     static <V> Codec<V> of(Function<V, byte[]> encoder, Function<byte[], V> decoder) {
         Objects.requireNonNull(encoder, "encoder");
         Objects.requireNonNull(decoder, "decoder");
@@ -45,7 +48,7 @@ public interface Codec<V> {
     /**
      * Returns the codec for text as UTF-8.
      *
-     * @return the codec, always the same object
+     * @return the codec, always the same instance
      */
     static Codec<String> utf8() {
         return BuiltInCodecs.UTF8;
@@ -54,7 +57,7 @@ public interface Codec<V> {
     /**
      * Returns the codec for byte arrays, which copies them on the way in and out.
      *
-     * @return the codec, always the same object
+     * @return the codec, always the same instance
      */
     static Codec<byte[]> bytes() {
         return BuiltInCodecs.BYTES;

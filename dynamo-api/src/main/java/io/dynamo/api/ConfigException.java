@@ -2,7 +2,7 @@ package io.dynamo.api;
 
 import java.util.List;
 
-/** Thrown when the configuration is wrong. Lists every problem that was found, not only the first. */
+/** Thrown when the configuration is invalid. The exception lists every problem that was found. */
 public final class ConfigException extends DynamoException {
 
     private static final long serialVersionUID = 1L;
@@ -12,7 +12,7 @@ public final class ConfigException extends DynamoException {
     /**
      * Creates the exception.
      *
-     * @param problems the problems, each with place, key, value and what is allowed
+     * @param problems the problems, each with its location, the setting, its value and the allowed values
      */
     public ConfigException(List<String> problems) {
         super("configuration refused:\n  " + String.join("\n  ", problems), Outcome.NOT_APPLIED, null);
@@ -22,7 +22,7 @@ public final class ConfigException extends DynamoException {
     /**
      * Returns every problem that was found.
      *
-     * @return at least one
+     * @return the problems, at least one
      */
     public List<String> problems() {
         return problems;

@@ -3,8 +3,9 @@ package io.dynamo.api;
 import java.util.List;
 
 /**
- * Thrown when a key has concurrent values and its store uses {@link Reconciler#siblings()}, which never merges. Choose
- * from {@link ReadResult#siblings()}, then put the result with the context of that read.
+ * Thrown when a single value is requested for a key that has siblings (concurrent values), and the store uses
+ * {@link Reconciler#siblings()}. To resolve the conflict, choose or compute a value from {@link ReadResult#siblings()}
+ * and put it with the context of that read.
  */
 public final class ConflictException extends DynamoException {
 
@@ -25,7 +26,7 @@ public final class ConflictException extends DynamoException {
     /**
      * Returns the concurrent values.
      *
-     * @return at least two
+     * @return the siblings, at least two
      */
     public List<?> siblings() {
         return siblings;

@@ -6,15 +6,16 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Identifies the versions of one key that a client has seen, as an opaque token (Dynamo §4.1). A read returns a context
- * and a write takes one. The write replaces the versions that the context covers, and nothing else.
+ * An opaque token that identifies the versions of a key that a client has seen, also called the causal context (Dynamo
+ * §4.1). A read returns a context, which you pass to the next write. That write replaces exactly the versions that the
+ * context covers. Any other version is kept as a sibling.
  *
- * <p>Nodes create and check contexts. An application only passes them on, for example through a web form as
- * {@linkplain #toToken() text}.
+ * <p>Nodes create and validate contexts. An application only passes them along, for example {@linkplain #toToken() as
+ * text} in a web form.
  */
 public abstract class Context {
 
-    /** The longest token a node accepts, in bytes. */
+    /** The maximum size of a token, in bytes. */
     public static final int MAX_BYTES = 4096;
 
     private static final Context NONE = new Token(new byte[0]);
@@ -22,7 +23,9 @@ public abstract class Context {
     // Filled when the token first leaves the process. If two threads race, both encode the same bytes.
     private byte @Nullable [] bytes;
 
-    /** For the node, which creates contexts. Applications get theirs from reads and writes. */
+    /**
+     * Creates a context. Only the library calls this constructor; applications obtain contexts from reads and writes.
+     */
     protected Context() {}
 
     /** Encodes the token; called when its bytes are first needed. */
@@ -30,7 +33,8 @@ public abstract class Context {
 
     /**
      * {@return the context of a blind write, which has seen no version} The write becomes a sibling of any existing
-     * value, or is refused if the store is configured so. A read that finds nothing returns a different context.
+     * value, unless the store is configured to reject blind writes. A read that finds nothing returns a different
+     * context.
      */
     public static Context none() {
         return NONE;

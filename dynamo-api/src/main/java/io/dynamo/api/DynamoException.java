@@ -4,10 +4,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown when a correct request fails. Wrong arguments and wrong use are reported as {@link IllegalArgumentException}
- * and {@link IllegalStateException} instead.
+ * Thrown when a valid request fails. Programming errors are reported as {@link IllegalArgumentException} or
+ * {@link IllegalStateException} instead.
  *
- * <p>Each subtype carries its details as data. {@link #outcome()} says whether a failed write may still become visible.
+ * <p>A failed write may still have been applied, so check {@link #outcome()} before you retry it. Each subclass has
+ * accessors for the details of its failure.
  */
 public abstract sealed class DynamoException extends RuntimeException
         permits QuorumException,

@@ -6,36 +6,55 @@ import java.util.Objects;
 import java.util.function.UnaryOperator;
 
 /**
- * Runs one node of a Dynamo cluster inside the application's process. Several nodes may run in one JVM. To look
- * inside a node, or to listen to its events, see {@link io.dynamo.api.inspect}.
+ * A node of a Dynamo cluster that is embedded in the application's process. The node stores its share of the data, and
+ * accepts requests for any key.
  *
- * <p>Thread: every method may be called by any thread.
+ * <pre>{@code
+ * try (DynamoNode node = DynamoNode.open(Path.of("dynamo.conf"))) {
+ *     Store<String> names = node.store("names", Codec.utf8(), Reconciler.lastWriteWins());
+ *     names.put("user-1", "Alice");
+ *     Optional<String> name = names.get("user-1").value();
+ * }
+ * }</pre>
+ *
+ * <p>Several nodes may run in one JVM. For tests, {@link #local(int)} starts a whole cluster without a configuration
+ * file. To inspect a node or subscribe to its events, see {@link io.dynamo.api.inspect}.
+ *
+ * <p>This interface is thread-safe.
  */
 public interface DynamoNode extends Dynamo {
 
     /**
-     * Opens a node from a HOCON, JSON or properties file. Opens its storage, binds its transport, and waits up to
-     * {@code cluster.ready-timeout} until enough members are reachable for a quorum. The node may still be recovering
-     * data when this returns. Before you stop another node, wait until {@link io.dynamo.api.admin.Health#ready()}.
+     * Starts a node that is configured by a HOCON, JSON or properties file. This method opens the storage, binds the
+     * transport, and waits up to {@code cluster.ready-timeout} until enough members are reachable for a quorum.
      *
-     * @throws ConfigException if the configuration is wrong; lists every problem found
-     * @throws StorageFailedException if the storage cannot be opened or is damaged
-     * @throws UnavailableException if the cluster refuses the node, or no seed answers
+     * <p>The node may still be recovering data when this method returns. In a rolling restart, wait for
+     * {@link io.dynamo.api.admin.Health#ready()} before you stop the next node.
+     *
+     * @throws ConfigException if the configuration is invalid; the exception lists every problem found
+     * @throws StorageFailedException if the storage cannot be opened or is corrupt
+     * @throws UnavailableException if the cluster rejects the node, or no seed responds
      */
     static DynamoNode open(Path file) {
         Objects.requireNonNull(file, "file");
         return open(DynamoConfig.load(file));
     }
 
-    /** Opens a node; see {@link #open(Path)}. */
+    /**
+     * Starts a node with the given configuration; see {@link #open(Path)}.
+     *
+     * @throws ConfigException if the configuration is invalid; the exception lists every problem found
+     * @throws StorageFailedException if the storage cannot be opened or is corrupt
+     * @throws UnavailableException if the cluster rejects the node, or no seed responds
+     */
     static DynamoNode open(DynamoConfig config) {
         Objects.requireNonNull(config, "config");
         return NodeProvider.find().open(config);
     }
 
     /**
-     * Opens a whole cluster in this JVM, with storage in memory and in-process transport. Its nodes are {@code a},
-     * {@code b}, {@code c} and so on.
+     * Starts a whole cluster in this JVM, with in-memory storage and the in-process transport. The nodes are named
+     * {@code a}, {@code b}, {@code c} and so on.
      *
      * @param nodes the number of nodes, 1 to 26
      * @return the cluster, ready for requests
@@ -45,21 +64,22 @@ public interface DynamoNode extends Dynamo {
     }
 
     /**
-     * Opens a whole cluster in this JVM, with storage and transport as configured.
+     * Starts a whole cluster in this JVM, with the configured storage and transport.
      *
      * @param nodes the number of nodes, 1 to 26
      * @param config the settings that all nodes share; ids, members, ports and directories are set for each node
      * @return the cluster, ready for requests
+     * @throws ConfigException if the configuration is invalid
      */
     static LocalCluster local(int nodes, DynamoConfig config) {
         return local(nodes, config, id -> "");
     }
 
     /**
-     * Opens a whole cluster in this JVM, with its nodes in zones; see {@link #local(int, DynamoConfig)}.
+     * Starts a whole cluster in this JVM, with its nodes in zones; see {@link #local(int, DynamoConfig)}.
      *
-     * @param zones gives {@code node.zone} for the id of a node, also of one that is added later; an empty zone leaves
-     *     the setting as it is
+     * @param zones maps a node id to its {@code node.zone}, including for nodes that are added later; an empty string
+     *     keeps the configured zone
      */
     static LocalCluster local(int nodes, DynamoConfig config, UnaryOperator<String> zones) {
         Objects.requireNonNull(config, "config");
@@ -70,20 +90,23 @@ public interface DynamoNode extends Dynamo {
     String id();
 
     /**
-     * Opens a typed store whose reconciler is known: from {@code stores.NAME.reconciler}, or because its mode is
-     * {@code lww}.
+     * Opens a store with the reconciler that is configured as {@code stores.NAME.reconciler}. A store whose mode is
+     * {@code lww} does not need that setting.
      *
      * @param codec encodes the values; its type must be the one that the named reconciler merges
      * @throws IllegalArgumentException if the configuration names no reconciler for this store
      */
     <V> Store<V> store(String name, Codec<V> codec);
 
-    /** {@return the state of this node: its counters, its background work, and how it sees the other members} Does not block. */
+    /**
+     * Returns the status of this node, including its counters, its background work and its view of the other members.
+     * This method does not block.
+     */
     NodeStatus status();
 
     /**
-     * Closes the node. Refuses new requests, lets running ones finish for up to the request timeout, makes the storage
-     * durable, and releases threads, ports and files. Idempotent.
+     * Shuts the node down gracefully. The node rejects new requests, and waits up to the request timeout for those in
+     * flight. It then syncs its storage and releases its threads, ports and files. Closing a closed node has no effect.
      */
     @Override
     void close();

@@ -1,10 +1,11 @@
 package io.dynamo.api;
 
 /**
- * For plug-ins: when a written value expires. That is some time after its version is created, at a fixed time, or never.
+ * Specifies when a written value expires: after a time to live (TTL), at a fixed time, or never. This type is for
+ * plug-ins; applications use {@link Option#expiresAfter}.
  *
  * @param afterMillis the lifetime; 0 if there is none
- * @param atMillis the fixed time, in milliseconds since 1970; 0 if there is none
+ * @param atMillis the fixed time, in milliseconds since the Unix epoch; 0 if there is none
  */
 public record Expiry(long afterMillis, long atMillis) {
     /** The value never expires. */
@@ -13,7 +14,7 @@ public record Expiry(long afterMillis, long atMillis) {
     // 3650 days, the limit of Option.expiresAfter.
     private static final long AFTER_MILLIS_MAX = 3_650L * 24 * 60 * 60 * 1_000;
 
-    /** Checks the range. */
+    /** Validates the arguments. */
     public Expiry {
         if (afterMillis < 0 || afterMillis > AFTER_MILLIS_MAX || atMillis < 0) {
             throw new IllegalArgumentException("afterMillis = " + afterMillis + ", atMillis = " + atMillis);
@@ -24,7 +25,7 @@ public record Expiry(long afterMillis, long atMillis) {
      * Returns the time at which the value expires.
      *
      * @param bornMillis the time at which its version is created
-     * @return milliseconds since 1970; 0 for never
+     * @return milliseconds since the Unix epoch; 0 for never
      */
     public long endMillis(long bornMillis) {
         return afterMillis == 0 ? atMillis : Math.max(1, bornMillis + afterMillis);

@@ -1,9 +1,9 @@
 package io.dynamo.api;
 
 /**
- * Thrown when a context is malformed, too long, altered, or was created for another cluster, store or key (Dynamo
- * §4.1), or before its store was dropped. Nothing was written.
- * Read the key again and use the context of that read.
+ * Thrown when a context cannot be used for a request (Dynamo §4.1). The context is malformed, too long or altered,
+ * belongs to another cluster, store or key, or was created before its store was dropped. Nothing was written. Read the
+ * key again and use the new context.
  */
 public final class InvalidContextException extends DynamoException {
 

@@ -2,10 +2,10 @@ package io.dynamo.api;
 
 /**
  * Thrown when a write would exceed its store's limit of siblings or bytes per key, or is a blind put to a store that
- * refuses them. Nothing was written. A write that reduces the number of siblings is never refused.
+ * rejects them. Nothing was written. A write that reduces the number of siblings is never rejected.
  *
- * <p>A remote client also throws it for an answer above {@code client.max-response}. {@link Store#watch} throws it
- * if too many watches are open.
+ * <p>A remote client also throws it for a response larger than {@code client.max-response}. {@link Store#watch} throws
+ * it if too many watches are open.
  */
 public final class LimitExceededException extends DynamoException {
 

@@ -28,8 +28,7 @@ public interface LocalCluster extends AutoCloseable {
      * Stops a node as if its process had died: running requests are dropped, and nothing more is synced. Data that was
      * already synced remains.
      *
-     * @throws IllegalStateException if called by a thread of that node itself, as for {@link DynamoNode#close}. The
-     *     node then keeps running
+     * @throws IllegalStateException if called on one of that node's own threads, in which case the node keeps running
      */
     void kill(String id);
 

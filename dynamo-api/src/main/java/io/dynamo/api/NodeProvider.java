@@ -5,7 +5,8 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /**
- * For the library: finds the implementation of a node, {@code dynamo-core}, so that this module need not depend on it.
+ * Creates nodes. The module {@code dynamo-core} implements this interface, so that the API does not depend on that
+ * module. This interface is for internal use.
  */
 public interface NodeProvider {
 
@@ -20,7 +21,7 @@ public interface NodeProvider {
      * Opens a cluster in this JVM.
      *
      * @param config the settings that all nodes share, not yet checked
-     * @param zones gives the zone for the id of a node; empty for the configured one
+     * @param zones maps a node id to its zone; empty for the configured one
      */
     LocalCluster local(int nodes, DynamoConfig config, UnaryOperator<String> zones);
 

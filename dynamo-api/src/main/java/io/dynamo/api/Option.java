@@ -5,11 +5,12 @@ import java.time.Instant;
 import java.util.function.Consumer;
 
 /**
- * Changes one setting for a single request. A later option overrides an earlier one.
- * An option that does not apply to an operation is refused with {@link IllegalArgumentException}.
+ * Overrides a setting for a single request. If an option is given twice, the last one wins. An option that does not
+ * apply to the operation causes an {@link IllegalArgumentException}.
  *
- * <p>In a cluster with fewer members than N, the configured R and W shrink to the number of members. A number set by a
- * request does not shrink: the request fails with {@link QuorumException}, and nothing is written.
+ * <p>If the cluster has fewer than N members, the configured R and W are capped at the number of members. Values set
+ * through an option are not capped. A request that asks for more replicas than exist fails with
+ * {@link QuorumException}, and nothing is written.
  */
 public final class Option {
 
@@ -22,7 +23,7 @@ public final class Option {
     }
 
     /**
-     * Sets R, the number of replicas that must answer a read (Dynamo §4.5).
+     * Sets R, the number of replicas that must respond to a read (Dynamo §4.5).
      *
      * @param replicas the number, 1 to N
      */
@@ -40,8 +41,8 @@ public final class Option {
     }
 
     /**
-     * Sets how many of the R answers must come from primaries: the owners of the key, not fallbacks. An operation that
-     * needs an owner, such as {@link Store#delete(String, Option...)}, requires at least one.
+     * Sets how many of the R responses must come from primary replicas rather than fallback nodes. Some operations,
+     * such as {@link Store#delete(String, Option...)}, require at least one regardless of this option.
      *
      * @param replicas the number, 0 to N
      */
@@ -50,7 +51,7 @@ public final class Option {
     }
 
     /**
-     * Sets how many of the W acknowledgements must come from primaries: the owners of the key, not fallbacks.
+     * Sets how many of the W acknowledgements must come from primary replicas rather than fallback nodes.
      *
      * @param replicas the number, 0 to N
      */
@@ -59,8 +60,8 @@ public final class Option {
     }
 
     /**
-     * Sets how many of the W acknowledgements must mean "synced to disk", whatever the store's durability. Refused
-     * by a node that keeps its data in memory.
+     * Sets how many of the W replicas must sync the write to disk before they acknowledge it, regardless of the store's
+     * durability setting. A node with in-memory storage rejects this option.
      *
      * @param replicas the number, 0 to N
      */
@@ -69,13 +70,13 @@ public final class Option {
     }
 
     /**
-     * Limits the lifetime of the value that a put or an update writes. When it expires, reads treat the key as deleted;
-     * values that it replaced do not come back. A later put has its own lifetime, or the store's; a later update keeps
-     * the time of expiry. Siblings expire together, with the last of them.
+     * Sets the time to live (TTL) of the value that a put or update writes. Once the value has expired, reads treat the
+     * key as deleted, and older values do not reappear. A later put uses its own TTL or the store's default, whereas a
+     * later update keeps the existing expiry time. Siblings expire together, at the latest of their expiry times.
      *
-     * <p>The coordinator fixes the time of expiry by its wall clock. A reading node compares it with its own wall
-     * clock, so a difference between the clocks shifts the expiry. A node whose clock is off by more than
-     * {@code clock.skew-max} uses the median of the members' clocks instead.
+     * <p>The coordinator computes the expiry time from its wall clock, and a reading node compares it with its own.
+     * Clock skew therefore shifts the expiry. A node whose clock is off by more than {@code clock.skew-max} uses the
+     * median of the members' clocks instead.
      *
      * @param lifetime the lifetime, 1 ms to 3650 days
      */
@@ -86,7 +87,7 @@ public final class Option {
     /**
      * Makes the value that a put or an update writes expire at a fixed time; see {@link #expiresAfter}.
      *
-     * @param end the time, from 1970 to the year 9999; it is truncated to whole milliseconds
+     * @param end the time, from 1970 to the year 9999, truncated to whole milliseconds
      */
     public static Option expiresAt(Instant end) {
         return new Option(to -> to.expiresAt(end));
@@ -101,8 +102,9 @@ public final class Option {
     }
 
     /**
-     * Sets how long the whole operation may take. It does not wait for nodes that are down: if too few replicas can be
-     * reached, it fails at once, with the reason for each of them. A write may take at most {@code write-id.retention}.
+     * Sets the timeout of the whole operation. An operation does not wait for nodes that are down. If too few replicas
+     * are reachable, it fails immediately and reports the reason for each replica. The timeout of a write must not
+     * exceed {@code write-id.retention}.
      *
      * @param limit a positive duration
      */
@@ -111,7 +113,7 @@ public final class Option {
     }
 
     /**
-     * Shortens the request's timeout to this limit, if the configured or requested one is longer.
+     * Caps the timeout of the request. A configured or requested timeout that is already shorter remains in effect.
      *
      * @param limit a positive duration
      */
@@ -120,17 +122,18 @@ public final class Option {
     }
 
     /**
-     * Sends a read to all N replicas at once, as in the paper. By default a read asks R replicas, and more if one is
-     * slow.
+     * Sends a read to all N replicas immediately, as in the Dynamo paper. By default, a read is sent to R replicas, and
+     * to more only if one of them is slow (a hedged request).
      */
     public static Option askAll() {
         return new Option(RequestOptions.Builder::askAll);
     }
 
     /**
-     * Guarantees read-your-writes and monotonic reads for one key (Dynamo §6.4). The read waits for replicas that know
-     * every version the context covers, whichever node coordinates it and whichever fallbacks answer. If there are too
-     * few, it fails rather than return older data. For {@code get} and {@code update}.
+     * Guarantees read-your-writes and monotonic reads for one key (Dynamo §6.4). The read waits for replicas that have
+     * seen every version in the given context. If too few respond, it fails instead of returning stale data. The
+     * guarantee holds for any coordinator, and also when fallback nodes respond. This option applies to {@code get} and
+     * {@code update}.
      *
      * @param seen the context of the session's last read or write of this key; {@link Context#none()} has no effect. If
      *     its newest write is older than {@code session.lifetime}, the read does not wait; see
@@ -141,8 +144,9 @@ public final class Option {
     }
 
     /**
-     * Retries a write that may have been applied before, through this node or another one. If it was applied, it is not
-     * applied again. An update can be retried only through the node or client that made it; see {@link Store#update}.
+     * Retries a write whose outcome is unknown. The retry is idempotent: if an earlier attempt was applied, the write
+     * is not applied again. A put or delete can be retried through any node. An update can be retried only through the
+     * node or client that started it; see {@link Store#update}.
      *
      * @param id the id of the first attempt
      */
@@ -151,8 +155,9 @@ public final class Option {
     }
 
     /**
-     * Assigns an id to the first attempt of a write, so that it can be retried with {@link #retryOf}. Costs nothing,
-     * because no earlier attempt is looked up. Not for {@code update}, which assigns its own id.
+     * Assigns an id to the first attempt of a write, so that it can be retried with {@link #retryOf}. This adds no
+     * overhead, because no earlier attempt is looked up. This option does not apply to {@code update}, which assigns
+     * its own id.
      *
      * @param id a new id, whose random bits no other write uses
      */
@@ -161,7 +166,7 @@ public final class Option {
     }
 
     /**
-     * Continues a {@linkplain Store#scan scan} after a key, in the order of that scan.
+     * Resumes a {@linkplain Store#scan scan} after the given key, for pagination.
      *
      * @param key a key that begins with the scan's prefix, usually that of the last entry read; it need not exist
      */
@@ -170,14 +175,19 @@ public final class Option {
     }
 
     /**
-     * Marks a put with a context as one sibling of a key from a backup. Merging replicas can take a key beyond
-     * {@code limits.record} and {@code limits.siblings-max}, so the wider {@link io.dynamo.api.admin.RestoreLimits} apply instead.
+     * Marks a put with a context as restoring one sibling from a backup. The higher
+     * {@link io.dynamo.api.admin.RestoreLimits} then apply instead of {@code limits.record} and
+     * {@code limits.siblings-max}. This is necessary because a key can grow beyond the normal limits when replicas are
+     * merged.
      */
     public static Option restored() {
         return new Option(RequestOptions.Builder::restored);
     }
 
-    /** Records each step of the request; see {@link ReadResult#trace()} and {@link WriteResult#trace()}. */
+    /**
+     * Enables tracing, which records each step of the request; see {@link ReadResult#trace()} and
+     * {@link WriteResult#trace()}.
+     */
     public static Option trace() {
         return new Option(RequestOptions.Builder::trace);
     }

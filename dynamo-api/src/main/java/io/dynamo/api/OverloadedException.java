@@ -2,7 +2,7 @@ package io.dynamo.api;
 
 import java.time.Duration;
 
-/** Thrown when a request is refused because the node has reached a configured limit. Nothing was written. */
+/** Thrown when a request is rejected because the node has reached a configured limit. Nothing was written. */
 public final class OverloadedException extends DynamoException {
 
     private static final long serialVersionUID = 1L;

@@ -11,8 +11,8 @@ import java.util.ServiceLoader;
 import java.util.stream.Stream;
 
 /**
- * For the library: finds plug-ins with {@link ServiceLoader}, first by the class loader of this library, then by the thread's context
- * class loader.
+ * Loads plug-ins with {@link ServiceLoader}. It tries this library's class loader first, and then the thread's context
+ * class loader. This class is for internal use.
  */
 public final class Plugins {
 

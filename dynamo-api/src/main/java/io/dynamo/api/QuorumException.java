@@ -4,7 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown when too few replicas answered in time (Dynamo §4.5).
+ * Thrown when too few replicas responded in time (Dynamo §4.5).
  *
  * <p>For a write, {@link #outcome()} is {@link Outcome#UNKNOWN} as soon as any replica may have stored it.
  */
@@ -22,9 +22,9 @@ public final class QuorumException extends DynamoException {
      *
      * @param operation the request, for example {@code put carts/alice}
      * @param outcome whether the write may have been applied
-     * @param required the number of replicas that had to answer
-     * @param acknowledged the number that answered
-     * @param replicas the answer of each replica
+     * @param required the number of replicas that had to respond
+     * @param acknowledged the number that responded
+     * @param replicas the response of each replica
      * @param writeId the id of the write; null for a read
      */
     public QuorumException(
@@ -58,7 +58,7 @@ public final class QuorumException extends DynamoException {
     }
 
     /**
-     * Returns the number of replicas that had to answer.
+     * Returns the number of replicas that had to respond.
      *
      * @return R or W of the request
      */
@@ -67,8 +67,8 @@ public final class QuorumException extends DynamoException {
     }
 
     /**
-     * Returns the number of answers that count. An answer that does not count says why in its
-     * {@link ReplicaAnswer#detail()}.
+     * Returns the number of responses that counted towards the quorum. For any other response,
+     * {@link ReplicaAnswer#detail()} explains why it did not count.
      *
      * @return less than {@link #required()}
      */
@@ -77,7 +77,7 @@ public final class QuorumException extends DynamoException {
     }
 
     /**
-     * Returns the answer of each replica.
+     * Returns the response of each replica.
      *
      * @return one entry for each replica that was asked or was unreachable
      */

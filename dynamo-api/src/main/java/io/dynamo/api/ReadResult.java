@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The result of a read: the merged value, the siblings it was merged from, and the context for a following write
+ * The result of a read: the merged value, the siblings it was merged from, and the context for a subsequent write
  * (Dynamo §4.1).
  */
 public interface ReadResult<V> {
 
     /**
-     * Returns the value, with siblings merged by the store's reconciler.
+     * Returns the value of the key, with any siblings merged by the store's reconciler.
      *
      * @return the value; empty if the key was never written, was deleted or has expired
      * @throws ConflictException if there are several values and the store uses {@link Reconciler#siblings()}
@@ -20,8 +20,8 @@ public interface ReadResult<V> {
     Optional<V> value();
 
     /**
-     * Returns the concurrent values before merging, in a fixed order. Documents that are concurrent with a delete are
-     * returned as one, without the deleted content.
+     * Returns the siblings, which are the concurrent values before reconciliation, in a deterministic order. Documents
+     * that are concurrent with a delete are returned as one, without the deleted content.
      *
      * @return the values; empty if the key was never written, was deleted or has expired
      */
@@ -42,17 +42,17 @@ public interface ReadResult<V> {
     Optional<Instant> expiresAt();
 
     /**
-     * Returns the nodes whose answers were merged.
+     * Returns the nodes whose responses were merged.
      *
      * @return their ids, at least R
      */
     List<String> answered();
 
     /**
-     * Returns whether this read may be older than data that its session has already seen. That is possible only if the
-     * versions that it lacks are older than {@code session.lifetime}.
+     * Returns whether the session guarantee has expired, so that this result may be older than data that the session
+     * has already seen. This can happen only if the missing versions are older than {@code session.lifetime}.
      *
-     * @return false if it is not older, or if no {@link Option#session} was given
+     * @return false if the guarantee holds, or if no {@link Option#session} was given
      */
     boolean sessionExpired();
 

@@ -1,14 +1,26 @@
 package io.dynamo.api;
 
 /**
- * Merges concurrent values of one key (Dynamo §4.4, semantic reconciliation).
+ * Resolves conflicts by merging the concurrent values (siblings) of a key (Dynamo §4.4, semantic reconciliation). This
+ * example keeps the highest score:
  *
- * <p>The merge must be commutative, associative and idempotent, or replicas that merge in different orders will
- * disagree. {@link ReconcilerLaws} checks this in a test. The result must depend on nothing but the arguments, so not
- * on a clock.
+ * <pre>{@code
+ * Reconciler<Long> highest = Math::max;
+ * Codec<Long> codec = Codec.of(
+ *         score -> ByteBuffer.allocate(Long.BYTES).putLong(score).array(),
+ *         bytes -> ByteBuffer.wrap(bytes).getLong());
+ * Store<Long> highScores = dynamo.store("high-scores", codec, highest);
+ * }</pre>
  *
- * <p>Thread: called on application and callback threads, never on a node's internal ones. If it throws, the siblings
- * stay unchanged and the caller gets a {@link ValueException}.
+ * <p>The merge function must be commutative, associative and idempotent, like that of a state-based CRDT. Otherwise,
+ * nodes that merge the same siblings in different orders get different results. The result must depend only on the
+ * arguments, and not, for example, on the time. Use {@link ReconcilerLaws} to test these properties.
+ *
+ * <p>Two built-in strategies need no merge function: {@link #siblings()} leaves conflicts to the application, and
+ * {@link #lastWriteWins()} keeps the newest value.
+ *
+ * <p>Implementations must be thread-safe. They are called on application and callback threads, never on a node's
+ * internal threads.
  */
 @FunctionalInterface
 public interface Reconciler<V> {
@@ -17,25 +29,28 @@ public interface Reconciler<V> {
      * Merges two concurrent values.
      *
      * @return a value that contains the changes of both
+     * @throws RuntimeException if the values cannot be merged; the stored siblings remain unchanged, and the caller of
+     *     the store receives a {@link ValueException}
      */
     V merge(V a, V b);
 
     /**
-     * Returns the policy that never merges. While a key has several values, {@link ReadResult#value()} throws a
-     * {@link ConflictException}, and the application chooses from {@link ReadResult#siblings()}.
+     * Returns the strategy that keeps all concurrent values (Dynamo §4.4, syntactic reconciliation). While a key has
+     * several values, {@link ReadResult#value()} throws a {@link ConflictException}, and the application must choose
+     * from {@link ReadResult#siblings()}.
      *
-     * @return the policy, always the same object
+     * @return the strategy, always the same instance
      */
     static <V> Reconciler<V> siblings() {
         return BuiltInReconciler.siblingsChoice();
     }
 
     /**
-     * Returns the policy that keeps the value with the highest timestamp (Dynamo §4.4, "last write wins"). All other
-     * concurrent writes are lost. It gives a new store the mode {@code lww}, and cannot open a store that keeps
-     * siblings.
+     * Returns the last-write-wins (LWW) strategy, which keeps the value with the highest timestamp (Dynamo §4.4). All
+     * other concurrent writes are lost. A new store that is opened with this strategy gets the mode {@code lww}. An
+     * existing store that keeps siblings cannot be opened with it.
      *
-     * @return the policy, always the same object
+     * @return the strategy, always the same instance
      */
     static <V> Reconciler<V> lastWriteWins() {
         return BuiltInReconciler.lastWriteWinsChoice();

@@ -22,9 +22,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Values are compared by {@code equals}. The generator should create values that overlap. Some arguments are results
  * of earlier merges. The smallest violation found is reported.
  *
- * <p>Errors: an {@link AssertionError} that names the law, the seed, the arguments and both results.
- *
- * <p>Thread: runs on the calling thread.
+ * <p>A violation throws an {@link AssertionError} that names the law, the seed, the arguments and both results. The
+ * check runs on the calling thread.
  */
 public final class ReconcilerLaws {
 
@@ -41,8 +40,8 @@ public final class ReconcilerLaws {
     /**
      * Checks the given number of cases.
      *
-     * @param seed of the random numbers the generator gets
-     * @param cases how many, at least 1
+     * @param seed the seed of the random numbers that are passed to the generator
+     * @param cases the number of cases, at least 1
      */
     public static <V> void check(
             Reconciler<V> reconciler, Function<RandomGenerator, V> generator, long seed, int cases) {
@@ -59,8 +58,8 @@ public final class ReconcilerLaws {
     /**
      * Checks the given number of cases, encoded bytes too.
      *
-     * @param seed of the random numbers the generator gets
-     * @param cases how many, at least 1
+     * @param seed the seed of the random numbers that are passed to the generator
+     * @param cases the number of cases, at least 1
      */
     public static <V> void check(
             Reconciler<V> reconciler, Function<RandomGenerator, V> generator, Codec<V> codec, long seed, int cases) {

@@ -3,18 +3,18 @@ package io.dynamo.api;
 import java.time.Duration;
 
 /**
- * Describes how one replica answered a request.
+ * Describes how one replica responded to a request.
  *
- * @param elapsed the time from the start of the request to the answer, or to the end of waiting
- * @param detail the cause of a failure in words; empty otherwise
+ * @param elapsed the time from the start of the request to the response, or to the end of waiting
+ * @param detail the cause of a failure, as human-readable text; empty otherwise
  */
 public record ReplicaAnswer(String node, Status status, Duration elapsed, String detail) {
 
-    /** The kinds of answer. */
+    /** The kinds of response. */
     public enum Status {
         /** Stored as durably as the store promises. */
         ACKNOWLEDGED,
-        /** Stored by a fallback, with a hint for the replica that it belongs to. */
+        /** Stored by a fallback node, with a hint for the replica that it belongs to. */
         HINTED,
         /** A value was read. */
         VALUE,
@@ -22,11 +22,11 @@ public record ReplicaAnswer(String node, Status status, Duration elapsed, String
         TOMBSTONE,
         /** The replica has no record of the key. */
         NOT_FOUND,
-        /** The replica refused the request or failed. Never counted as a missing value. */
+        /** The replica rejected the request or failed. Never counted as a missing value. */
         FAILED,
         /** The request could not be sent. */
         UNREACHABLE,
-        /** No answer arrived before the request ended. */
+        /** No response arrived before the request ended. */
         NO_ANSWER
     }
 

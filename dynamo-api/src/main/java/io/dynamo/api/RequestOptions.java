@@ -9,17 +9,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * For plug-ins: the options of one operation.
- * The last {@link Option} of each kind wins; an option that was not given is null.
+ * The resolved options of one operation, for use by plug-ins. The last {@link Option} of each kind wins; an option that
+ * was not given is null.
  *
- * @param r the answers that a read needs
- * @param pr how many of them must come from primaries
+ * @param r the number of responses that a read needs
+ * @param pr how many of them must come from primary replicas
  * @param needsOwner whether {@code pr} is at least 1, however it was set
  * @param askAll whether a read asks all N replicas at once
  * @param session the versions that a read must include; {@link Context#none()} without a session
  * @param after the key after which a scan begins; empty to begin at the start
- * @param w the acknowledgements that a write needs
- * @param pw how many of them must come from primaries
+ * @param w the number of acknowledgements that a write needs
+ * @param pw how many of them must come from primary replicas
  * @param durable how many of them must be synced to disk
  * @param expiry when a written value expires
  * @param id the id that the caller has given to a write
@@ -117,7 +117,7 @@ public record RequestOptions(
     }
 
     /**
-     * Refuses a timeout within which a write could no longer be retried safely.
+     * Checks that the timeout is short enough for a write to be retried safely until it ends.
      *
      * @param retention how long the nodes remember write ids
      * @throws IllegalArgumentException if the timeout is longer
@@ -141,8 +141,8 @@ public record RequestOptions(
     }
 
     /**
-     * {@return the given options as one, for an operation that must not mistake an unreachable key for a missing one} Its
-     * read fails unless an owner of the key answers (ADR 0022). A higher {@code pr} still applies.
+     * {@return the given options as one, for an operation that must not mistake an unreachable key for a missing one}
+     * Its read fails unless a primary replica of the key answers (ADR 0022). A higher {@code pr} still applies.
      */
     public static Option needingOwner(Option... options) {
         Consumer<Builder> setter = Builder::needsOwner;
@@ -186,7 +186,7 @@ public record RequestOptions(
         private boolean restored;
         private boolean trace;
 
-        /** Creates a builder for an operation. Without a verb, all options apply. */
+        /** Creates a builder for an operation. If the verb is null, all options apply. */
         public Builder(@Nullable Verb verb) {
             this.verb = verb;
         }

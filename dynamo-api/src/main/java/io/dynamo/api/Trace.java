@@ -8,17 +8,17 @@ import java.util.Locale;
  * The messages of one request between its coordinator and the replicas, with their times (Dynamo §4.5).
  *
  * <p>Times count from the start of the request, on the clock of the node that reports the trace. The arrival time at
- * another node is therefore an estimate: halfway between a message and its answer. If the nodes share a clock,
+ * another node is therefore an estimate: halfway between a message and its response. If the nodes share a clock,
  * {@link io.dynamo.api.inspect.NodeEvent.RequestServed} gives the exact time.
  *
  * @param coordinator the node that coordinated the request; empty in {@link #EMPTY}
  * @param preferenceList all members in the order in which they are responsible for the key: the first {@code n} are its
- *     owners, the others its fallbacks
+ *     primary replicas, the others its fallback nodes
  * @param n how many replicas the store keeps
  * @param required how many answers the request needed, R or W
  * @param messages in the order in which they were sent. The coordinator's own replica appears as messages from the
  *     coordinator to itself
- * @param quorumAt when enough replicas had answered; zero if they never did
+ * @param quorumAt when enough replicas had responded; zero if they never did
  * @param doneAt the end of the trace
  */
 public record Trace(
@@ -47,9 +47,9 @@ public record Trace(
         WRITE,
         /** Returns the versions of a replica. */
         ANSWER,
-        /** Says that a replica has stored the version, or that the coordinator has written it. */
+        /** Reports that a replica has stored the version, or that the coordinator has written it. */
         ACK,
-        /** Says that a replica or a coordinator could not do what was asked. */
+        /** Reports that a replica or a coordinator could not do what was asked. */
         REFUSED,
         /** Forwards a write to a node that may coordinate it. */
         FORWARD,
@@ -62,10 +62,11 @@ public record Trace(
      *
      * @param at when it was sent
      * @param took its transit time; zero if unknown
-     * @param hintFor the owners for which the replica keeps the version (hinted handoff, §4.6); empty for an owner
+     * @param hintFor the primary replicas for which the replica keeps the version (hinted handoff, §4.6); empty for a
+     *     primary replica
      * @param versions the dots of the versions that it carries, each as {@code actor:counter}; empty if unknown
      * @param lost whether it is known or assumed to have gone unanswered
-     * @param detail details in words: the kind of answer, the reason for a refusal; may be empty
+     * @param detail a description, such as the kind of response or the reason for a rejection; may be empty
      */
     public record Message(
             Duration at,

@@ -3,7 +3,7 @@ package io.dynamo.api;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown when an operation gets no result from a node: the node is closed, has stopped, was refused by its cluster or
+ * Thrown when an operation gets no result from a node: the node is closed, has stopped, was rejected by its cluster or
  * cannot be reached, or the caller was interrupted while it waited.
  */
 public final class UnavailableException extends DynamoException {

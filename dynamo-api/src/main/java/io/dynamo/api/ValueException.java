@@ -31,7 +31,7 @@ public final class ValueException extends DynamoException {
         this.values = List.copyOf(values);
     }
 
-    /** {@return the context of the read that failed} A put or delete with it replaces the values. */
+    /** {@return the context of the read that failed} A put or delete with this context replaces the values. */
     public Context context() {
         return context;
     }

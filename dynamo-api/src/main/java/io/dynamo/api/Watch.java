@@ -5,20 +5,20 @@ import java.util.Optional;
 /**
  * Passes the changes of one key to a listener until it is closed; see {@link Store#watch}.
  *
- * <p>Thread: any, the listener's included. No method blocks.
+ * <p>This interface is thread-safe, and may be used from within the listener. No method blocks.
  */
 public interface Watch extends AutoCloseable {
     /**
      * Returns why the listener may not have the current value: the last read has failed, the value cannot be decoded,
-     * or the node or client is closed. The watch keeps trying while both are open.
+     * or the node or client is closed. The watch keeps retrying until it, or its node or client, is closed.
      *
      * @return the failure; empty again once a read succeeds
      */
     Optional<RuntimeException> problem();
 
     /**
-     * Ends the watch, so that no further call of the listener begins. Does not wait for a call that is already under
-     * way. Closing twice does nothing.
+     * Cancels the watch, so that the listener is not called again. This method does not wait for a call that is already
+     * in progress. Closing a closed watch has no effect.
      */
     @Override
     void close();

@@ -1,10 +1,12 @@
 package io.dynamo.api;
 
 /**
- * Thrown when the id of a write cannot be used: it is too old or too far in the future, belongs to another key, or
- * names an update that is not remembered. For a document, an id is also too old if the document may already be settled
- * past the id's timestamp. This attempt has changed nothing. If it was a retry, the outcome of the first attempt stays
- * {@link Outcome#UNKNOWN}, and no further retry will resolve it: read the key.
+ * Thrown when a write id cannot be used. The id is too old or too far in the future, belongs to another key, or refers
+ * to an update that the node or client does not remember. For a document, an id is also too old if the CRDT metadata
+ * may already have been compacted past its timestamp.
+ *
+ * <p>This attempt has changed nothing. If it was a retry, the outcome of the first attempt remains
+ * {@link Outcome#UNKNOWN}, and further retries cannot resolve it. Read the key to find out its state.
  */
 public final class WriteIdException extends DynamoException {
     private static final long serialVersionUID = 1L;
@@ -12,7 +14,7 @@ public final class WriteIdException extends DynamoException {
     /**
      * Creates the exception.
      *
-     * @param message why the id is refused
+     * @param message why the id is rejected
      * @param outcome whether an earlier attempt may have been applied
      */
     public WriteIdException(String message, Outcome outcome, WriteId writeId) {

@@ -8,7 +8,7 @@ package io.dynamo.spi;
  */
 public record Address(String host, int port) {
 
-    /** Checks the range. */
+    /** Validates the arguments. */
     public Address {
         if (host.isBlank() || port < 0 || port > 65535) {
             throw new IllegalArgumentException(
@@ -17,7 +17,7 @@ public record Address(String host, int port) {
     }
 
     /**
-     * Returns whether only processes on the same machine reach it, judging by its text.
+     * Returns whether this is a loopback address. Only the text of the host is examined; it is not resolved.
      *
      * @return true for {@code localhost}, {@code 127.0.0.1} and the like
      */

@@ -22,7 +22,7 @@ public interface ClientService {
      * Opens a store. Its requests count towards the limits of the node, and complete on the given executor.
      *
      * @param mode the mode that the client expects, which defines a new store; {@code UNDECIDED} for any
-     * @param answers runs tasks that do not block
+     * @param answers the executor on which requests complete; its tasks do not block
      * @throws IllegalArgumentException if the name is not valid, or the store has another mode
      */
     ByteStore store(String name, StoreMode mode, Executor answers);
@@ -38,10 +38,10 @@ public interface ClientService {
     /** {@return the mode of a store, as this node knows it} Cheap enough to call for each request. */
     StoreMode mode(String store);
 
-    /** {@return the setting {@code limits.value}} */
+    /** {@return the value of the setting {@code limits.value}, in bytes} */
     int valueBytesMax();
 
-    /** Counts a call that the transport has refused because the node is overloaded. */
+    /** Counts a call that the transport has rejected because the node is overloaded. */
     void countShed();
 
     /** Creates an id for a write of a client that sent none. */
@@ -55,7 +55,7 @@ public interface ClientService {
     String cluster();
 
     /**
-     * Returns the place of a key on the ring (Dynamo §4.2).
+     * Returns the position of a key on the ring (Dynamo §4.2).
      *
      * @return its position and partition
      */
@@ -67,14 +67,14 @@ public interface ClientService {
     /** {@return the digest of the current {@link #ring}} Cheap enough to call for each request. */
     long ringDigest();
 
-    /** Changes the members of the cluster. */
+    /** Returns the interface for membership changes and other administration. */
     ClusterAdmin admin();
 
     /** {@return whether the node can serve requests} */
     Health health();
 
     /**
-     * The place of a key on the ring (Dynamo §4.2).
+     * The position of a key on the ring (Dynamo §4.2).
      *
      * @param position the upper 64 bits of the key's hash, unsigned
      */
@@ -84,7 +84,7 @@ public interface ClientService {
      * The placement of a cluster, with the settings that clients need.
      *
      * @param digest identifies the placement: equal placements have equal digests
-     * @param nowMillis the node's wall clock, in milliseconds since 1970
+     * @param nowMillis the node's wall clock, in milliseconds since the Unix epoch
      * @param writeIdRetention how long the node remembers write ids
      * @param preferenceLists the preference list of each partition, as indexes into {@code members} (Dynamo §4.3)
      * @param defaultN the N of stores without one of their own

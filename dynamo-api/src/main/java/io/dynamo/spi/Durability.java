@@ -1,6 +1,6 @@
 package io.dynamo.spi;
 
-/** Says which failures a completed write survives. */
+/** Specifies which failures a completed write survives. */
 public enum Durability {
     /**
      * Survives a crash of the process, but perhaps not a power failure: the operating system decides when it writes to

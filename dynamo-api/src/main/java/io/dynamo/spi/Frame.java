@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
  * A message between two nodes, opaque to transports. A frame of the core is encoded when its bytes are first requested.
  * A transport within one process passes the frame on without encoding it.
  *
- * <p>Thread: safe for use by many threads.
+ * <p>Thread-safe.
  */
 public interface Frame {
 
@@ -34,7 +34,8 @@ public interface Frame {
     }
 
     /**
-     * Returns the message in the form for a transport's queue. Its {@link #size} and {@link #writeTo} copy no large value.
+     * Returns the message in a form that a transport can queue. Its {@link #size} and {@link #writeTo} methods do not
+     * copy large values.
      *
      * @return a frame with the same bytes, which need not know the receiver
      */
@@ -43,10 +44,10 @@ public interface Frame {
     }
 
     /**
-     * Returns the node that may see this frame. A transport that authenticates nodes drops the frame if another one has
-     * taken the address.
+     * Returns the intended recipient of this frame. A transport that authenticates nodes must drop the frame if a
+     * different node now has the address.
      *
-     * @return its id; empty if any node may see it
+     * @return the recipient's node id; empty if any node may receive the frame
      */
     default String receiver() {
         return "";

@@ -22,7 +22,7 @@ public final class Hashes {
         return copy(SHA_256);
     }
 
-    /** {@return an independent digest that has had the same input} */
+    /** {@return an independent copy of a digest in its current state} */
     public static MessageDigest copy(MessageDigest digest) {
         try {
             return (MessageDigest) digest.clone();

@@ -3,11 +3,11 @@ package io.dynamo.spi;
 import io.dynamo.api.document.Document;
 
 /**
- * Shows and changes documents as JSON, for a transport that serves clients in other languages. The module
+ * Renders and modifies documents as JSON, for a transport that serves clients in other languages. The module
  * {@code dynamo-json} provides it to {@link java.util.ServiceLoader}, so that no other module needs a JSON library.
  *
- * <p>Thread-safe. Errors: {@link IllegalArgumentException} if a path or a text is malformed, or a change does not fit
- * what the document has at its path.
+ * <p>Implementations are thread-safe. Methods throw {@link IllegalArgumentException} if a path or a text is malformed,
+ * or a change is incompatible with the value at its path.
  */
 public interface JsonDocuments {
 
@@ -21,12 +21,15 @@ public interface JsonDocuments {
      */
     Patch patch(Document document, int valueBytesMax);
 
-    /** Collects the changes of one request. Thread: one at a time. */
+    /** Collects the changes of one request. Not thread-safe. */
     interface Patch {
-        /** Replaces what is at a path. The members of an object merge one by one; an array is one value. */
+        /**
+         * Replaces the content at a path. The members of an object are merged individually, whereas an array is a
+         * single value.
+         */
         void set(String path, String json);
 
-        /** Removes what is at a path. */
+        /** Removes the content at a path. */
         void remove(String path);
 
         /** Adds an element to the set at a path, which is created if it is missing. */
@@ -35,7 +38,7 @@ public interface JsonDocuments {
         /** Removes an element from the set at a path, if it is there. */
         void removeElement(String path, String json);
 
-        /** Adds to the whole number at a path, which is 0 if it is missing. */
+        /** Adds to the integer at a path, which is 0 if it is missing. */
         void increment(String path, long amount);
 
         /** {@return the changed document} */

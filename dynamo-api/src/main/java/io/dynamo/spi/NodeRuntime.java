@@ -10,7 +10,7 @@ import java.util.random.RandomGenerator;
  * Provides time, threads and random numbers to one node. The system runtime takes them from the JVM. The virtual
  * runtime derives them from a seed, so that a whole cluster runs in one thread and can be replayed.
  *
- * <p>Thread: every method may be called by any thread.
+ * <p>Thread-safe.
  */
 public interface NodeRuntime {
 
@@ -42,7 +42,7 @@ public interface NodeRuntime {
     }
 
     /**
-     * Returns a time that never goes back. For all timeouts.
+     * Returns the time of a monotonic clock, which is used for all timeouts.
      *
      * @return nanoseconds since an arbitrary origin
      */
@@ -51,15 +51,15 @@ public interface NodeRuntime {
     /**
      * Returns the wall clock, which may jump. Only for timestamps of versions, expiry and labels.
      *
-     * @return microseconds since 1970; at the clock's full resolution, because a last-write-wins store cannot order
-     *     writes within one tick
+     * @return microseconds since the Unix epoch; at the clock's full resolution, because a last-write-wins store cannot
+     *     order writes within one tick
      */
     long wallMicros();
 
     /**
      * Returns the same clock in milliseconds.
      *
-     * @return milliseconds since 1970
+     * @return milliseconds since the Unix epoch
      */
     default long wallMillis() {
         return Math.floorDiv(wallMicros(), 1_000L);
@@ -76,7 +76,8 @@ public interface NodeRuntime {
     /**
      * Returns the executor for the application's code, such as callbacks of asynchronous calls.
      *
-     * @return an executor whose tasks may block; it never uses an I/O thread or a thread of the node's lanes
+     * @return an executor whose tasks may block; it never uses an I/O thread or a thread that processes the node's
+     *     requests
      */
     Executor callbacks();
 
@@ -86,7 +87,8 @@ public interface NodeRuntime {
     }
 
     /**
-     * Returns the executor for the library's own work outside the lanes. It runs none of the application's code, which could block it.
+     * Returns the executor for the library's own work outside the node's serial executors (lanes). It never runs
+     * application code, which could block it.
      *
      * @return an executor whose tasks do not block
      */
@@ -95,7 +97,7 @@ public interface NodeRuntime {
     }
 
     /**
-     * Waits for a stage. The library blocks nowhere else.
+     * Blocks until a stage completes. This is the only place where the library blocks.
      *
      * @param stage the stage; it normally completes by itself within the limit
      * @param limitNanos the longest time to wait, in case the stage never completes; 0 or less for a stage that is

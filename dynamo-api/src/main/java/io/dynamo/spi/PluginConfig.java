@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  * the client all read their settings with this class.
  *
  * <p>{@linkplain #declare Declare} a setting, then read it by its key, which is its name without the section. The key
- * {@code advanced.x} stands for {@code advanced.SECTION.x}. A wrong value reads as the default, so that
+ * {@code advanced.x} stands for {@code advanced.SECTION.x}. An invalid value is read as the default, so that
  * {@link #problems()} can list all mistakes at once. Reading an undeclared key throws {@link IllegalArgumentException}.
  *
- * <p>Thread: used by one thread, while a node or client opens.
+ * <p>This class is not thread-safe. It is used by one thread while a node or client opens.
  */
 public final class PluginConfig {
 
@@ -66,7 +66,7 @@ public final class PluginConfig {
     /**
      * Declares a setting, and returns this reader.
      *
-     * @param allowed the allowed values, in the words of {@link SettingDeclaration}
+     * @param allowed the allowed values, in the syntax of {@link SettingDeclaration}
      * @param defaultValue the default; empty for none, null if the setting is required
      */
     public PluginConfig declare(String key, String allowed, @Nullable String defaultValue) {
@@ -82,12 +82,12 @@ public final class PluginConfig {
         return this;
     }
 
-    /** {@return the keys of all settings that are given} For names that the user chooses. */
+    /** {@return the keys of all settings that are configured} Use this method where the user chooses the names. */
     public List<String> keys() {
         return List.copyOf(settings.keySet());
     }
 
-    /** {@return the value that is given; empty if there is none, or if it is not allowed} */
+    /** {@return the configured value; empty if there is none, or if it is invalid} */
     public Optional<String> given(String key) {
         return Optional.ofNullable(settings.get(key))
                 .map(Setting::text)
@@ -99,7 +99,7 @@ public final class PluginConfig {
         return declare(key, "text", defaultValue).text(key);
     }
 
-    /** Reads a text; empty if the setting has neither a value nor a default. */
+    /** Reads a string; empty if the setting has neither a value nor a default. */
     public String text(String key) {
         SettingDeclaration one =
                 declaration(key).orElseThrow(() -> new IllegalArgumentException(name(key) + " is not declared"));
@@ -109,7 +109,7 @@ public final class PluginConfig {
         return given(key).orElse(Objects.requireNonNullElse(one.defaultValue(), ""));
     }
 
-    /** Reads a whole number; 0 if there is none. */
+    /** Reads an integer; 0 if there is none. */
     public int number(String key) {
         String text = text(key).trim();
         return text.isEmpty() ? 0 : Integer.parseInt(text);
@@ -141,9 +141,9 @@ public final class PluginConfig {
     }
 
     /**
-     * Reports a problem that the caller found itself.
+     * Reports a setting that failed the caller's own validation.
      *
-     * @param allowed the allowed values, in words
+     * @param allowed the allowed values, as human-readable text
      */
     public void refuse(String key, String allowed) {
         problems.add(describe(key) + "; allowed: " + allowed);

@@ -12,7 +12,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Declares a setting. Its allowed values are written once, in words that are both shown to the user and checked:
+ * Declares a setting. The allowed values are described by a phrase that is both shown to the user and used for
+ * validation:
  *
  * <ul>
  *   <li>{@code a whole number from 1 to 9}, and likewise {@code a number}, {@code a size} and {@code a duration}
@@ -22,9 +23,10 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code off, or} followed by one of these
  * </ul>
  *
- * <p>Other words, such as {@code the path of a file}, allow any text. The code that reads the setting checks it.
+ * <p>Other phrases, such as {@code the path of a file}, allow any text. The code that reads the setting checks it.
  *
- * @param name the dotted name; {@code NAME} stands for a name that the user chooses, a final {@code INDEX} for a list index
+ * @param name the dotted name; {@code NAME} stands for a name that the user chooses, a final {@code INDEX} for a list
+ *     index
  * @param allowed the allowed values
  * @param defaultValue the default; empty if there is no fixed one, null if the setting is required
  * @param defaultText the default as the documentation describes it

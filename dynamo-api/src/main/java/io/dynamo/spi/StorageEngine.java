@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
  * Stores bytes by key on one node, in several ordered key spaces (Dynamo §5, local persistence component). It knows
  * nothing of versions or replicas. Keys are ordered as unsigned bytes.
  *
- * <p>Thread: every method may be called by many threads at once. {@link #get} and {@link #scan} are called on the
- * node's lanes and may wait for the disk, but for nothing else. {@link #write} returns at once. A call after
- * {@link #close} throws a {@link StorageException}. A call during it either finishes or throws, and never crashes the
- * process.
+ * <p>Implementations must be thread-safe. {@link #get} and {@link #scan} are called on the threads that process the
+ * node's requests, so they may block on disk I/O but on nothing else. {@link #write} must return immediately. A call
+ * after {@link #close} throws a {@link StorageException}. A call that is concurrent with {@code close} either finishes
+ * or throws, and never crashes the process.
  *
- * <p>Errors: a read that fails throws. It never reports a missing key instead.
+ * <p>A failed read must throw an exception. It must never report the key as missing.
  */
 public interface StorageEngine extends AutoCloseable {
 
@@ -29,15 +29,16 @@ public interface StorageEngine extends AutoCloseable {
     byte @Nullable [] get(KeySpace space, byte[] key);
 
     /**
-     * Writes a batch atomically. Reads see it, at the latest, when the completion is called. Batches of one thread are
-     * applied in the order of its calls.
+     * Writes a batch atomically. The batch must be visible to reads by the time the completion callback is called.
+     * Batches from one thread are applied in the order in which they were submitted.
      *
      * @param batch the changes. Neither side may change the batch or its arrays afterwards, because they may still be
      *     in transit to other nodes
      * @param durability the failures that the write must survive once it is completed
-     * @param completion called once, on any thread, with null on success or else with the failure. It may be called
-     *     before this method returns. An engine that refuses a batch because of overload must do so by then, as the
-     *     write buffer acknowledges all other batches. If it is never called, the replies to later batches are blocked
+     * @param completion called exactly once, on any thread, with null on success and with the exception otherwise. It
+     *     may be called before this method returns. An engine that rejects a batch because of overload must do so
+     *     before this method returns, because the write buffer acknowledges all other batches. If the callback is never
+     *     called, the responses to later batches are blocked
      */
     void write(WriteBatch batch, Durability durability, Consumer<@Nullable StorageException> completion);
 
@@ -50,7 +51,7 @@ public interface StorageEngine extends AutoCloseable {
      */
     Scan scan(KeySpace space, byte[] from, byte @Nullable [] to);
 
-    /** Makes everything written so far survive a power failure. */
+    /** Syncs all earlier writes to disk, so that they survive a power failure. */
     void flush();
 
     /**
@@ -63,8 +64,8 @@ public interface StorageEngine extends AutoCloseable {
     }
 
     /**
-     * Returns whether only a reserve of space is left. The node then coordinates only writes that do not grow its data,
-     * such as deletes. Writes of other nodes use the reserve as well.
+     * Returns whether the storage is full except for its reserved space. The node then coordinates only writes that do
+     * not increase its data, such as deletes. Writes coordinated by other nodes may also use the reserve.
      *
      * @return false if the engine has no limit of its own
      */
@@ -73,36 +74,36 @@ public interface StorageEngine extends AutoCloseable {
     }
 
     /**
-     * Explains {@link #isFull} to the caller of a refused write.
+     * Explains {@link #isFull} to the caller of a rejected write.
      *
-     * @return what takes the space, and what to do
+     * @return a description of what occupies the space, and how to free it
      */
     default String whyFull() {
         return "delete something, or raise its limit";
     }
 
     /**
-     * Returns how many more tombstones fit, once tombstones take more space than is free. The node then slows puts down,
-     * so that the purge can make room.
+     * Returns how many more tombstones can be stored, if tombstones already occupy more space than is free. The node
+     * then throttles puts, so that purging can free space.
      *
-     * @return {@link Long#MAX_VALUE} while there is no such danger, or if the engine cannot tell
+     * @return {@link Long#MAX_VALUE} while there is no such danger, or if the engine cannot determine this
      */
     default long roomForTombstones() {
         return Long.MAX_VALUE;
     }
 
     /**
-     * Returns how many more bytes fit. A member may not leave if its data would fill the others.
+     * Returns the free space in bytes. A member is not allowed to leave if its data would fill the remaining members.
      *
-     * @return {@link Long#MAX_VALUE} if the engine cannot tell
+     * @return {@link Long#MAX_VALUE} if the engine cannot determine this
      */
     default long freeBytes() {
         return Long.MAX_VALUE;
     }
 
     /**
-     * Returns a sequence number of the durable data. It grows with each write and never falls, not even across
-     * restarts. The other members remember it and so notice when an older copy of the data directory is restored.
+     * Returns a sequence number of the durable data. It increases with each write and never decreases, not even across
+     * restarts. The other members remember it in order to detect when an older copy of the data directory is restored.
      *
      * @return the number; 0 if the engine does not count
      */
@@ -111,10 +112,11 @@ public interface StorageEngine extends AutoCloseable {
     }
 
     /**
-     * Returns which durable data was missing when the engine was opened. Reports only a rollback, that is, a consistent
-     * older state that lacks the latest writes. An engine that cannot tell which data is damaged must not open.
+     * Describes the durable data that was found missing when the engine was opened. Reports only a rollback, that is, a
+     * consistent older state that lacks the latest writes. An engine that cannot determine which data is corrupt must
+     * fail to open.
      *
-     * @return a description; empty if nothing is missing, or if the engine cannot tell
+     * @return a description; empty if nothing is missing, or if the engine cannot determine this
      */
     default Optional<String> detectedRollback() {
         return Optional.empty();
@@ -127,14 +129,16 @@ public interface StorageEngine extends AutoCloseable {
     default void acknowledgeRollback() {}
 
     /**
-     * Sets the listener for damage that a read, a write or the engine's own check finds, including damage found
-     * earlier. It is called on any thread, at most once until the next {@link #rebuild}.
+     * Sets the listener for data corruption that a read, a write or the engine's own check detects. Corruption that was
+     * detected earlier is also reported. The listener is called on any thread, at most once until the next
+     * {@link #rebuild}.
      */
     default void onDamage(Consumer<StorageException> listener) {}
 
     /**
-     * Replaces all data, to get rid of damaged files. Returns at once. Until the rebuild ends, writes are refused and
-     * reads see the old data; they may fail at the moment of the switch. A crash leaves either the old data or the new.
+     * Replaces all data, in order to discard corrupt files. This method returns immediately. Until the rebuild ends,
+     * writes are rejected and reads see the old data; they may fail at the moment of the switch. A crash leaves either
+     * the old data or the new.
      *
      * @param content supplies the new data, on a thread that may block. If it throws, the old data stays
      * @param completion called once, on any thread, with null on success or else with the failure
@@ -156,8 +160,8 @@ public interface StorageEngine extends AutoCloseable {
     }
 
     /**
-     * {@return the engine's metrics, by dotted lower-case name} Two have a meaning for all engines:
-     * {@code records.estimated}, about how many records there are, and {@code bytes}, the space that all data takes.
+     * {@return the engine's metrics, by dotted lower-case name} Two metrics are common to all engines:
+     * {@code records.estimated} is the approximate number of records, and {@code bytes} is the total size of the data.
      */
     default Map<String, Long> statistics() {
         return Map.of();

@@ -29,8 +29,8 @@ public final class StorageException extends RuntimeException {
     }
 
     /**
-     * {@return an exception for stored bytes that are wrong or gone} The node may discard such data, so never use it
-     * for a transient failure, such as a lack of file handles.
+     * {@return an exception for stored bytes that are corrupt or missing} The node may discard such data, so never use
+     * it for a transient failure, such as a lack of file handles.
      *
      * @param message what failed, and where
      * @param cause the underlying failure, if any
@@ -39,7 +39,7 @@ public final class StorageException extends RuntimeException {
         return new StorageException(message, cause, true);
     }
 
-    /** {@return whether stored bytes are wrong or gone, so that another attempt will fail too} */
+    /** {@return whether stored bytes are corrupt or missing, so that another attempt will fail too} */
     public boolean isDamage() {
         return isDamage;
     }

@@ -4,10 +4,10 @@ import java.util.List;
 
 /**
  * Carries frames between nodes, without acknowledgement. A frame may be lost, duplicated or reordered. It is never
- * changed, split, or delivered to another address. Requests, timeouts and retries belong to the core.
+ * changed, split, or delivered to another address. Requests, timeouts and retries are handled by the node.
  *
- * <p>Thread: {@link #send} is called by many threads, never blocks, and must not call the receiver directly. Frames of
- * one sender normally arrive in order, but the core does not rely on it.
+ * <p>Implementations must be thread-safe. {@link #send} must not block, and must not call the receiver directly. Frames
+ * of one sender normally arrive in order, but the core does not rely on it.
  */
 public interface Transport extends AutoCloseable {
 
@@ -30,7 +30,8 @@ public interface Transport extends AutoCloseable {
 
     /**
      * Returns the size of the largest frame. A message is one frame and may hold a whole record, so a node refuses to
-     * start unless this is 512 KiB more than {@code limits.record}. Leave more room: merging can exceed that limit.
+     * start unless this is at least 512 KiB more than {@code limits.record}. Allow extra headroom, because a merged
+     * record can exceed that limit.
      *
      * @return the size in bytes, which never changes; {@link Integer#MAX_VALUE} if there is no limit
      */
@@ -58,8 +59,8 @@ public interface Transport extends AutoCloseable {
     }
 
     /**
-     * Returns whether another node refused the last connection for a lasting reason, such as another cluster name. A node
-     * that wants to join gives up when all its seeds do so.
+     * Returns whether another node rejected the last connection for a permanent reason, such as a different cluster
+     * name. A node that wants to join gives up when all its seeds do so.
      *
      * @return false if another attempt may succeed, or nothing is known; if true, {@link #problem} has the reason
      */
@@ -68,8 +69,8 @@ public interface Transport extends AutoCloseable {
     }
 
     /**
-     * Returns the nodes behind a seed, whose host name may have several addresses. Never blocks: until the name is
-     * resolved, and if it has only one address, the result is the seed itself.
+     * Resolves a seed whose host name may have several addresses. This method never blocks. It returns the seed itself
+     * if the name is not resolved yet, or has only one address.
      */
     default List<Address> resolve(Address seed) {
         return List.of(seed);
@@ -77,7 +78,7 @@ public interface Transport extends AutoCloseable {
 
     /**
      * Starts serving clients outside the cluster, if this transport supports them. Called at most once, after
-     * {@link #start}, when the node is ready. The transport must refuse client calls that arrive earlier.
+     * {@link #start}, when the node is ready. The transport must reject client calls that arrive earlier.
      */
     default void serve(ClientService node) {}
 
@@ -88,11 +89,7 @@ public interface Transport extends AutoCloseable {
     /** Receives the frames that arrive. */
     @FunctionalInterface
     interface Receiver {
-        /**
-         * Handles a frame.
-         *
-         * <p>Thread: the transport's I/O threads; must not block.
-         */
+        /** Handles a frame. This method is called on the transport's I/O threads, and must not block. */
         void receive(Frame frame);
 
         /**

@@ -21,14 +21,21 @@ import java.util.Objects;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connects an application without a node of its own to a cluster, over gRPC. It offers the same stores as an embedded
- * node. It knows the ring and sends each request directly to a replica of the key (Dynamo §6.4).
+ * A gRPC client for applications that do not embed a node. It provides the same stores as an embedded node.
  *
- * <p>If a node fails, or serves no call for a quarter of the timeout, the client asks the next one. This does not
- * apply a write twice, as long as the coordinators that have it are reachable.
+ * <pre>{@code
+ * try (DynamoClient client = DynamoClient.connect("db1:7101", "db2:7101")) {
+ *     Store<String> names = client.store("names", Codec.utf8(), Reconciler.lastWriteWins());
+ *     names.put("user-1", "Alice");
+ * }
+ * }</pre>
  *
- * <p>Thread: every method may be called by any thread. The application's code runs on its own thread in blocking calls, and on
- * the client's callback threads in asynchronous ones. All threads of the client are daemons.
+ * <p>The client caches the ring and routes each request directly to a replica of the key (Dynamo §6.4). If a node fails
+ * or stops responding, the client fails over to the next one. Failover does not apply a write twice, provided that the
+ * coordinators that already have the write are reachable.
+ *
+ * <p>This class is thread-safe. Application code, such as a codec or reconciler, runs on the calling thread in blocking
+ * calls, and on the client's callback threads in asynchronous calls. All threads of the client are daemon threads.
  */
 public final class DynamoClient implements Dynamo {
 
@@ -52,7 +59,7 @@ public final class DynamoClient implements Dynamo {
      * Connects with default settings.
      *
      * @param seeds one or more nodes, each as {@code host:port}
-     * @throws io.dynamo.api.UnavailableException if no seed answers
+     * @throws UnavailableException if no seed responds
      */
     public static DynamoClient connect(String... seeds) {
         Objects.requireNonNull(seeds, "seeds");
@@ -60,21 +67,28 @@ public final class DynamoClient implements Dynamo {
     }
 
     /**
-     * Connects with the given settings. Waits up to {@code client.connect-timeout} for a cluster that does not serve yet.
+     * Connects with the given configuration. If the cluster is still starting, this method waits up to
+     * {@code client.connect-timeout} for it.
      *
      * @param config the settings under {@code client}; see {@code docs/client.md}
-     * @throws ConfigException if any setting is wrong; lists every problem found
-     * @throws io.dynamo.api.UnavailableException if no seed answers
+     * @throws ConfigException if the configuration is invalid; the exception lists every problem found
+     * @throws UnavailableException if no seed responds
      * @throws IllegalStateException if the seed does not belong to the cluster {@code client.cluster}, or a certificate
      *     cannot be read
-     * @throws SecurityException if the certificate has no rights. A later call that it does not allow also throws this,
-     *     and is not applied
+     * @throws SecurityException if the client's certificate has no permissions. A later request that lacks a permission
+     *     throws the same exception, and is not applied
      */
     public static DynamoClient connect(DynamoConfig config) {
         return new DynamoClient(config, true);
     }
 
-    /** Connects like {@link #connect(DynamoConfig)}, but does not wait for a cluster to start. For interactive tools. */
+    /**
+     * Connects like {@link #connect(DynamoConfig)}, but does not wait for a cluster to start. This is intended for
+     * interactive tools.
+     *
+     * @throws UnavailableException if no seed responds
+     * @throws ConfigException if the configuration is invalid; the exception lists every problem found
+     */
     public static DynamoClient connectIfRunning(DynamoConfig config) {
         return new DynamoClient(config, false);
     }
@@ -83,6 +97,8 @@ public final class DynamoClient implements Dynamo {
      * Connects with the settings of a file. Needs {@code dynamo-core} on the class path to read it.
      *
      * @param file a HOCON, JSON or properties file, with the settings under {@code dynamo.client}
+     * @throws UnavailableException if no seed responds
+     * @throws ConfigException if the configuration is invalid; the exception lists every problem found
      */
     public static DynamoClient connect(Path file) {
         Objects.requireNonNull(file, "file");

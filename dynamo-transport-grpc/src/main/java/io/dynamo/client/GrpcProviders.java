@@ -16,7 +16,7 @@ public final class GrpcProviders {
 
     private GrpcProviders() {}
 
-    /** Registers what is missing. Call it before the first channel is created. Idempotent. */
+    /** Registers the missing providers. Call it before the first channel is created. Idempotent. */
     public static synchronized void register() {
         if (LoadBalancerRegistry.getDefaultRegistry().getProvider(LOAD_BALANCER) == null) {
             LoadBalancerRegistry.getDefaultRegistry().register(new PickFirstLoadBalancerProvider());

@@ -5,8 +5,9 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Changes the members of the cluster, and N, R and W of its stores, while it serves (Dynamo §4.5, §4.8, §6.2). A node
- * joins by itself: open it with {@code cluster.seeds}. Closing a node is a pause, and moves no data.
+ * Changes the membership of a running cluster, and the N, R and W of its stores, without downtime (Dynamo §4.5, §4.8,
+ * §6.2). A new node joins automatically when it is started with {@code cluster.seeds}. Closing a node does not remove
+ * it from the cluster, and moves no data.
  *
  * <pre>{@code
  * node.admin().plan(MemberChange.leave("d")).toCompletableFuture().join();     // what would move
@@ -34,33 +35,36 @@ public interface ClusterAdmin {
     List<StoreView> stores();
 
     /**
-     * Asks every member for its state. Waits 3 s at most, and does not wait for members without a link.
+     * Collects the status of every member. The wait for slow members is bounded, and disconnected members are skipped.
      *
-     * @return the answers, each made after this call began. A member that is down does not make it fail. Completed
-     *     exceptionally with an {@link io.dynamo.api.UnavailableException} if the node is closed, or a remote client reaches no node;
-     *     or with an {@link io.dynamo.api.OverloadedException} if the node is collecting 64 reports already
+     * @return the reports, all of which were produced after this call began. A member that is down does not cause a
+     *     failure. The stage fails with {@link io.dynamo.api.UnavailableException} if the node is closed or a remote
+     *     client reaches no node, and with {@link io.dynamo.api.OverloadedException} if too many status requests are in
+     *     progress
      */
     CompletionStage<ClusterStatus> status();
 
     /**
-     * Returns the data that a change would move, and its consequences, without making the change. Asks an owner of each
-     * moving partition for its size, for about 10 s at most.
+     * Performs a dry run of a change, and returns the data that would move and the consequences. The size of each
+     * moving partition is requested from one of its primary replicas, with a bounded wait.
      *
      * @return the members and moves at the start of the change. Completed exceptionally with an
      *     {@link IllegalArgumentException} if the change is not possible, such as the departure of the last member;
-     *     with an {@link IllegalStateException} if another change is about to end, or no node answers; or with an
-     *     {@link io.dynamo.api.OverloadedException} if the node is computing eight plans already
+     *     with an {@link IllegalStateException} if another change is about to end, or no node responds; or with an
+     *     {@link io.dynamo.api.OverloadedException} if too many plans are being computed
      */
     CompletionStage<Membership> plan(ClusterChange change);
 
     /**
-     * Changes the cluster. Clients can read and write throughout. Repeating a command waits for the same change to
-     * finish. A join begins when the new node is opened, with its own weight and zone; this method waits up to ten
-     * minutes for it. A change whose plan lists consequences is refused. A departure can be
-     * {@linkplain MemberChange#forced forced}, and a {@link StoreDrop} must be.
+     * Applies a change to the cluster while clients continue to read and write. Submitting the same change again waits
+     * for the one in progress. A join begins when the new node starts, and uses that node's configured weight and zone.
+     * This method waits up to ten minutes for the node to start.
+     *
+     * <p>A change is rejected if its {@linkplain #plan plan} lists harmful consequences. The departure of a member can
+     * be {@linkplain MemberChange#forced forced} regardless, and a {@link StoreDrop} must always be forced.
      *
      * @return completes when all data has moved and all members that are up know the result. Completed exceptionally
-     *     with an {@link IllegalArgumentException} if the change is not possible, or refused; with a
+     *     with an {@link IllegalArgumentException} if the change is not possible, or rejected; with a
      *     {@link java.util.concurrent.CancellationException} if it was aborted, or the new node did not start; with a
      *     {@link SecurityException} if the certificate of a remote client does not allow changes; or with an
      *     {@link IllegalStateException} if its outcome is unknown, as when no majority of the members agrees within 20
@@ -71,16 +75,15 @@ public interface ClusterAdmin {
     /**
      * The members of the cluster.
      *
-     * @param number grows with each step of a change
+     * @param number a sequence number that increases with each step of a change
      * @param phase the step that is in progress
      * @param members the members that were not removed, sorted by id
-     * @param moves the partitions that move to other owners; empty if none does
-     * @param quorums N, R and W that requests use now: first the defaults, then those of
-     *     each other store
-     * @param waitsFor the ids of the members that hold up the change: those that are down, or else those that still
-     *     copy data or hand it off
-     * @param consequences the harm that a departure, a larger N or a drop would do, one sentence each;
-     *     only a plan has any
+     * @param moves the partitions that move to other primary replicas; empty if none does
+     * @param quorums the N, R and W in effect: first the defaults, then those of each store that overrides them
+     * @param waitsFor the ids of the members that the change is waiting for: those that are down or, if none is, those
+     *     that are still transferring data
+     * @param consequences the harmful effects of a departure, a larger N or a drop, one sentence each; empty except in
+     *     a plan
      */
     record Membership(
             long number,
@@ -94,7 +97,7 @@ public interface ClusterAdmin {
         /**
          * Returns N, R and W of a store.
          *
-         * @return the values that requests use now
+         * @return the values that are currently in effect
          */
         public StoreQuorum quorum(String store) {
             StoreQuorum others = quorums.get(0);
@@ -107,38 +110,38 @@ public interface ClusterAdmin {
 
     /** The steps of a change. */
     enum Phase {
-        /** No partition moves. */
+        /** No partition is being moved. */
         STABLE,
-        /** New owners copy their partitions. Reads go to the old ones. */
+        /** The new primary replicas are copying their partitions. Reads are still served by the old ones. */
         COPYING,
-        /** Reads go to the new owners. */
+        /** Reads go to the new primary replicas. */
         SWITCHING
     }
 
     /**
      * A member.
      *
-     * @param address host and port at which others reach it; empty if the cluster waits for its first start
+     * @param address host and port at which other nodes reach the member; empty if it has never started
      * @param zone its zone; empty if zones are not used
-     * @param isUp whether the node that answers has a link to it
+     * @param isUp whether the node that responds has a connection to it
      * @param isLeaving whether it is handing its partitions over
      * @param copying how many partitions it has yet to copy, as it last reported
      */
     record Member(String id, String address, String zone, boolean isUp, boolean isLeaving, int copying) {}
 
     /**
-     * A partition that moves. If stores differ in N, it has a move for each N whose owners change.
+     * A partition that moves to other nodes. If stores have different values of N, there is one move for each N whose
+     * primary replicas change.
      *
-     * <p>{@code keys} and {@code bytes} are 0 except in a plan, for which one owner counts them. Above 4,096 keys in
-     * the partition it estimates their number; above 256 keys or 4 MiB it estimates the bytes from a sample, which may
-     * miss rare large values. Several stores share these limits. If no owner answers, both are the mean of the other
-     * partitions.
+     * <p>{@code keys} and {@code bytes} are set only in a plan, and are 0 otherwise. One primary replica measures them.
+     * For a large partition they are estimated from a sample, which may miss rare large values. If no primary replica
+     * responds, the averages of the other partitions are used.
      *
      * @param stores the stores with this N; the empty name stands for all stores that have no N of their own
-     * @param from its current owners: the first N nodes of the preference list
-     * @param to its next owners
-     * @param keys how many keys of these stores each new owner copies, with deleted ones that are not purged yet
-     * @param bytes how many bytes that is, without compression
+     * @param from its current primary replicas: the first N nodes of the preference list
+     * @param to its next primary replicas
+     * @param keys the number of keys that each new replica copies, including tombstones that are not purged yet
+     * @param bytes the uncompressed size of that data
      */
     record Move(int partition, List<String> stores, List<String> from, List<String> to, long keys, long bytes) {}
 }

@@ -1,4 +1,4 @@
 package io.dynamo.api.admin;
 
-/** A change of the running cluster, for {@link ClusterAdmin}: of its members, or of a store. */
+/** A membership change or a change to a store, which {@link ClusterAdmin} applies to a running cluster. */
 public sealed interface ClusterChange permits MemberChange, StoreQuorum, StoreDrop {}

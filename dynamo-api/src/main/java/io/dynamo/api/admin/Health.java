@@ -3,18 +3,18 @@ package io.dynamo.api.admin;
 import java.util.List;
 
 /**
- * Reports whether a node works, serves requests, and allows another node to be stopped.
+ * The result of a node's health check.
  *
- * <p>Use {@code live} to restart a node, {@code serving} to send requests to it, and {@code ready} to pace a rolling
- * restart.
+ * <p>Use {@code live} to decide whether to restart the node, and {@code serving} to decide whether to send requests to
+ * it. In a rolling restart, wait for {@code ready} before you stop the next node.
  *
  * @param live whether its storage and transport work; restart a node that is not live
  * @param serving whether it can serve requests: enough nodes are reachable for the default R and W of every key
- * @param ready whether the next node may be stopped without loss: all members are linked, none has data to recover,
- *     none has writes to hand off to a member that has returned, and no partition moves. No node is ready while a
- *     member is down, or while its own clock is more than {@code clock.skew-max} from the members' median
+ * @param ready whether another node can be stopped safely. This requires that all members are connected, none is
+ *     recovering data, none has hints for a member that is back up, and no partition is being moved. A node is also not
+ *     ready while its clock differs from the members' median by more than {@code clock.skew-max}
  * @param missing the ids of the members without a working connection
- * @param problem why the node is not live or not ready, in words; empty if all is well
+ * @param problem why the node is not live or not ready, as human-readable text; empty if all is well
  */
 public record Health(String node, boolean live, boolean serving, boolean ready, List<String> missing, String problem) {
 

@@ -4,13 +4,13 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * A change of the members of a cluster, for {@link ClusterAdmin}.
+ * A membership change, to be applied with {@link ClusterAdmin}.
  *
  * @param nodes the id of the node; none for {@link Kind#ABORT}, one or more for {@link Kind#REMOVE}
  * @param successor the id of the node that takes its place; empty except for {@link Kind#REPLACE}
  * @param weight {@code node.weight} of a node that joins, 1 to 1,000; otherwise 1
  * @param zone {@code node.zone} of a node that joins; otherwise empty
- * @param isForced whether the change is made in spite of its consequences
+ * @param isForced whether the change is made despite its consequences
  */
 public record MemberChange(Kind kind, List<String> nodes, String successor, int weight, String zone, boolean isForced)
         implements ClusterChange {
@@ -50,32 +50,41 @@ public record MemberChange(Kind kind, List<String> nodes, String successor, int 
         return nodes.isEmpty() ? "" : nodes.get(0);
     }
 
-    /** {@return the same change, to be made in spite of the consequences that its plan lists} */
+    /** {@return the same change, to be made despite the consequences that its plan lists} */
     public MemberChange forced() {
         return new MemberChange(kind, nodes, successor, weight, zone, true);
     }
 
     /** The kinds of changes. */
     public enum Kind {
-        /** A new node gets its share. The change begins when that node opens with {@code cluster.seeds}. */
+        /**
+         * Adds a node, which takes over a share of the partitions. The change begins when that node starts with
+         * {@code cluster.seeds}.
+         */
         JOIN,
-        /** A member hands its partitions over. It may be stopped when the change has ended. */
+        /**
+         * Decommissions a member, which hands its partitions over to the others. It may be stopped once the change is
+         * complete.
+         */
         LEAVE,
-        /** A member is dead for good: its copies are restored from the other owners. Stop its process first. */
+        /**
+         * Removes a member that has failed permanently, and re-replicates its data from the other replicas. Stop its
+         * process first.
+         */
         REMOVE,
         /** A new node takes over all partitions of a member, which leaves. No other partition moves. */
         REPLACE,
-        /** The current change is rolled back, unless reads already go to the new owners. */
+        /** The current change is rolled back, unless reads already go to the new primary replicas. */
         ABORT
     }
 
-    /** Creates the change in which a node joins. */
+    /** Creates a change that adds a node. */
     public static MemberChange join(String node) {
         return new MemberChange(Kind.JOIN, "", node);
     }
 
     /**
-     * Creates the change in which a node with a weight and a zone joins.
+     * Creates a change that adds a node with the given weight and zone.
      *
      * @param weight its {@code node.weight}, 1 to 1,000
      * @param zone its {@code node.zone}; may be empty
@@ -84,24 +93,24 @@ public record MemberChange(Kind kind, List<String> nodes, String successor, int 
         return new MemberChange(Kind.JOIN, List.of(node), "", weight, zone, false);
     }
 
-    /** Creates the change in which a member leaves. */
+    /** Creates a change that decommissions a member. */
     public static MemberChange leave(String node) {
         return new MemberChange(Kind.LEAVE, "", node);
     }
 
     /**
-     * Creates the change in which dead members are removed. If a majority is gone for good, name all members that are
-     * down and force the change: the others then decide without a vote.
+     * Creates a change that removes permanently failed members. If a majority of the members is lost, list all members
+     * that are down and force the change. The remaining members then apply it without a majority vote.
      */
     public static MemberChange remove(String... nodes) {
         return new MemberChange(Kind.REMOVE, "", nodes);
     }
 
     /**
-     * Creates the change in which a new node takes the place of a member. The change begins at once, and waits for the
-     * new node: start it with {@code cluster.seeds}. If the member is dead, {@link #remove} it as well. If there are
-     * fewer other members than some store's W, the change begins only when the new node has started, so that writes
-     * keep succeeding.
+     * Creates a change that replaces a member with a new node. The change begins immediately and waits for the new
+     * node, which you start with {@code cluster.seeds}. If the member has failed permanently, {@link #remove} it as
+     * well. If there are fewer other members than some store's W, the change begins only when the new node has started,
+     * so that writes keep succeeding.
      *
      * @param node the id of the member
      * @param successor the id of the new node
@@ -110,7 +119,7 @@ public record MemberChange(Kind kind, List<String> nodes, String successor, int 
         return new MemberChange(Kind.REPLACE, successor, node);
     }
 
-    /** Creates the change that rolls back the current one. */
+    /** Creates a change that rolls back the change in progress. */
     public static MemberChange abort() {
         return new MemberChange(Kind.ABORT, "");
     }

@@ -13,7 +13,10 @@ import java.util.Optional;
  */
 public record RestoreLimits(int keyBytes, int valueBytes, int siblings, int totalBytes) {
 
-    /** Allows for this many coordinators each filling a key to its limits before their records are merged. */
+    /**
+     * The factor by which the normal limits are raised. It allows for this many coordinators each filling a key to its
+     * limits before their records are merged.
+     */
     public static final int FACTOR = 16;
 
     /**

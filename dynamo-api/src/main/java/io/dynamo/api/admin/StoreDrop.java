@@ -3,17 +3,17 @@ package io.dynamo.api.admin;
 import java.util.Objects;
 
 /**
- * Deletes a store on all members, for {@link ClusterAdmin}: its keys, its mode, and its N, R and W. It is refused
- * unless it is {@linkplain #forced forced}. A member that is down or cut off deletes its copy when it reconnects.
+ * Deletes a store on all members, for {@link ClusterAdmin}: its keys, its mode, and its N, R and W. It is rejected
+ * unless it is {@linkplain #forced forced}. A member that is down or unreachable deletes its copy when it reconnects.
  *
- * <p>The next use of the name defines a new, empty store, even through a {@link io.dynamo.api.Store} that was opened earlier. Contexts
- * from before the drop are refused.
+ * <p>The next use of the name defines a new, empty store, even through a {@link io.dynamo.api.Store} that was opened
+ * earlier. Contexts from before the drop are rejected.
  *
  * @param isForced whether the caller accepts that the keys are lost
  */
 public record StoreDrop(String store, boolean isForced) implements ClusterChange {
 
-    /** Refuses null. */
+    /** Rejects null. */
     public StoreDrop {
         Objects.requireNonNull(store, "store");
     }
@@ -23,7 +23,7 @@ public record StoreDrop(String store, boolean isForced) implements ClusterChange
         return new StoreDrop(store, false);
     }
 
-    /** {@return the same drop, to be made in spite of the consequences that its plan lists} */
+    /** {@return the same drop, to be made despite the consequences that its plan lists} */
     public StoreDrop forced() {
         return new StoreDrop(store, true);
     }

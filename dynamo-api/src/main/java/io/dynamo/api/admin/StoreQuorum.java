@@ -7,7 +7,7 @@ import java.util.Objects;
  *
  * @param store the name of the store; empty for all stores without their own quorum settings
  * @param n how many replicas each key has
- * @param r how many of them must answer a read by default, 1 to N
+ * @param r how many of them must respond to a read by default, 1 to N
  * @param w how many of them must acknowledge a write by default, 1 to N
  */
 public record StoreQuorum(String store, int n, int r, int w) implements ClusterChange {
@@ -15,9 +15,9 @@ public record StoreQuorum(String store, int n, int r, int w) implements ClusterC
     private static final int N_MAX = 50;
 
     /**
-     * Refuses impossible numbers.
+     * Validates N, R and W.
      *
-     * @throws IllegalArgumentException if a number is not allowed; names it
+     * @throws IllegalArgumentException if a value is out of range
      */
     public StoreQuorum {
         Objects.requireNonNull(store, "store");

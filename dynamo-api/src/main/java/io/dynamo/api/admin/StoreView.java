@@ -1,7 +1,7 @@
 package io.dynamo.api.admin;
 
 /**
- * What all nodes know about a store.
+ * The cluster-wide settings of a store.
  *
  * @param name the name of the store
  * @param mode the treatment of concurrent writes

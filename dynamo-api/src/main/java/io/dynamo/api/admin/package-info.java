@@ -1,6 +1,6 @@
 /**
- * For operators: the health and status of a cluster, and changes of its members and stores. Start at {@link
- * io.dynamo.api.Dynamo#admin()}.
+ * The API for operators, which covers health checks, cluster status, membership changes and store settings. Start at
+ * {@link io.dynamo.api.Dynamo#admin()}.
  *
  * <p>Does not depend on {@code io.dynamo.api}. Thread-safe.
  */

@@ -10,25 +10,26 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A shopping cart that merges without losing an add and without bringing back a removed item (Dynamo §4.4). It is a
- * {@link Document} with one sum for each sku. Immutable.
+ * An immutable shopping cart CRDT whose merge never loses an added item and never resurrects a removed one (Dynamo
+ * §4.4). It is a {@link Document} with one counter per SKU (product id).
  *
  * <ul>
- *   <li>Concurrent adds of one sku add up: two clients that each add 1 make 2.
- *   <li>A remove deletes the adds it has seen; a concurrent add of the same sku survives, as {@link Document} says.
- *   <li>Merging is commutative, associative and idempotent; a repeated write changes nothing.
+ *   <li>Concurrent additions of a SKU are summed: if two clients each add 1, the quantity is 2.
+ *   <li>A removal cancels the additions that it has observed. A concurrent addition of the same SKU is kept, within the
+ *       limits described in {@link Document}.
+ *   <li>Merging is commutative, associative and idempotent; a retried write changes nothing.
  * </ul>
  *
  * <p>Changes by {@link #add}, {@link #remove} and {@link #set} are <em>pending</em> until
- * {@link io.dynamo.api.Store#update} stamps them. A cart with pending changes can be read, but neither encoded nor
- * merged:
+ * {@link io.dynamo.api.Store#update} <em>stamps</em> them, that is, assigns them a writer and a timestamp. A cart with
+ * pending changes can be read, but neither encoded nor merged:
  *
  * <pre>{@code
  * carts.update("alice", old -> Optional.of(old.orElse(AddWinsCart.EMPTY).add("book", 1)));
  * }</pre>
  *
- * <p>Limits: a sku has 1 to 256 bytes as UTF-8, a call adds 1 to 1,000,000, and the quantity of a sku stops at
- * {@link Integer#MAX_VALUE}.
+ * <p>A SKU is 1 to 256 bytes long in UTF-8. One call adds a quantity of 1 to 1,000,000, and the total per SKU is capped
+ * at {@link Integer#MAX_VALUE}.
  *
  * @param document the state of the cart
  */
@@ -46,13 +47,13 @@ public record AddWinsCart(Document document) implements DocumentValue<AddWinsCar
      */
     public static final Reconciler<AddWinsCart> RECONCILER = AddWinsCart::merge;
 
-    /** Refuses null. */
+    /** Rejects null. */
     public AddWinsCart {
         Objects.requireNonNull(document, "document");
     }
 
     /**
-     * Adds to the quantity of a sku.
+     * Adds to the quantity of a SKU.
      *
      * @param quantity the quantity to add, 1 to 1,000,000
      * @return a cart with the change pending
@@ -63,7 +64,7 @@ public record AddWinsCart(Document document) implements DocumentValue<AddWinsCar
     }
 
     /**
-     * Removes a sku, with all adds that this cart has seen.
+     * Removes a SKU, including all additions that this cart has observed.
      *
      * @return a cart with the change pending
      */
@@ -84,7 +85,7 @@ public record AddWinsCart(Document document) implements DocumentValue<AddWinsCar
     /**
      * Returns the items in the cart, including pending changes.
      *
-     * @return quantities by sku, sorted by sku, each at least 1; unmodifiable
+     * @return quantities by SKU, sorted by SKU, each at least 1; unmodifiable
      */
     public SortedMap<String, Integer> items() {
         SortedMap<String, Integer> items = new TreeMap<>();
@@ -100,7 +101,7 @@ public record AddWinsCart(Document document) implements DocumentValue<AddWinsCar
     /**
      * Merges two carts; see {@link #RECONCILER}.
      *
-     * @return a cart with every add that neither cart has seen removed
+     * @return a cart with every addition that has not been removed in either cart
      * @throws IllegalStateException if one of them has pending changes
      */
     public static AddWinsCart merge(AddWinsCart a, AddWinsCart b) {

@@ -14,15 +14,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The paper's shopping cart, for teaching (Dynamo §4.4). Merging takes the union of both carts, and the larger quantity
- * of a sku that is in both. An add of a new sku is never lost, but <b>a removed item comes back</b> when merged with a
- * cart that still has it. Concurrent adds of one sku do not add up. Applications should use {@link AddWinsCart}.
- * Immutable.
+ * The paper's shopping cart, provided for illustration (Dynamo §4.4). Merging takes the union of both carts, and the
+ * larger quantity of a SKU that is in both. A newly added SKU is never lost, but <b>a removed item comes back</b> when
+ * merged with a cart that still has it. Concurrent additions of the same SKU are not summed. Applications should use
+ * {@link AddWinsCart}. Immutable.
  *
- * <p>Limits: a sku has 1 to 256 bytes as UTF-8, a call adds 1 to 1,000,000, and the quantity of a sku stops at
- * {@link Integer#MAX_VALUE}.
+ * <p>A SKU is 1 to 256 bytes long in UTF-8. One call adds a quantity of 1 to 1,000,000, and the total per SKU is capped
+ * at {@link Integer#MAX_VALUE}.
  *
- * <p>Source: Dynamo §4.4; traps T23.
+ * <p>Source: Dynamo §4.4.
  */
 public final class UnionCart {
 
@@ -30,9 +30,9 @@ public final class UnionCart {
     public static final UnionCart EMPTY = new UnionCart(new TreeMap<>());
 
     /**
-     * Encodes carts as a format byte, then each sku with its quantity. Equal carts have equal bytes.
+     * Encodes carts as a format byte, then each SKU with its quantity. Equal carts have equal bytes.
      *
-     * <p>Errors: {@link IllegalArgumentException} when decoding bytes that are not an encoded cart.
+     * <p>Decoding throws {@link IllegalArgumentException} if the bytes are not an encoded cart.
      */
     public static final Codec<UnionCart> CODEC = Codec.of(UnionCart::encode, UnionCart::decode);
 
@@ -45,7 +45,7 @@ public final class UnionCart {
     }
 
     /**
-     * Adds to the quantity of a sku.
+     * Adds to the quantity of a SKU.
      *
      * @param quantity the quantity to add, 1 to 1,000,000
      */
@@ -58,9 +58,9 @@ public final class UnionCart {
     }
 
     /**
-     * Removes a sku. It comes back if this cart is merged with one that still has it.
+     * Removes a SKU. It comes back if this cart is merged with one that still has it.
      *
-     * @return the new cart; this cart if it does not contain the sku
+     * @return the new cart; this cart if it does not contain the SKU
      */
     public UnionCart remove(String sku) {
         CartLimits.checkSku(sku);
@@ -75,7 +75,7 @@ public final class UnionCart {
     /**
      * Returns the items in the cart.
      *
-     * @return quantities by sku, sorted by sku, each at least 1; unmodifiable
+     * @return quantities by SKU, sorted by SKU, each at least 1; unmodifiable
      */
     public SortedMap<String, Integer> items() {
         return items;
@@ -84,7 +84,7 @@ public final class UnionCart {
     /**
      * Merges two carts. For use as a {@link io.dynamo.api.Reconciler}.
      *
-     * @return the union of both, with the larger quantity of each sku
+     * @return the union of both, with the larger quantity of each SKU
      */
     public static UnionCart merge(UnionCart a, UnionCart b) {
         Objects.requireNonNull(a, "a");

@@ -15,7 +15,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A tree of values and sums that replicas can merge without losing a change (Dynamo §4.4); a CRDT. Immutable.
+ * An immutable CRDT that holds a tree of values and counters, called sums (Dynamo §4.4).
  *
  * <p>A path is a JSON Pointer (RFC 6901) such as {@code /homes/paris/street}; {@link #path} builds one from any names.
  * Values are JSON text by convention, so that tools can show them; this class does not parse them.
@@ -24,23 +24,25 @@ import org.jspecify.annotations.Nullable;
  *   <li>Concurrent changes of different paths all survive. At the same path the later {@link #set} wins, and a
  *       {@link #remove} removes only the values that it has seen.
  *   <li>Each {@link #add} counts exactly once. Removing a sum removes the adds that it has seen, and leaves concurrent
- *       ones. It may also remove an unseen add, but only one that was already over a minute old.
+ *       ones.
+ *       It may also remove an unseen add, but only one that was already over a minute old.
  *   <li>Removing a path wins over a concurrent change below it. Deleting the key does not.
  * </ul>
  *
- * <p>Changes are <em>pending</em> until {@link io.dynamo.api.Store#update} stamps them. A document with pending changes
- * can be read, but neither encoded nor merged:
+ * <p>Changes are <em>pending</em> until {@link io.dynamo.api.Store#update} <em>stamps</em> them, that is, assigns them
+ * a writer and a timestamp. A document with pending changes can be read, but neither encoded nor merged:
  *
  * <pre>{@code
  * Store<Document> posts = dynamo.store("posts", Document.CODEC, Document.RECONCILER);
  * posts.update("7", old -> Optional.of(old.orElse(Document.EMPTY).add("/likes", 1)));
  * }</pre>
  *
- * <p>Removed names and values disappear from the encoded bytes immediately. A document remembers the writers of the
- * last few minutes, and {@code update} drops older ones while all members are up.
+ * <p>Removed names and values disappear from the encoded bytes immediately. A document keeps metadata about the writers
+ * of the last few minutes. While all members are up, {@code update} compacts older metadata. Compaction relies on a
+ * cluster-wide <em>low watermark</em>, a time below which no new change is accepted.
  */
 public final class Document implements DocumentValue<Document> {
-    /** The document without paths. */
+    /** The empty document. */
     public static final Document EMPTY = new Document(new Tree(0, 0));
 
     /** The value that a missing parent gets when a path below it is changed. */
@@ -49,8 +51,8 @@ public final class Document implements DocumentValue<Document> {
     /**
      * Encodes documents in a versioned format. Equal documents have equal bytes.
      *
-     * <p>Errors: {@link IllegalStateException} when encoding a document with pending changes;
-     * {@link IllegalArgumentException} when decoding other bytes.
+     * <p>Encoding throws {@link IllegalStateException} if the document has pending changes. Decoding throws
+     * {@link IllegalArgumentException} if the bytes are not an encoded document.
      */
     public static final Codec<Document> CODEC =
             Codec.of(document -> TreeCodec.encode(document.stamped()), bytes -> new Document(TreeCodec.decode(bytes)));
@@ -100,7 +102,7 @@ public final class Document implements DocumentValue<Document> {
         this.preview = preview;
     }
 
-    /** {@return whether these bytes begin as an encoded document does} Decoding them may still fail. */
+    /** {@return whether these bytes start with the header of an encoded document} Decoding them may still fail. */
     public static boolean isEncoded(byte[] bytes) {
         return TreeCodec.hasMagic(bytes);
     }
@@ -121,7 +123,7 @@ public final class Document implements DocumentValue<Document> {
         return read(draft -> Optional.ofNullable(draft.tree.slot(checked(path)).value()));
     }
 
-    /** {@return the sum of the adds at a path; 0 if there are none} It wraps around like a {@code long}. */
+    /** {@return the sum of the increments at a path; 0 if there are none} It wraps around like a {@code long}. */
     public long sum(String path) {
         return read(draft -> draft.tree.sum(checked(path)));
     }
@@ -206,7 +208,7 @@ public final class Document implements DocumentValue<Document> {
      *
      * @param actor a writer of one key; each of its updates has seen the previous one
      * @param counter the number of the actor's updates
-     * @param millis when it was stamped, in milliseconds since 1970; never below the cluster's floor
+     * @param millis when it was stamped, in milliseconds since the Unix epoch; never below the cluster's low watermark
      * @param generation identifies the last delete that it has seen
      */
     public record Dot(long actor, long counter, long millis, long generation) {
@@ -218,8 +220,9 @@ public final class Document implements DocumentValue<Document> {
     /**
      * A document without pending changes.
      *
-     * @param dot what the same writer passes to its next {@link #stamp} of this key
-     * @param sinceMillis the write must be refused if the cluster's floor is above this time; 0 if nothing was stamped
+     * @param dot the id of this update, which the same writer passes to its next {@link #stamp} of this key
+     * @param sinceMillis the write must be rejected if the cluster's low watermark is above this time; 0 if nothing was
+     *     stamped
      */
     public record Stamped(Document document, @Nullable Dot dot, long sinceMillis) {}
 
@@ -227,7 +230,7 @@ public final class Document implements DocumentValue<Document> {
      * Applies the pending changes. For implementations of {@link io.dynamo.api.Store}.
      *
      * @param write the new id of the write that will store the result
-     * @param floorMillis the floor that the read has returned (ADR 0046)
+     * @param floorMillis the low watermark that the read has returned (ADR 0046)
      * @param previous the dot of this writer's last stamp of the key that may have been stored; null if unknown. Its
      *     actor is reused only if this document contains that update
      */
@@ -257,23 +260,26 @@ public final class Document implements DocumentValue<Document> {
         return isCurrent && !shouldEnd && previous.equals(stored.lastDot(previous.actor));
     }
 
-    /** {@return the time before which the document has seen every change, in milliseconds since 1970} */
+    /** {@return the time before which the document has seen every change, in milliseconds since the Unix epoch} */
     public long settledMillis() {
         return stored.settledMillis;
     }
 
-    /** {@return the number of writers and removals of sums that the document remembers} */
+    /** {@return the number of uncompacted metadata entries, which record writers and removals of sums} */
     public int unsettled() {
         return stored.context.size() + stored.deductions.size();
     }
 
-    /** {@return whether settling at this time, in milliseconds since 1970, would drop enough to be worth a read} */
+    /**
+     * {@return whether compacting up to the given time would remove enough metadata to justify a read} The time is in
+     * milliseconds since the Unix epoch.
+     */
     public boolean needsSettling(long beforeMillis) {
         return stored.entriesBefore(beforeMillis) > OLD_ENTRIES_MAX;
     }
 
     /**
-     * Drops what the document remembers of old writers and removals. For implementations of {@link io.dynamo.api.Store}.
+     * Compacts the CRDT metadata of old writers and removals. For implementations of {@link io.dynamo.api.Store}.
      *
      * @param beforeMillis the document must contain <b>every</b> change of its key that was stamped before this time: a
      *     later merge drops the others
@@ -283,8 +289,9 @@ public final class Document implements DocumentValue<Document> {
     }
 
     /**
-     * Returns a function that {@linkplain #settle settles} a later state of this document. It leaves a state unchanged
-     * that lacks a change of this one. It holds no values. For implementations of {@link io.dynamo.api.Store}.
+     * Returns a function that {@linkplain #settle compacts} a later state of this document. If that state lacks a
+     * change that this document contains, the function returns it unchanged. The function retains none of the
+     * document's values. This method is for implementations of {@link io.dynamo.api.Store}.
      */
     public UnaryOperator<Document> settleLater(long beforeMillis) {
         long settledMillis = stored.settledMillis;

@@ -3,8 +3,8 @@ package io.dynamo.api.document;
 import io.dynamo.api.WriteId;
 
 /**
- * A value whose state is a {@link Document}. {@link io.dynamo.api.Store#update} stamps its pending changes, and keeps it
- * small.
+ * A value whose state is a {@link Document}. {@link io.dynamo.api.Store#update} stamps its pending changes, and
+ * compacts its metadata.
  *
  * @param <V> the implementing type
  */
@@ -17,7 +17,7 @@ public interface DocumentValue<V> {
     V with(Document document);
 
     /**
-     * Stamps the pending changes for a {@code put}; {@code update} does this by itself.
+     * Stamps the pending changes for a {@code put}; {@code update} does this automatically.
      *
      * @param write a new id, which the put must get as {@link io.dynamo.api.Option#writeId}
      * @return the value without pending changes

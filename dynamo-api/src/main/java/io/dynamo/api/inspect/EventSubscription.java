@@ -4,16 +4,16 @@ import io.dynamo.api.DynamoNode;
 import java.util.function.Consumer;
 
 /**
- * The connection between a node and a listener.
+ * A listener's subscription to the events of a node.
  *
  * <p>Thread-safe.
  */
 public interface EventSubscription extends AutoCloseable {
 
     /**
-     * Subscribes a listener to a node's events. The listener is called on a thread for application code, with one
-     * event at a time, in the order in which they happened. It may block; a listener that stays slow loses events, and
-     * a {@link NodeEvent.EventsLost} says how many. An exception that it throws is logged.
+     * Subscribes a listener to a node's events. The listener is called on a thread for application code, with one event
+     * at a time, in the order in which they happened. The listener may block. If it falls too far behind, events are
+     * dropped, and a {@link NodeEvent.EventsLost} event reports how many. An exception that it throws is logged.
      *
      * @return the subscription, which selects the keys to watch; close it to unsubscribe
      * @throws IllegalArgumentException if the node is a wrapper that is not {@link Inspectable}
@@ -23,8 +23,8 @@ public interface EventSubscription extends AutoCloseable {
     }
 
     /**
-     * Subscribes to {@link NodeEvent.RecordChanged} events of a key: one soon, with the current record, and one after
-     * each change. Idempotent.
+     * Subscribes to the {@link NodeEvent.RecordChanged} events of a key. An initial event reports the current record,
+     * and another follows each change. Idempotent.
      */
     void watch(String store, String key);
 

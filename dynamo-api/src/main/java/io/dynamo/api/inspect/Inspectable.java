@@ -4,7 +4,7 @@ import io.dynamo.api.DynamoNode;
 import java.util.Objects;
 import java.util.function.Consumer;
 
-/** Connects a node to this package. Every node that the library opens implements it. */
+/** Gives access to the internal state of a node. Every node that the library creates implements this interface. */
 public interface Inspectable {
 
     /**

@@ -10,8 +10,8 @@ import java.util.Optional;
  * @param versions the concurrent versions, tombstones included; empty if the node stores nothing of the key
  * @param clock the vector clock of the record: for each actor, the number up to which all its writes are known
  * @param detached known writes that are separated from the clock by a gap
- * @param hintFor the owners for which the node keeps the record (hinted handoff, §4.6); empty if the node is an owner
- *     itself
+ * @param hintFor the primary replicas for which the node keeps the record (hinted handoff, §4.6); empty if the node is
+ *     a primary replica itself
  */
 public record LocalRecord(
         String store,
@@ -32,9 +32,9 @@ public record LocalRecord(
     /**
      * One entry of a vector clock.
      *
-     * @param node the id of the coordinator; empty if this node does not know which node the actor belongs to, and
-     *     for a retried write, whose actor belongs to none
-     * @param actor names the coordinator's process: a node has a new actor after a restart
+     * @param node the id of the coordinator; empty if this node does not know which node the actor belongs to, and for
+     *     a retried write, whose actor belongs to none
+     * @param actor identifies the coordinator's process; a node gets a new actor after a restart
      * @param counter the number of the write among those of the actor, from 1
      */
     public record ClockEntry(String node, String actor, long counter) {
@@ -56,7 +56,8 @@ public record LocalRecord(
      * @param writtenBy the write that created it
      * @param writtenAt when it was written, by the clock of its coordinator
      * @param value the encoded value; empty for a tombstone, or if it is withheld
-     * @param withheldBytes the size of a value that was not sent to a console; always empty in the node's own process
+     * @param withheldBytes the size of a value that was not sent to the dashboard; always empty in the node's own
+     *     process
      */
     public record LocalVersion(
             ClockEntry writtenBy, Instant writtenAt, Optional<byte[]> value, Optional<Integer> withheldBytes) {

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Something that happened on one node, as that node reports it. Other nodes may have a different view.
+ * An event that occurred on one node, from that node's point of view.
  *
- * <p>New kinds of event may come with any version: a listener should ignore the kinds that it does not know.
+ * <p>Any release may add event types, so a listener should ignore those that it does not know.
  */
 public sealed interface NodeEvent {
 
@@ -36,7 +36,7 @@ public sealed interface NodeEvent {
     }
 
     /**
-     * A request has ended: it was answered, and late answers of replicas have arrived or timed out.
+     * A request has ended: it was answered, and late responses of replicas have arrived or timed out.
      *
      * <p>A write that this node forwarded is reported twice, here and by its coordinator. Here
      * {@code trace.coordinator()} is the other node.
@@ -44,7 +44,7 @@ public sealed interface NodeEvent {
      * @param writeId the id of a write, as in {@link io.dynamo.api.WriteResult#id}; empty for a read
      * @param request its number at this node, which also appears in each {@link RequestServed}; 0 if no other node was
      *     asked
-     * @param problem why it failed, in words; empty if it succeeded
+     * @param problem why it failed, as human-readable text; empty if it succeeded
      * @param trace its messages, late ones included
      */
     record RequestDone(
@@ -85,35 +85,38 @@ public sealed interface NodeEvent {
     record RecordChanged(String node, Instant at, LocalRecord record) implements NodeEvent {}
 
     /**
-     * This node has stored a write for an owner that could not be reached (hinted handoff, Dynamo §4.6).
+     * This node has stored a write for a primary replica that could not be reached (hinted handoff, Dynamo §4.6).
      *
-     * @param target the owner's id
+     * @param target the primary replica's id
      */
     record HintStored(String node, Instant at, String store, String key, String target) implements NodeEvent {}
 
     /**
-     * An owner has accepted a write that this node stored for it.
+     * A primary replica has accepted a write that this node stored for it.
      *
-     * @param target the owner's id
+     * @param target the primary replica's id
      */
     record HintDelivered(String node, Instant at, String store, String key, String target) implements NodeEvent {}
 
     /**
-     * An owner has not accepted a write that this node stores for it. This node keeps the hint and retries later.
+     * A primary replica has not accepted a write that this node stores for it. This node keeps the hint and retries
+     * later.
      *
-     * @param target the owner's id
-     * @param reason the owner's answer or the lack of one, in words
+     * @param target the primary replica's id
+     * @param reason the primary replica's response or the lack of one, as human-readable text
      */
     record HintRefused(String node, Instant at, String store, String key, String target, String reason)
             implements NodeEvent {}
 
     /**
-     * This node has compared a partition with another owner by their Merkle trees (anti-entropy, Dynamo §4.7).
+     * This node has compared a partition with another primary replica by their Merkle trees (anti-entropy, Dynamo
+     * §4.7).
      *
-     * @param with the other owner's id
+     * @param with the other primary replica's id
      * @param hashesCompared how many hashes this node has sent
-     * @param path the tree nodes whose hashes differed, from the root down, each as its store and its place: {@code carts/3f}
-     * @param keysDiffering how many keys one of the two, or both, had to bring up to date
+     * @param path the tree nodes whose hashes differed, from the root down, each as its store and its path:
+     *     {@code carts/3f}
+     * @param keysDiffering the number of keys that had to be repaired on either replica
      */
     record ReplicasCompared(
             String node,
@@ -141,7 +144,7 @@ public sealed interface NodeEvent {
      *
      * @param from its previous state
      * @param to its new state
-     * @param why the reason for the new state, in words; empty if the member is up
+     * @param why the reason for the new state, as human-readable text; empty if the member is up
      */
     record MemberChanged(
             String node, Instant at, String member, MemberStatus.State from, MemberStatus.State to, String why)
@@ -170,11 +173,11 @@ public sealed interface NodeEvent {
      */
     record RecoveryChanged(String node, Instant at, int partitionsLeft) implements NodeEvent {}
 
-    /** This node has removed a tombstone, as no replica has an older version of its key any more. */
+    /** This node has purged a tombstone, because no replica has an older version of its key any more. */
     record TombstoneRemoved(String node, Instant at, String store, String key) implements NodeEvent {}
 
     /**
-     * Background work has slowed down to make way for requests, or has sped up again (Dynamo §6.5).
+     * The throttle on background work has changed in response to the request load (Dynamo §6.5).
      *
      * @param share the share of its full rate that background work gets, above 0 and up to 1
      */

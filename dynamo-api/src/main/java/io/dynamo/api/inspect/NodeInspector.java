@@ -20,21 +20,22 @@ public interface NodeInspector {
         return Inspectable.of(node).inspect();
     }
 
-    /** {@return which member owns which partition of the ring (Dynamo §4.2, §6.2)} */
+    /** {@return the assignment of the ring's partitions to members (Dynamo §4.2, §6.2)} */
     Placement placement();
 
-    /** Returns where a key lies on the ring, and the members that are responsible for it. */
+    /** Returns the position of a key on the ring, and its preference list. */
     PlacedKey place(String store, String key);
 
     /**
-     * Reads this node's record of a key, as an owner or as a fallback.
+     * Reads this node's record of a key, as a primary replica or as a fallback node.
      *
      * @return the record, without versions if there is none; completed exceptionally if the storage cannot be read
      */
     CompletionStage<LocalRecord> record(String store, String key);
 
     /**
-     * Reads the roots of this node's Merkle trees (Dynamo §4.7). Owners with equal roots store the same versions.
+     * Reads the roots of this node's Merkle trees (Dynamo §4.7). Primary replicas with equal roots store the same
+     * versions.
      *
      * @return a root for each partition that this node owns, except those whose tree is not built yet
      */
@@ -43,28 +44,30 @@ public interface NodeInspector {
     /**
      * Reads the hashes below a node of this node's Merkle tree (Dynamo §4.7).
      *
-     * @param path the place of the tree node, in hexadecimal digits: empty for the root, then one digit for each step down
-     * @return the node's 16 children; empty if the tree ends there, if there is no data, or if the tree is not built yet
-     * @throws IllegalArgumentException if there is no such partition or place
+     * @param path the path of the tree node, in hexadecimal digits: empty for the root, then one digit for each step
+     *     down
+     * @return the node's 16 children; empty if the tree ends there, if there is no data, or if the tree is not built
+     *     yet
+     * @throws IllegalArgumentException if there is no such partition or path
      */
     CompletionStage<List<TreeNode>> tree(String store, int partition, String path);
 
     /**
-     * Reads the hashes of the keys below a node of this node's Merkle tree. Owners compare these where the tree ends, which is
-     * at its root if the partition has few keys.
+     * Reads the hashes of the keys below a node of this node's Merkle tree. Primary replicas compare these where the
+     * tree ends, which is at its root if the partition has few keys.
      *
-     * @param path the place of the tree node, as for {@link #tree}
+     * @param path the path of the tree node, as for {@link #tree}
      * @return the first 100 keys, in the order of the tree; completed exceptionally if the storage cannot be read
-     * @throws IllegalArgumentException if there is no such partition or place
+     * @throws IllegalArgumentException if there is no such partition or path
      */
     CompletionStage<List<Leaf>> leaves(String store, int partition, String path);
 
     /**
-     * Compares a partition with its other owners at once, and repairs what differs. That takes a few seconds, as writes
-     * in flight are given time to arrive.
+     * Compares a partition with its other primary replicas immediately, and repairs the differences. That takes a few
+     * seconds, as writes in flight are given time to arrive.
      *
-     * @return completes when all owners were compared, with the number of keys that had to be repaired here or there; an owner
-     *     that does not answer adds none. Does not complete if the node is closed meanwhile
+     * @return completes when all primary replicas were compared, with the number of keys that had to be repaired on any
+     *     replica; a primary replica that does not respond adds none. Does not complete if the node is closed meanwhile
      * @throws IllegalArgumentException if there is no such partition
      */
     CompletionStage<Long> compareNow(int partition);
@@ -79,7 +82,7 @@ public interface NodeInspector {
     /**
      * One node of a Merkle tree.
      *
-     * @param path its place, in hexadecimal digits
+     * @param path its position in the tree, in hexadecimal digits
      * @param hash the hash over all keys below it, in 32 hexadecimal digits; all 0 if there are none
      */
     record TreeNode(String path, String hash) {}
@@ -92,10 +95,10 @@ public interface NodeInspector {
     record Leaf(String key, String hash) {}
 
     /**
-     * The owners of all partitions.
+     * The assignment of partitions to members.
      *
      * @param members the ids of all members, sorted
-     * @param owners the id of each partition's first owner, by the partition's number
+     * @param owners the id of each partition's first primary replica, by the partition's number
      */
     record Placement(List<String> members, List<String> owners) {
 
@@ -121,7 +124,7 @@ public interface NodeInspector {
      * @param position the upper half of the key's hash, in 16 hexadecimal digits; 0 is the top of the ring
      * @param partition the number of its partition
      * @param preferenceList all members in the order in which they are responsible for the key
-     * @param n how many of them are its owners; the others are fallbacks
+     * @param n how many of them are its primary replicas; the others are fallback nodes
      */
     record PlacedKey(String position, int partition, List<String> preferenceList, int n) {
 

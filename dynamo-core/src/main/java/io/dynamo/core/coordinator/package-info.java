@@ -2,7 +2,7 @@
  * Coordinates client requests (Dynamo §4.5, §5): each get, put or key listing is one state machine.
  *
  * <p>May use {@code replica} for this node's data, {@code peer} for other nodes, {@code handoff} for missed writes, {@code
- * admission} for limits, and the packages below them. Thread: the lane of the key; nothing blocks.
+ * admission} for limits, and the packages below them. Runs on the lane of the key; nothing blocks.
  *
  * <pre>{@code
  * QuorumRequest: get (ReadRequest), put (WriteRequest), keys (PageRequest)

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.LongAdder;
  * Keeps the floor: the lowest timestamp of a document change that this node will coordinate. It never decreases (ADR
  * 0046).
  *
- * <p>Thread: any reads it; the control lane changes it.
+ * <p>Any thread may read it; the control lane changes it.
  */
 public final class Floor {
     private static final long STEP_MILLIS = 30_000;

@@ -2,7 +2,7 @@
  * Opens and closes nodes and local clusters.
  *
  * <p>May use all packages of core. Applications use {@code io.dynamo.api}; the public classes here
- * serve tests, and programs with a runtime of their own. Thread: the caller's; opening and closing block.
+ * serve tests, and programs with a runtime of their own. Runs on the calling thread; opening and closing block.
  *
  * <pre>{@code
  *   open:   check the whole configuration -> bind the transport -> open the storage -> check that the data directory

@@ -3,7 +3,7 @@
  * that wait for responses.
  *
  * <p>{@code membership} implements the interfaces. May use {@code metrics}, {@code replica}, {@code wire}, and the
- * packages below them. Thread: any, unless a class says otherwise.
+ * packages below them. Thread-safe unless a class says otherwise.
  */
 @NullMarked
 package io.dynamo.core.peer;

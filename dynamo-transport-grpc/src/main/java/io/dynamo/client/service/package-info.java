@@ -1,7 +1,7 @@
 /**
  * Serves remote clients on a node: the gRPC services {@code dynamo.v1.KeyValue}, {@code Documents} and {@code Admin}.
  *
- * <p>Thread: called on event loops; never blocks.
+ * <p>The services are called on event loops, and never block.
  */
 @NullMarked
 package io.dynamo.client.service;

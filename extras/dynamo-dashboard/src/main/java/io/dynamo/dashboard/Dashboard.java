@@ -32,8 +32,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Shows a whole cluster in the browser, from a port of its own. It changes nothing. By default it listens on loopback, and
- * shows neither values nor lists of keys.
+ * Serves a read-only web dashboard for a whole cluster on a separate port. By default it listens on loopback, and shows
+ * neither values nor lists of keys.
  *
  * <pre>{@code
  * Dashboard dashboard = Dashboard.start(dynamo, 8001);
@@ -83,10 +83,10 @@ public final class Dashboard implements AutoCloseable {
     }
 
     /**
-     * Begins the settings of a dashboard.
+     * Creates a builder for a dashboard.
      *
      * @param dynamo a node or a client
-     * @return the default settings
+     * @return a builder with the default settings
      */
     public static Builder of(Dynamo dynamo) {
         Objects.requireNonNull(dynamo, "dynamo");
@@ -94,16 +94,16 @@ public final class Dashboard implements AutoCloseable {
     }
 
     /**
-     * Begins the settings of a dashboard, for an application that opens its node later or replaces it.
+     * Creates a builder for a dashboard, for an application that opens its node later or replaces it.
      *
      * @param dynamo returns the current node or client; throws an {@link UnavailableException} while there is none
-     * @return the default settings
+     * @return a builder with the default settings
      */
     public static Builder of(Supplier<? extends Dynamo> dynamo) {
         return new Builder(Objects.requireNonNull(dynamo, "dynamo"));
     }
 
-    /** The settings of a dashboard. Thread: one at a time. */
+    /** Configures and starts a dashboard. Not thread-safe. */
     public static final class Builder {
 
         private static final int TOKEN_CHARS_MIN = 16;
@@ -119,10 +119,10 @@ public final class Dashboard implements AutoCloseable {
         }
 
         /**
-         * Sets the address to listen on. Any but a loopback address needs a {@link #token}.
+         * Sets the address to listen on. A non-loopback address requires a {@link #token}.
          *
          * @param host an IP address or a name; {@code 0.0.0.0} for all addresses of the machine
-         * @return these settings
+         * @return this builder
          */
         public Builder address(String host) {
             address = Objects.requireNonNull(host, "host");
@@ -130,10 +130,11 @@ public final class Dashboard implements AutoCloseable {
         }
 
         /**
-         * Requires a secret from every visitor. A browser asks for it as the password, with any user name.
+         * Enables authentication with a shared secret. In the browser's login prompt, enter the secret as the password,
+         * with any user name.
          *
          * @param secret at least 16 characters
-         * @return these settings
+         * @return this builder
          */
         public Builder token(String secret) {
             if (secret.length() < TOKEN_CHARS_MIN) {
@@ -145,10 +146,10 @@ public final class Dashboard implements AutoCloseable {
         }
 
         /**
-         * Accepts requests for another host name than {@code localhost}. IP addresses are always accepted.
+         * Accepts requests for a host name other than {@code localhost}. IP addresses are always accepted.
          *
          * @param name the name in the browser's address, without the port
-         * @return these settings
+         * @return this builder
          */
         public Builder hostName(String name) {
             hostNames.add(Objects.requireNonNull(name, "name"));
@@ -159,7 +160,7 @@ public final class Dashboard implements AutoCloseable {
          * Lists the keys of a store, and shows its values: text as it is, records as JSON, other values by their size.
          *
          * @param store the name of the store
-         * @return these settings
+         * @return this builder
          */
         public Builder showValues(String store) {
             Stores.checkName(store);
@@ -174,7 +175,7 @@ public final class Dashboard implements AutoCloseable {
          * @param store the name of the store
          * @param codec decodes the values
          * @param shown converts a value into an object that Jackson can write, such as a map or a record
-         * @return these settings
+         * @return this builder
          */
         public <V> Builder showValues(String store, Codec<V> codec, Function<? super V, ?> shown) {
             Stores.checkName(store);

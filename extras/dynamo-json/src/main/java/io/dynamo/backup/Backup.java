@@ -46,11 +46,11 @@ import org.jspecify.annotations.Nullable;
  * Backup.Summary saved = Backup.of(dynamo).writeTo(Path.of("shop.jsonl.gz"));
  * }</pre>
  *
- * <p>Each key is saved as it was at some moment of the backup, with its siblings and their times of expiry. The file has
- * every write that was acknowledged before {@link Summary#completeBefore()}. It is not a snapshot of one instant. Memory
- * does not grow with the data.
+ * <p>Each key is saved as it was at some moment of the backup, with its siblings and their expiry times. The file has
+ * every write that was acknowledged before {@link Summary#completeBefore()}. It is not a point-in-time snapshot. Memory
+ * use is independent of the amount of data.
  *
- * <p>Thread: one at a time. Writing blocks; an interrupt ends it with {@link InterruptedIOException}.
+ * <p>Not thread-safe. Writing blocks; an interrupt ends it with {@link InterruptedIOException}.
  */
 public final class Backup {
     private final Dynamo dynamo;
@@ -61,7 +61,7 @@ public final class Backup {
     private Consumer<Progress> listener = progress -> {};
 
     /**
-     * What a backup has saved.
+     * The result of a backup.
      *
      * @param completeBefore the file has every write that was acknowledged before this time, by this machine's clock;
      *     empty if the backup is {@linkplain Backup#degraded() degraded}
@@ -77,14 +77,15 @@ public final class Backup {
         return new Backup(Objects.requireNonNull(dynamo, "dynamo"));
     }
 
-    /** Saves only this store, and those named by further calls. */
+    /** Restricts the backup to the given store. Call this method again to include more stores. */
     public Backup store(String name) {
         only.add(name);
         return this;
     }
 
     /**
-     * Continues without members that are down, as long as each key has one owner. The file may then lack recent writes.
+     * Allows the backup to proceed while members are down, provided that one primary replica of each key is available.
+     * The file may then lack recent writes.
      */
     public Backup degraded() {
         mayDegrade = true;
@@ -103,7 +104,10 @@ public final class Backup {
         return this;
     }
 
-    /** Reports after each key and each failed attempt, on the thread that writes. */
+    /**
+     * Sets a progress listener, which is called after each key and each failed attempt, on the thread that runs the
+     * operation.
+     */
     public Backup onProgress(Consumer<Progress> listener) {
         this.listener = Objects.requireNonNull(listener, "listener");
         return this;

@@ -4,7 +4,10 @@ import io.dynamo.api.AsyncStore;
 import io.dynamo.api.Option;
 import java.util.concurrent.CompletionStage;
 
-/** Offers the operations of {@link Counters} without blocking. Thread and errors: as for {@link AsyncStore}. */
+/**
+ * Offers the operations of {@link Counters} without blocking. Threading and error handling are the same as for
+ * {@link AsyncStore}.
+ */
 public final class AsyncCounters {
     private final AsyncRecords<Counters.Counter> records;
 

@@ -13,7 +13,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
-/** Offers the operations of {@link Records} without blocking. Thread and errors: as for {@link AsyncStore}. */
+/**
+ * Offers the operations of {@link Records} without blocking. Threading and error handling are the same as for
+ * {@link AsyncStore}.
+ */
 public final class AsyncRecords<R extends Record> {
     private final AsyncStore<Document> store;
     private final AsyncStore<Document> lenient;

@@ -15,10 +15,11 @@ import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
 
 /**
- * Stores one counter for each key. Each acknowledged add counts exactly once, however many are concurrent.
+ * A store of distributed counters, one per key. The counters are CRDTs: each acknowledged increment is counted exactly
+ * once, even if increments are concurrent.
  *
- * <p>It is a store of {@link Records} with the one field {@code @Sum long count}, and has their limits and errors.
- * Reading or adding to a key that holds another record throws {@link IllegalStateException}.
+ * <p>Counters are stored as {@link Records} with the single field {@code @Sum long count}, and have the same limits and
+ * exceptions. Reading or incrementing a key that holds another kind of record throws {@link IllegalStateException}.
  */
 public final class Counters {
     record Counter(@Sum long count) {}
@@ -35,7 +36,8 @@ public final class Counters {
     }
 
     /**
-     * Opens a store of counters. The first call reads a few of its keys, if the cluster answers, to see what they hold.
+     * Opens a store of counters. If the cluster is reachable, the first call samples a few keys to verify that they
+     * hold counters.
      *
      * @throws IllegalArgumentException if the store holds other records, or has the mode {@code lww}
      */
@@ -77,8 +79,9 @@ public final class Counters {
     /**
      * Adds to a counter.
      *
-     * @param amount negative to subtract
-     * @return the total after this add, without concurrent ones. Two adds may return the same total, so do not use it as an id
+     * @param amount the amount to add; negative to subtract
+     * @return the total after this increment, excluding concurrent increments. Two calls may return the same total, so
+     *     do not use it as a unique id
      */
     public long add(String key, long amount, Option... options) {
         return records.update(key, plus(amount), options).count;
@@ -89,18 +92,21 @@ public final class Counters {
         return total(records.get(key, options));
     }
 
-    /** Deletes a counter; see {@link Records#delete}. A concurrent add keeps only its own amount. */
+    /**
+     * Deletes a counter; see {@link Records#delete}. If an increment is concurrent with the delete, only the amount of
+     * that increment remains.
+     */
     public void delete(String key, Option... options) {
         records.delete(key, options);
     }
 
-    /** Passes the current total to a listener, and then newer ones; see {@link Records#watch}. */
+    /** Watches a counter. The listener receives the current total and then its changes; see {@link Records#watch}. */
     public Watch watch(String key, LongConsumer listener, Option... options) {
         Objects.requireNonNull(listener, "listener");
         return records.watch(key, counter -> listener.accept(total(counter)), options);
     }
 
-    /** {@return the same counters with operations that do not block} */
+    /** {@return a non-blocking view of these counters} */
     public AsyncCounters async() {
         return new AsyncCounters(records.async());
     }

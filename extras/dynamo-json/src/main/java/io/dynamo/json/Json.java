@@ -39,8 +39,9 @@ public final class Json {
     }
 
     /**
-     * Returns a codec for an ordinary store, whose values are replaced whole. It sorts names and sets, so that equal
-     * values have equal bytes. It obeys Jackson's annotations, and skips fields that the class does not have.
+     * Returns a JSON codec for an ordinary store, in which each write replaces the whole value. The codec sorts
+     * property names and set elements, so that equal values encode to equal bytes. It honours Jackson annotations and
+     * ignores unknown properties.
      *
      * <p>Private and final fields are stored too; mark a field {@code transient} to leave it out. Encoding throws
      * {@link IllegalArgumentException} for a value that would be read back differently. Examples are a subclass of a
@@ -56,7 +57,8 @@ public final class Json {
     }
 
     /**
-     * Shows a document as a JSON object, without the class that wrote it. A set is an array, and a sum a number.
+     * Renders a document as a JSON object, without needing the class that wrote it. Sets become arrays, and sums become
+     * numbers.
      *
      * @return one line, with names sorted
      */

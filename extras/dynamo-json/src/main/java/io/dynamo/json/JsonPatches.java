@@ -3,7 +3,10 @@ package io.dynamo.json;
 import io.dynamo.api.document.Document;
 import io.dynamo.spi.JsonDocuments;
 
-/** Applies the changes of clients in other languages. Applications do not call it: a transport finds it as a service. */
+/**
+ * Applies JSON changes on behalf of clients in other languages. Transports load this class as a service; applications
+ * do not call it.
+ */
 public final class JsonPatches implements JsonDocuments {
     /** Called by the service loader. */
     public JsonPatches() {}

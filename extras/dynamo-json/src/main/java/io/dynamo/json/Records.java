@@ -19,7 +19,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * Stores plain Java records, and merges concurrent updates field by field (Dynamo §4.4). See docs/modelling.md.
+ * Stores plain Java records as CRDTs (conflict-free replicated data types), so that concurrent updates merge
+ * automatically, field by field (Dynamo §4.4). See {@code docs/modelling.md} for how to design such records.
  *
  * <pre>{@code
  * record Player(String name, @Sum long coins, Set<String> badges) {}
@@ -29,17 +30,19 @@ import java.util.stream.Stream;
  * }</pre>
  *
  * <ul>
- *   <li>Concurrent changes of different fields, set elements and map entries all survive, at any depth. Of two changes
- *       of the same one, the later wins. A list, an array or a {@link Whole} is one value.
- *   <li>A {@link Sum} counts each acknowledged update exactly once.
- *   <li>Setting an element or entry wins over its concurrent removal. Removing a nested record wins over a concurrent
- *       change inside it.
- *   <li>Stored fields that the class does not declare are preserved. Top-level fields that are not stored yet take
- *       their values from the initial record. Fields that a stored nested record lacks are empty, zero or null.
+ *   <li>Concurrent changes to different fields, set elements and map entries are all kept, at any depth. If two updates
+ *       change the same one, the later update wins. A list, an array or a {@link Whole} field is treated as a single
+ *       value.
+ *   <li>A {@link Sum} field is a counter that counts each acknowledged update exactly once.
+ *   <li>Adding a set element or setting a map entry wins over its concurrent removal. Removing a nested record wins
+ *       over a concurrent change inside it.
+ *   <li>Stored fields that the class does not declare are preserved. A top-level field that is not stored yet takes its
+ *       value from the initial record. A field that is missing from a stored nested record is empty, zero or null.
  * </ul>
  *
- * <p>Thread, limits and errors: as for {@link Store}. Reading a value that does not fit the class, or that its
- * constructor refuses, throws {@link IllegalStateException}; {@link #put} replaces it.
+ * <p>This class is thread-safe, and has the same limits and exceptions as {@link Store}. In addition, a read throws
+ * {@link IllegalStateException} if the stored value cannot be mapped to the record class, or if the record's
+ * constructor rejects it. Use {@link #put} to replace such a value.
  */
 public final class Records<R extends Record> {
     private final Store<Document> store;
@@ -51,12 +54,12 @@ public final class Records<R extends Record> {
     }
 
     /**
-     * Opens a store of records. It may be open with several classes at once.
+     * Opens a store of records. The same store may be open with several record classes at the same time.
      *
-     * @param initial what the first update of a key starts from. Its values are stored with that update, and lose to
-     *     any concurrent change. Its sums must be 0, and its sets and maps empty
-     * @throws IllegalArgumentException if a field cannot be merged or would lose its order, the initial record has entries
-     *     or sums, or the store has the mode {@code lww}
+     * @param initial the record that the first update of a key receives. Its values are stored with that update, but
+     *     any concurrent change overrides them. Its sums must be 0, and its sets and maps must be empty
+     * @throws IllegalArgumentException if a field cannot be merged or would lose its order, the initial record has
+     *     entries or sums, or the store has the mode {@code lww}
      */
     public static <R extends Record> Records<R> open(Dynamo dynamo, String name, R initial) {
         Objects.requireNonNull(dynamo, "dynamo");
@@ -68,19 +71,36 @@ public final class Records<R extends Record> {
      * Reads a record.
      *
      * @return the record; empty if the key was never updated, was deleted or has expired
+     * @throws IllegalStateException if the stored value cannot be mapped to the record class
+     * @throws QuorumException if fewer than R replicas respond in time
+     * @throws io.dynamo.api.OverloadedException if the node has no capacity for the request; retry after
+     *     {@link io.dynamo.api.OverloadedException#retryAfter()}
+     * @throws io.dynamo.api.UnavailableException if the node or client is closed, no node is reachable, or the calling
+     *     thread is interrupted
      */
     public Optional<R> get(String key, Option... options) {
         return mapper.read(key, store.get(key, options));
     }
 
     /**
-     * Changes a record, and stores the difference. A missing key is created, even if the function changes nothing.
-     * Expiry and {@link Option#retryOf} work as in {@link Store#update}. If no owner of the key is reachable, the
-     * function may get the initial record although the key exists.
+     * Applies a function to a record and stores the fields that changed. A missing key is created, even if the function
+     * changes nothing. Expiry and {@link Option#retryOf} work as in {@link Store#update}. If no primary replica is
+     * reachable, the function may receive the initial record even though the key exists.
      *
-     * @param change may run more than once. It gets a copy of its own, whose collections it may change in place
-     * @return the record after this update, without concurrent ones
-     * @throws IllegalArgumentException if a sum would leave its range, or the record could not be read back; nothing is changed
+     * @param change computes the new record, and may run more than once. It receives a private copy, whose collections
+     *     it may modify in place
+     * @return the record after this update, excluding concurrent updates
+     * @throws IllegalArgumentException if a sum would overflow its range, or the new record could not be read back;
+     *     nothing is written
+     * @throws IllegalStateException if the stored value cannot be mapped to the record class
+     * @throws QuorumException if fewer than R replicas respond to the read, or fewer than W acknowledge the write, in
+     *     time; if the outcome is {@code UNKNOWN}, retry with {@link Option#retryOf}
+     * @throws io.dynamo.api.LimitExceededException if the write would exceed the store's limit on siblings or bytes per
+     *     key
+     * @throws io.dynamo.api.OverloadedException if the node has no capacity for the request; retry after
+     *     {@link io.dynamo.api.OverloadedException#retryAfter()}
+     * @throws io.dynamo.api.UnavailableException if the node or client is closed, no node is reachable, or the calling
+     *     thread is interrupted
      */
     public R update(String key, UnaryOperator<R> change, Option... options) {
         return mapper.read(
@@ -88,10 +108,18 @@ public final class Records<R extends Record> {
     }
 
     /**
-     * Changes a record as {@link #update} does, but leaves a missing key alone.
+     * Updates a record like {@link #update}, but does not create a missing key.
      *
      * @return the record after this update; empty if the key is missing
-     * @throws QuorumException if no owner of the key answers, as for {@link #delete}
+     * @throws QuorumException if too few replicas respond in time, or no primary replica responds; see
+     *     {@link Store#delete(String, Option...)}
+     * @throws IllegalStateException if the stored value cannot be mapped to the record class
+     * @throws io.dynamo.api.LimitExceededException if the write would exceed the store's limit on siblings or bytes per
+     *     key
+     * @throws io.dynamo.api.OverloadedException if the node has no capacity for the request; retry after
+     *     {@link io.dynamo.api.OverloadedException#retryAfter()}
+     * @throws io.dynamo.api.UnavailableException if the node or client is closed, no node is reachable, or the calling
+     *     thread is interrupted
      */
     public Optional<R> updateIfPresent(String key, UnaryOperator<R> change, Option... options) {
         return store.update(key, mapper.updateIfPresent(key, change), RequestOptions.needingOwner(options))
@@ -99,12 +127,21 @@ public final class Records<R extends Record> {
     }
 
     /**
-     * Stores a record, as an {@link #update} that ignores the old value. Only the difference is written, and fields that
-     * this class does not declare are preserved. A stored value that this class cannot read is replaced completely.
+     * Stores a record, as an {@link #update} that ignores the old value. Only the difference is written, and fields
+     * that this class does not declare are preserved. A stored value that this class cannot read is replaced
+     * completely.
      *
-     * <p>A {@link Sum} changes by its difference: two concurrent puts that both take it from 100 to 150 leave 200.
+     * <p>A {@link Sum} is stored as an increment. If two concurrent puts both change it from 100 to 150, the result is
+     * 200.
      *
-     * @throws QuorumException if no owner of the key answers, as for {@link #delete}
+     * @throws QuorumException if too few replicas respond in time, or no primary replica responds; see
+     *     {@link Store#delete(String, Option...)}
+     * @throws io.dynamo.api.LimitExceededException if the write would exceed the store's limit on siblings or bytes per
+     *     key
+     * @throws io.dynamo.api.OverloadedException if the node has no capacity for the request; retry after
+     *     {@link io.dynamo.api.OverloadedException#retryAfter()}
+     * @throws io.dynamo.api.UnavailableException if the node or client is closed, no node is reachable, or the calling
+     *     thread is interrupted
      */
     public void put(String key, R record, Option... options) {
         Stores.lenient(store).update(key, mapper.put(key, record), RequestOptions.needingOwner(options));
@@ -113,16 +150,23 @@ public final class Records<R extends Record> {
     /**
      * Deletes a record. If there is a concurrent update, only the changes that it made survive.
      *
-     * @throws QuorumException if no owner of the key answers; see {@link Store#delete(String, Option...)}
+     * @throws QuorumException if too few replicas respond in time, or no primary replica responds; see
+     *     {@link Store#delete(String, Option...)}
+     * @throws io.dynamo.api.OverloadedException if the node has no capacity for the request; retry after
+     *     {@link io.dynamo.api.OverloadedException#retryAfter()}
+     * @throws io.dynamo.api.UnavailableException if the node or client is closed, no node is reachable, or the calling
+     *     thread is interrupted
      */
     public void delete(String key, Option... options) {
         store.delete(key, options);
     }
 
     /**
-     * Reads the records whose keys begin with a prefix; see {@link Store#scan}. They are sorted if it begins with a group.
+     * Reads the records whose keys begin with a prefix; see {@link Store#scan}. The records are sorted by key if the
+     * prefix begins with a key group.
      *
-     * @return keys and records, read lazily. If a record does not fit the class, only its {@code getValue()} throws
+     * @return keys and records, read lazily. If a record cannot be mapped to the record class, only its
+     *     {@code getValue()} throws
      */
     public Stream<Map.Entry<String, R>> scan(String prefix, Option... options) {
         return store.scan(prefix, options).map(mapper::read);
@@ -131,17 +175,17 @@ public final class Records<R extends Record> {
     /**
      * Reads many records at once; see {@link Store#getAll}.
      *
-     * @return the records that exist, in the order in which their keys were given; unmodifiable. If a record does not
-     *     fit the class, the map has its key, and throws only when that value is asked for
-     * @throws DynamoException the first failure, if a key cannot be read; a partial result never looks complete
+     * @return the records that exist, in the order in which their keys were given; unmodifiable. If a record cannot be
+     *     mapped to the record class, the map has its key, and throws only when that value is accessed
+     * @throws DynamoException the first failure, if a key cannot be read; a partial result is never returned
      */
     public Map<String, R> getAll(Collection<String> keys, Option... options) {
         return mapper.read(keys, store.getAll(keys, options));
     }
 
     /**
-     * Passes the current record to a listener, and then newer ones; see {@link Store#watch}. A later value that does
-     * not fit the class is skipped, and reported by {@link Watch#problem()}.
+     * Watches a record for changes; see {@link Store#watch}. If a later value cannot be mapped to the record class, it
+     * is skipped and reported by {@link Watch#problem()}.
      *
      * @param listener gets what {@link #get} would return. It may get an equal record again, for example after a change
      *     of a field that the class does not declare
@@ -151,7 +195,7 @@ public final class Records<R extends Record> {
         return store.watch(key, new KeyWatch.Listener<>(read -> mapper.read(key, read), listener), options);
     }
 
-    /** {@return the same records with operations that do not block} */
+    /** {@return a non-blocking view of these records} */
     public AsyncRecords<R> async() {
         return new AsyncRecords<>(store, mapper);
     }

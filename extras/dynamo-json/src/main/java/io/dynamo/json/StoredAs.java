@@ -6,7 +6,10 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** Keeps the stored name of a renamed field, so that the old and the new class read and write the same data. */
+/**
+ * Sets the name under which a record component is stored. Use it when you rename a component, so that the old and the
+ * new class read and write the same data.
+ */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.RECORD_COMPONENT, ElementType.FIELD})

@@ -7,15 +7,17 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Makes a field of a record a counter: an update stores by how much it has changed the number, so concurrent changes add
- * up. The field is a {@code long} or an {@code int}, or a map with such values. An entry that is 0 is absent.
+ * Marks a record component as a CRDT counter. An update stores the difference between the old and the new number, so
+ * concurrent changes add up. The component must be a {@code long}, an {@code int}, or a map with such values. A map
+ * entry whose value is 0 is omitted.
  *
- * <p>A sum cannot enforce a limit: two concurrent updates may both spend the last coin. Two concurrent updates that set
- * it to 0 both subtract what they have seen. Removing an entry of a map subtracts only once.
+ * <p>A counter cannot enforce a limit: two concurrent updates may both spend the last coin. If two concurrent updates
+ * set it to 0, each subtracts the value that it read. In contrast, concurrent removals of a map entry subtract its
+ * value only once.
  *
- * <p>Limits: an update may set a {@code long} to at most 2<sup>53</sup> - 1 in magnitude, which leaves room for
- * concurrent ones. If concurrent updates take an {@code int} out of its range, it reads as the end of that range. The
- * stored total stays exact: declare the field {@code long} to read it.
+ * <p>An update may set a {@code long} to at most 2<sup>53</sup> - 1 in magnitude, which leaves headroom for concurrent
+ * updates. If concurrent updates overflow an {@code int}, reads clamp it to the range of that type. The stored total
+ * remains exact, and you can read it by declaring the component as {@code long}.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -1,8 +1,9 @@
 /**
- * Plain Java records and counters that merge by themselves: {@link io.dynamo.json.Records},
- * {@link io.dynamo.json.Counters}. Both are stored as {@link io.dynamo.api.document.Document}s (ADR 0050).
+ * Stores plain Java records and counters as CRDTs, so that concurrent updates merge automatically. Start with
+ * {@link io.dynamo.json.Records} or {@link io.dynamo.json.Counters}. Both are stored as
+ * {@link io.dynamo.api.document.Document}s (ADR 0050).
  *
- * <p>Depends on the api and on Jackson 3. Every public type may be used by many threads at once.
+ * <p>This package depends on the API and on Jackson 3. All public types are thread-safe.
  */
 @NullMarked
 package io.dynamo.json;

@@ -21,7 +21,10 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
 
-/** Provides a {@link Dynamo} bean with health and metrics: a client if {@code dynamo.client.*} is set, else a node. */
+/**
+ * Auto-configures a {@link Dynamo} bean, with a health indicator and metrics. The bean is a client if
+ * {@code dynamo.client.*} is set, and an embedded node otherwise.
+ */
 @AutoConfiguration
 public final class DynamoAutoConfiguration {
     private static final Logger LOG = LoggerFactory.getLogger(DynamoAutoConfiguration.class);

@@ -35,7 +35,9 @@ import org.springframework.session.config.annotation.web.http.EnableSpringHttpSe
 import org.springframework.session.security.SpringSessionBackedSessionRegistry;
 import org.springframework.web.filter.RequestContextFilter;
 
-/** Keeps HTTP sessions in the cluster, if the application has Spring Session and no other repository for it. */
+/**
+ * Stores HTTP sessions in the cluster if the application uses Spring Session and defines no other session repository.
+ */
 @AutoConfiguration(
         before = SessionAutoConfiguration.class,
         after = DynamoAutoConfiguration.class,

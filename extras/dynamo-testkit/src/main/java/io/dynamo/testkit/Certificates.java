@@ -29,7 +29,10 @@ public record Certificates(Path cert, Path key) {
         return keytool(folder.resolve(file + ".p12"), file, file, List.of("-ext", "bc:c"));
     }
 
-    /** Creates a certificate signed by this authority. It is valid for two days, from some days after today. */
+    /**
+     * Creates a certificate signed by this authority. It is valid for two days, starting {@code fromDay} days from
+     * today.
+     */
     public Certificates sign(String file, String name, int fromDay) throws IOException, GeneralSecurityException {
         String signer = cert.getFileName().toString().replace(".cert.pem", "");
         String start = String.format(Locale.ROOT, "%+dd", fromDay);

@@ -4,7 +4,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Assumptions;
 
-/** Skips a test that needs a missing program, unless the variable {@code CI} is set: such a build must not skip tests. */
+/**
+ * Skips tests that need a program that is not installed. If the environment variable {@code CI} is set, such tests fail
+ * instead.
+ */
 public final class ContinuousIntegration {
 
     private ContinuousIntegration() {}

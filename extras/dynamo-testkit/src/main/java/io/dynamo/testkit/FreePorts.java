@@ -31,9 +31,9 @@ public final class FreePorts {
     FreePorts() {}
 
     /**
-     * Finds ports in a row that were all free a moment ago.
+     * Finds consecutive ports that are currently free.
      *
-     * @param count how many, fewer than 100
+     * @param count the number of ports, fewer than 100
      */
     public static int inARow(int count) {
         return OF_THIS_JVM.take(count);

@@ -10,8 +10,9 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.opentest4j.TestAbortedException;
 
 /**
- * Holds back what tests and their nodes print, and shows the end of it and the stack trace when a test fails. A JUnit
- * extension; it is active with {@code -Djunit.jupiter.extensions.autodetection.enabled=true -Ddynamo.test.quiet=true}.
+ * Captures the output of tests and their nodes. When a test fails, it prints the end of that output and the stack
+ * trace. A JUnit extension; it is active with
+ * {@code -Djunit.jupiter.extensions.autodetection.enabled=true -Ddynamo.test.quiet=true}.
  */
 public final class OutputOnFailure implements BeforeAllCallback, AfterEachCallback, AfterAllCallback {
     // One for the JVM, and never undone: loggers keep the stream that they saw first.

@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
  * shop.add("alice", "book");
  * }</pre>
  *
- * <p>Thread: one. Callbacks and scheduled tasks run on it while time passes, so they must not block. Wait for an
- * asynchronous call with {@link #await}: its own {@code join} would wait forever.
+ * <p>This class is not thread-safe; use it from a single thread. Callbacks and scheduled tasks run on that thread while
+ * time advances, so they must not block. Wait for an asynchronous call with {@link #await}, because calling
+ * {@code join} on it would block forever.
  */
 public final class SimulatedCluster {
 
@@ -34,34 +35,36 @@ public final class SimulatedCluster {
     }
 
     /**
-     * Starts a cluster with an application's configuration, and lets time pass until all nodes are ready. A node whose clock is beyond {@code clock.skew-max} is not.
+     * Starts a cluster with an application's configuration, and advances virtual time until all nodes are ready. A node
+     * whose clock skew exceeds {@code clock.skew-max} does not become ready.
      *
-     * <p>Ids, addresses, seeds, zones and weights are the simulator's, and so are the network and the disks. Of the
-     * storage settings only one thing counts: a node with the memory engine loses its data when it stops. Without
-     * {@code storage.engine} the nodes have disks, as under {@code dynamo serve}, and a warning says so.
+     * <p>The simulator assigns ids, addresses, seeds, zones and weights, and simulates the network and the disks. It
+     * ignores the storage settings, except that a node with the memory engine loses its data when it stops. Without
+     * {@code storage.engine} the nodes have disks, as under {@code dynamo serve}, and a warning is logged.
      *
      * @param seed the seed of all random decisions
      * @param nodes the number of nodes, 1 to 26; they are named {@code a}, {@code b}, and so on
      * @param config the configuration of one of the application's nodes
-     * @throws io.dynamo.api.ConfigException if a setting is wrong
+     * @throws io.dynamo.api.ConfigException if a setting is invalid
      */
     public static SimulatedCluster start(long seed, int nodes, DynamoConfig config) {
         return new SimulatedCluster(VirtualCluster.start(seed, nodes, config));
     }
 
     /**
-     * Starts a cluster in several zones, such as regions, as {@link #start(long, int, DynamoConfig)} does. The zones are
-     * next to each other until you set a {@link #distance}.
+     * Starts a cluster in several zones, such as regions, as {@link #start(long, int, DynamoConfig)} does. There is no
+     * extra latency between zones until you set a {@link #distance}.
      *
-     * @param nodesByZone the number of nodes in each zone, at most 26 in all. They are named in the order of the zones' names:
-     *     with three each, {@code eu} has {@code a} to {@code c}, and {@code us} has {@code d} to {@code f}
+     * @param nodesByZone the number of nodes in each zone, at most 26 in all. They are named in the order of the zones'
+     *     names: with three each, {@code eu} has {@code a} to {@code c}, and {@code us} has {@code d} to {@code f}
      */
     public static SimulatedCluster start(long seed, Map<String, Integer> nodesByZone, DynamoConfig config) {
         return new SimulatedCluster(VirtualCluster.start(seed, nodesByZone, config));
     }
 
     /**
-     * Sets the distance between two zones, also for nodes that join later. It is not a fault, so {@link #heal} keeps it.
+     * Sets the network latency between two zones, also for nodes that join later. It is not a fault, so {@link #heal}
+     * keeps it.
      *
      * @param roundTrip the time that is added to a round trip, half in each direction; at most a minute
      */
@@ -70,10 +73,11 @@ public final class SimulatedCluster {
     }
 
     /**
-     * Returns a node for an application. If the node is down, this starts it and lets time pass, as {@link
-     * DynamoNode#open} would. Do not use the nodes and stores from before a crash.
+     * Returns a node for an application. If the node is down, this starts it and advances virtual time, as
+     * {@link DynamoNode#open} would. Do not use the nodes and stores from before a crash.
      *
-     * <p>All nodes are seeds. A node without data opens only while a node with data runs, or after all have been restarted.
+     * <p>All nodes are seeds. A node without data opens only while a node with data runs, or after all have been
+     * restarted.
      *
      * @throws IllegalStateException if the node cannot start
      */
@@ -123,12 +127,12 @@ public final class SimulatedCluster {
         return cluster.join(zone);
     }
 
-    /** Cuts the power of a node, so that its disk loses unsynced data. Does nothing if the node is down. */
+    /** Simulates a power failure on a node, so that its disk loses unsynced data. Does nothing if the node is down. */
     public void crash(String id) {
         cluster.crash(id);
     }
 
-    /** Cuts the power of a node and empties its disk. The node may already be down, and stays down. */
+    /** Simulates a power failure on a node and empties its disk. The node may already be down, and stays down. */
     public void wipe(String id) {
         cluster.wipe(id);
     }
@@ -139,8 +143,8 @@ public final class SimulatedCluster {
     }
 
     /**
-     * Cuts the power of a node and replaces its disk by the older copy, if there is one. The storage engine cannot
-     * detect this. The node may already be down, and stays down.
+     * Simulates a power failure on a node and replaces its disk by the older copy, if there is one. The storage engine
+     * cannot detect this. The node may already be down, and stays down.
      *
      * <p>If tombstones were purged since the copy was made, the node refuses to serve. Then either {@link #wipe} it, or
      * restart it after {@link #acceptSnapshot}.
@@ -181,7 +185,7 @@ public final class SimulatedCluster {
         cluster.jumpClock(id, by);
     }
 
-    /** Cuts a link in one direction: all frames are lost. */
+    /** Creates a one-way network partition, which drops all frames from one node to another. */
     public void cut(String from, String to) {
         cluster.cut(from, to);
     }
@@ -191,7 +195,7 @@ public final class SimulatedCluster {
         cluster.repair(from, to);
     }
 
-    /** Clogs a link in one direction: frames are delayed and then arrive all at once. */
+    /** Stalls a link in one direction. Frames are held back for the given duration, and then arrive together. */
     public void clog(String from, String to, Duration duration) {
         cluster.clog(from, to, duration);
     }
@@ -214,7 +218,7 @@ public final class SimulatedCluster {
         cluster.slowDisk(id, factor);
     }
 
-    /** Fills the disk of a node or frees it. A full disk refuses every write. */
+    /** Fills the disk of a node or frees it. A full disk rejects every write. */
     public void fillDisk(String id, boolean isFull) {
         cluster.fillDisk(id, isFull);
     }
@@ -228,17 +232,20 @@ public final class SimulatedCluster {
         cluster.after(delay, task);
     }
 
-    /** Cuts all links between a node and the others. */
+    /** Creates a network partition between one node and all others. */
     public void isolate(String id) {
         cluster.isolate(id);
     }
 
-    /** Cuts all links between a zone and the others, until {@link #repairLinks} or {@link #heal}. Links within it work. */
+    /**
+     * Creates a network partition between one zone and all others, until {@link #repairLinks} or {@link #heal} is
+     * called. Links within the zone keep working.
+     */
     public void isolateZone(String zone) {
         cluster.isolateZone(zone);
     }
 
-    /** Restores all links: none is cut, clogged or slow any more. */
+    /** Heals all network partitions, and restores stalled and slow links. */
     public void repairLinks() {
         cluster.repairLinks();
     }
@@ -251,13 +258,13 @@ public final class SimulatedCluster {
         cluster.heal();
     }
 
-    /** Lets virtual time pass. */
+    /** Advances virtual time. */
     public void run(Duration duration) {
         cluster.run(duration);
     }
 
     /**
-     * Lets virtual time pass until a condition holds.
+     * Advances virtual time until a condition holds.
      *
      * @param limit the maximum time to pass
      */
@@ -266,7 +273,7 @@ public final class SimulatedCluster {
     }
 
     /**
-     * Lets virtual time pass until an asynchronous call is done.
+     * Advances virtual time until an asynchronous call is done.
      *
      * @param stage the result of the call
      * @param limit the maximum time to pass
@@ -278,7 +285,8 @@ public final class SimulatedCluster {
     }
 
     /**
-     * Lets virtual time pass until all nodes are ready. A node whose clock is beyond {@code clock.skew-max} is not.
+     * Advances virtual time until all nodes are ready. A node whose clock skew exceeds {@code clock.skew-max} does not
+     * become ready.
      *
      * @return false if they are not ready after 30 s
      */

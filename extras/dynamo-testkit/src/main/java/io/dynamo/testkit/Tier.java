@@ -5,7 +5,7 @@ public final class Tier {
 
     private Tier() {}
 
-    /** Returns the size of the sample or, if the system property {@code test.tier} is "nightly", of the long run. */
+    /** Returns {@code nightly} if the system property {@code test.tier} is "nightly", and {@code sample} otherwise. */
     public static int size(int sample, int nightly) {
         return "nightly".equals(System.getProperty("test.tier")) ? nightly : sample;
     }

@@ -3,7 +3,7 @@
  * interface and a web page.
  *
  * <p>May use the api, the dashboard library, and the HTTP, JSON and metrics libraries. Node, storage and transport are
- * found at run time. Thread: a request runs on one thread of the HTTP server and blocks it for at most the request timeout.
+ * found at run time. A request runs on one thread of the HTTP server and blocks it for at most the request timeout.
  */
 @NullMarked
 package io.dynamo.examples.cart;

@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Passes each request to the handler of its method and path. Thread: any, once all routes are added. */
+/** Passes each request to the handler of its method and path. Thread-safe once all routes are added. */
 public final class Routes {
 
     private record Route(String method, Pattern path, Consumer<HttpCall> handler) {}

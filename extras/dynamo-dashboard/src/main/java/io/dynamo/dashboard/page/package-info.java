@@ -1,4 +1,4 @@
-/** The page of one store and its routes. Thread: a request blocks one thread of the HTTP server. */
+/** The page of one store and its routes. A request blocks one thread of the HTTP server. */
 @NullMarked
 package io.dynamo.dashboard.page;
 

@@ -24,7 +24,7 @@ public final class NullArguments {
      *
      * @param on the object; null for static methods
      * @param samples an argument for each parameter type
-     * @return the calls that were not refused with the parameter's name
+     * @return the calls that were not rejected with the parameter's name
      */
     public static List<String> notRefused(Class<?> type, @Nullable Object on, Map<Class<?>, Object> samples) {
         List<String> wrong = new ArrayList<>();

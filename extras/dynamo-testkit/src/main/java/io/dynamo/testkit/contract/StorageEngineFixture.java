@@ -32,7 +32,7 @@ public abstract class StorageEngineFixture {
     /** The engine under test, opened before each test and closed after it. */
     protected StorageEngine engine;
 
-    /** An empty place for each test. */
+    /** An empty temporary directory for each test. */
     @TempDir
     protected Path temporary;
 

@@ -4,7 +4,7 @@
  *
  * <p>Not for applications: its types are public only for the tests of this project, and may change in any release.
  *
- * <p>May use all packages of core. Thread: one, the caller's.
+ * <p>May use all packages of core. Everything runs on the calling thread.
  */
 @NullMarked
 package io.dynamo.testkit.internal;
