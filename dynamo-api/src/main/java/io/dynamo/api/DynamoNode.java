@@ -28,6 +28,9 @@ public interface DynamoNode extends Dynamo {
      * Starts a node that is configured by a HOCON, JSON or properties file. This method opens the storage, binds the
      * transport, and waits up to {@code cluster.ready-timeout} until enough members are reachable for a quorum.
      *
+     * <p>A new node with {@code cluster.seeds} first waits until it can join or bootstrap their cluster. It waits for up
+     * to an hour, unless {@code cluster.ready-timeout} is set, and logs which seeds are missing.
+     *
      * <p>The node may still be recovering data when this method returns. In a rolling restart, wait for
      * {@link io.dynamo.api.admin.Health#ready()} before you stop the next node.
      *
