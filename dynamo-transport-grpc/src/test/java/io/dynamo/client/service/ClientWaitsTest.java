@@ -72,7 +72,7 @@ class ClientWaitsTest {
         send(waits, "x", SMALL, 1);
 
         assertThat(held).hasSize(1_002);
-        assertThat(failures).singleElement().asString().contains("RESOURCE_EXHAUSTED", "1000 waits");
+        assertThat(failures).singleElement().asString().contains("RESOURCE_EXHAUSTED", "1000 long polls");
     }
 
     @Test

@@ -124,7 +124,7 @@ class EventFeedTest {
         for (int feed = 0; feed < 32; feed++) {
             assertThat(ask(events(feed, 0))).isCompleted();
         }
-        assertThatThrownBy(() -> ask(events(32, 0)).getNow(null)).hasMessageContaining("32 pages");
+        assertThatThrownBy(() -> ask(events(32, 0)).getNow(null)).hasMessageContaining("32 dashboard pages");
 
         cluster.time.run(Duration.ofSeconds(11));
 
