@@ -2,7 +2,10 @@ package io.dynamo.storage.rocksdb;
 
 import io.dynamo.spi.StorageException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
@@ -13,6 +16,9 @@ final class RocksDbErrors {
     private static final String NOT_PERMITTED =
             "; this process may not write there: correct the owner or the permissions"
                     + " of the directory, or choose another storage.rocksdb.path";
+
+    // The system's part of a message is translated, so this relies on the part that RocksDB writes.
+    private static final Pattern OPENING = Pattern.compile("While open a file for random read: (.+\\.(?:sst|blob)): ");
 
     private RocksDbErrors() {}
 
@@ -33,8 +39,10 @@ final class RocksDbErrors {
     /** Returns whether a checksum failed, a sector is unreadable, or a file is missing. */
     private static boolean isDamage(RocksDBException e) {
         Status status = e.getStatus();
+        Matcher opening = OPENING.matcher(String.valueOf(e.getMessage()));
         return (status != null && status.getCode() == Status.Code.Corruption)
-                || Stream.of("orruption", "checksum", "Input/output error", "No such file")
+                || (opening.find() && Files.notExists(Path.of(opening.group(1))))
+                || Stream.of("orruption", "checksum", "While pread", "Input/output error", "No such file")
                         .anyMatch(String.valueOf(e.getMessage())::contains);
     }
 

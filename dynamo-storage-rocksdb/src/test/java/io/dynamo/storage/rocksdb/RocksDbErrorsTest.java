@@ -2,9 +2,13 @@ package io.dynamo.storage.rocksdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDBException;
 
 class RocksDbErrorsTest {
@@ -27,5 +31,19 @@ class RocksDbErrorsTest {
     void directoryInUse_isReported() {
         assertThat(message(new RocksDBException("While lock file: data/a/db/LOCK: Resource temporarily unavailable")))
                 .contains("another engine or process has this directory open");
+    }
+
+    @Test
+    void damage_withTranslatedSystemMessages_isRecognized(@TempDir Path directory) throws IOException {
+        Predicate<String> isDamage = message -> RocksDbErrors.failed("read", directory, new RocksDBException(message))
+                .isDamage();
+        Path file = directory.resolve("000012.sst");
+        String opening = "While open a file for random read: " + file;
+        assertThat(isDamage).accepts(opening + ": Datei oder Verzeichnis nicht gefunden");
+
+        Files.createFile(file);
+        assertThat(isDamage)
+                .rejects(opening + ": Zu viele offene Dateien")
+                .accepts("While pread offset 0 len 53: " + file + ": Eingabe-/Ausgabefehler");
     }
 }

@@ -57,7 +57,8 @@ final class InProcessCluster implements DemoCluster {
     static InProcessCluster open(int nodes, String storage, DynamoConfig config) {
         ClusterFaults faults = new ClusterFaults();
         try {
-            String engine = config.get("storage.engine").orElse(storage.equals("memory") ? config.storageEngine() : storage);
+            String engine =
+                    config.get("storage.engine").orElse(storage.equals("memory") ? config.storageEngine() : storage);
             Regions regions = Regions.of(config);
             DynamoConfig shared = withFaults(withStorage(nodes, config, engine), faults);
             return new InProcessCluster(DynamoNode.local(nodes, shared, regions::zoneOf), faults, engine, regions);
