@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Restores five RocksDB processes from volume snapshots, as operations.md describes. */
-@Tag("deep")
+@Tag("nightly")
 class SnapshotRestoreIT {
 
     private static final String[] IDS = {"a", "b", "c", "d", "e"};

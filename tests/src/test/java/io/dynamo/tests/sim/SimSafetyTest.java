@@ -59,7 +59,7 @@ class SimSafetyTest {
 
     @ParameterizedTest
     @MethodSource("found")
-    @Tag("deep")
+    @Tag("nightly")
     void regressionSeed_findsNoViolation(String profile, long seed, String what) {
         assertThat(Simulation.run(seed, profile).violations())
                 .as("found once: %s", what)
