@@ -48,6 +48,13 @@ final class DocumentWriter {
         }
     }
 
+    /** Records the dot of a write that is about to be sent. Returns the undo, for a write that is not applied. */
+    synchronized Runnable claimDot(String key, @Nullable Dot dot) {
+        Dot previous = lastDot(key);
+        replaceDot(key, previous, dot);
+        return () -> replaceDot(key, dot, previous);
+    }
+
     /** Returns the time at which a change would be stamped now. */
     long nowMillis(long floorMillis) {
         return Math.max(stores.millis(), floorMillis + ABOVE_FLOOR_MILLIS);

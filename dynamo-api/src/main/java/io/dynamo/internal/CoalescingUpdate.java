@@ -1,0 +1,183 @@
+package io.dynamo.internal;
+
+import io.dynamo.api.DynamoException;
+import io.dynamo.api.RequestOptions;
+import io.dynamo.api.UnavailableException;
+import io.dynamo.api.WriteId;
+import io.dynamo.api.WriteResult;
+import io.dynamo.internal.SharedWrite.End;
+import io.dynamo.internal.SharedWrite.State;
+import io.dynamo.spi.ByteStore.Write;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** Lets the waiting updates of a key share one read and one {@link SharedWrite}, as its leader or followers (ADR 0061). */
+final class CoalescingUpdate<V> extends Update<V> {
+    /** A shared write invites further updates for at most the timeout divided by this. */
+    private static final int INVITING_DIVISOR = 8;
+    /** A follower resends its leader's write only if it still has the timeout divided by this. */
+    private static final int CONFIRMING_DIVISOR = 4;
+
+    /** The queue's count when the read began. A later update must not use it: it could miss an acknowledged write. */
+    private long arrivals;
+
+    private @Nullable SharedWrite led;
+    private @Nullable SharedWrite followed;
+
+    CoalescingUpdate(TypedStore<V> typed, String key, UnaryOperator<Optional<V>> change, RequestOptions options) {
+        super(typed, key, change, options);
+    }
+
+    Step<Optional<V>> first() {
+        return inTurn(sharing(), shared -> {
+            if (shared == null) {
+                return run();
+            }
+            return shared.closed.isDone()
+                    ? first()
+                    : join(shared, before -> mutate(before, Snapshot.of(typed, key, before.visible())));
+        });
+    }
+
+    /** Returns the options without the timeouts; null for a retry, and for the last try, which others must not spoil. */
+    private @Nullable RequestOptions sharing() {
+        return options.id() != null || tries >= TRIES_MAX - 1 ? null : options.withoutTimeouts();
+    }
+
+    @Override
+    Step<Optional<V>> read() {
+        arrivals = typed.queue.arrivals();
+        return super.read();
+    }
+
+    @Override
+    Step<Optional<V>> apply(Snapshot<V> current) {
+        RequestOptions sharing = sharing();
+        List<UpdateQueue.Turn> waiting = behind(arrivals);
+        if (sharing == null || waiting.isEmpty()) {
+            return super.apply(current);
+        }
+        long untilNanos = stores.runtime.nanoTime() + timeoutNanos / INVITING_DIVISOR;
+        SharedWrite shared = new SharedWrite(new State(current.siblings(), null, null), waiting, sharing, untilNanos);
+        return join(shared, before -> mutate(before, current));
+    }
+
+    /** Adds this update's change to a shared write, and becomes its leader or a follower. */
+    private Step<Optional<V>> join(SharedWrite shared, UnaryOperator<State> step) {
+        State before = shared.state();
+        State after;
+        boolean isAdded;
+        try {
+            after = step.apply(before);
+            if (after != before) {
+                // Throws if the function has used up the timeout, while the outcome is still certain.
+                var unused = timeForRequest();
+            }
+            isAdded = shared.add(after);
+        } catch (RuntimeException e) {
+            if (before.write() == null) {
+                throw e;
+            }
+            // The function has seen unwritten changes. If they are never applied, it may have no reason to throw.
+            return follow(shared, end -> {
+                throw e;
+            });
+        } finally {
+            shared.passOn(stores.runtime.nanoTime());
+        }
+        if (after.write() == null) {
+            return done();
+        }
+        if (before.write() == null) {
+            led = shared;
+            unlessDone(shared.closed, leftNanos() / 2, () -> shared.closed.complete(null));
+            return Step.await(shared.closed, closed -> commit(shared.state()));
+        }
+        if (!isAdded) {
+            return startAgain();
+        }
+        followed = shared;
+        unconfirmed = stores.newWriteId();
+        return follow(shared, end -> confirm(shared, end));
+    }
+
+    /** Waits for the leader, and starts again if its write was not applied. */
+    private Step<Optional<V>> follow(SharedWrite shared, Function<End, Step<Optional<V>>> then) {
+        CompletableFuture<End> mine = shared.ended.copy();
+        unlessDone(
+                mine,
+                leftNanos(),
+                () -> mine.completeExceptionally(new UnavailableException(
+                        this + ": timed out waiting for a write coalesced with other updates")));
+        return Step.await(mine, end -> end.write() == null ? startAgain() : then.apply(end));
+    }
+
+    private Step<Optional<V>> startAgain() {
+        followed = null;
+        unconfirmed = null;
+        tries++;
+        return first();
+    }
+
+    /** Repeats a write that its leader has given up on, perhaps only because of an interrupt or a shorter timeout. */
+    private Step<Optional<V>> confirm(SharedWrite shared, End end) {
+        if (shared.isConfirmed) {
+            return done();
+        }
+        if (end.failure() instanceof DynamoException known && leftNanos() < timeoutNanos / CONFIRMING_DIVISOR) {
+            throw known;
+        }
+        Write sent = Objects.requireNonNull(end.write());
+        return inTurn(null, alone -> shared.isConfirmed ? done() : resend(sent));
+    }
+
+    /** Reports a shared write that is too large or forbidden as not applied. Each update's last try gets its own error. */
+    @Override
+    CompletableFuture<WriteResult> request(Write next, long leftNanos) {
+        if (led == null) {
+            return super.request(next, leftNanos);
+        }
+        var sent = WriteWindow.begin(left -> super.request(next, left), leftNanos);
+        return Failures.cancelling(sent, sent.exceptionally(thrown -> {
+            Throwable failure = Failures.unwrap(thrown);
+            throw failure instanceof IllegalArgumentException || failure instanceof SecurityException
+                    ? new UnavailableException(this + ": " + failure.getMessage())
+                    : Failures.unchecked(thrown);
+        }));
+    }
+
+    private void releaseFollowers(@Nullable Throwable failure) {
+        if (led != null) {
+            led.closed.complete(null);
+            led.isConfirmed = failure == null;
+            led.ended.complete(new End(write, failure));
+            led = null;
+        }
+    }
+
+    @Override
+    boolean isWorthAnotherTry(DynamoException failure) {
+        // A shared write may have been refused because of a follower's change.
+        boolean triesAgain = led != null ? takeTry() : super.isWorthAnotherTry(failure);
+        releaseFollowers(failure);
+        return triesAgain;
+    }
+
+    @Override
+    void ended(@Nullable Throwable failure) {
+        WriteId own = unconfirmed;
+        if (followed != null && failure == null) {
+            followed.isConfirmed = true;
+        } else if (followed != null && own != null) {
+            // The leader may still be writing. A retry waits behind it in the queue.
+            var unused = followed.ended.thenAccept(end -> remember(own, end.write()));
+        }
+        releaseFollowers(failure);
+        super.ended(failure);
+    }
+}
