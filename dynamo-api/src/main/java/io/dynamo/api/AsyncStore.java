@@ -91,11 +91,15 @@ public interface AsyncStore<V> {
      */
     CompletionStage<List<Entry<V>>> scan(String prefix, int limit, Option... options);
 
-    /** Reads many keys; see {@link Store#getAll}. */
+    /** Reads many keys; see {@link Store#getAll}. Cancelling the returned stage stops further reads. */
     CompletionStage<BulkReadResult<V>> getAll(Collection<String> keys, Option... options);
 
     /**
      * Writes many entries; see {@link Store#putAll}.
+     *
+     * <p>To stop the call, use {@code toCompletableFuture().cancel(false)} on the returned stage itself, not on a stage
+     * derived from it. The stage then completes with a {@link java.util.concurrent.CancellationException}, whose cause
+     * is a {@link BulkWriteException} that reports what was written.
      *
      * @param entries the entries, which are consumed lazily on callback threads, one at a time
      */

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
  * Thrown when an operation gets no result from a node: the node is closed, has stopped, was rejected by its cluster or
  * cannot be reached, or the caller was interrupted while it waited.
  */
-public final class UnavailableException extends DynamoException {
+public sealed class UnavailableException extends DynamoException permits BulkWriteException {
     private static final long serialVersionUID = 1L;
 
     /**

@@ -141,6 +141,11 @@ public final class SystemRuntime implements NodeRuntime, AutoCloseable {
     }
 
     @Override
+    public boolean isInterrupted() {
+        return Thread.currentThread().isInterrupted();
+    }
+
+    @Override
     public <T> T await(CompletionStage<T> stage, long limitNanos) throws InterruptedException, TimeoutException {
         if (Thread.currentThread() instanceof OwnThread own && own.runtime == this) {
             throw new IllegalStateException("blocking call on " + own.getName()

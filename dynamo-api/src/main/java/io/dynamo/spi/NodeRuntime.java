@@ -96,6 +96,11 @@ public interface NodeRuntime {
         return callbacks();
     }
 
+    /** Returns whether the calling thread is interrupted, so that {@link #await} would not wait. */
+    default boolean isInterrupted() {
+        return false;
+    }
+
     /**
      * Blocks until a stage completes. This is the only place where the library blocks.
      *

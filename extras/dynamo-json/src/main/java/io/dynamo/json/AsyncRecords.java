@@ -5,6 +5,7 @@ import io.dynamo.api.Option;
 import io.dynamo.api.RequestOptions;
 import io.dynamo.api.Store;
 import io.dynamo.api.document.Document;
+import io.dynamo.internal.Failures;
 import io.dynamo.internal.Stores;
 import java.util.Collection;
 import java.util.List;
@@ -62,9 +63,10 @@ public final class AsyncRecords<R extends Record> {
                 .thenApply(page -> page.stream().map(mapper::read).toList());
     }
 
-    /** Reads many records; see {@link Records#getAll}. */
+    /** Reads many records; see {@link Records#getAll}. Cancelling the returned stage stops further reads. */
     public CompletionStage<Map<String, R>> getAll(Collection<String> keys, Option... options) {
         List<String> given = List.copyOf(keys);
-        return store.getAll(given, options).thenApply(result -> mapper.read(given, result));
+        var reads = store.getAll(given, options).toCompletableFuture();
+        return Failures.cancelling(reads, reads.thenApply(result -> mapper.read(given, result)));
     }
 }

@@ -2,11 +2,17 @@ package io.dynamo.tests.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.dynamo.api.BulkReadResult;
+import io.dynamo.api.BulkWriteException;
 import io.dynamo.api.BulkWriteResult;
+import io.dynamo.api.Codec;
+import io.dynamo.api.DynamoConfig;
+import io.dynamo.api.DynamoNode;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.OverloadedException;
+import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.core.versioning.Version;
@@ -27,6 +33,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Bulk calls hold themselves back, and account for every key. */
 class BulkTest {
@@ -62,14 +70,106 @@ class BulkTest {
     }
 
     @Test
-    void putAll_onANodeThatStaysFull_givesUpAfterTenSeconds() {
+    void putAll_onANodeThatStaysFull_givesUp() {
         try (TestCluster cluster = TestCluster.of(1, "limits.in-flight", "1")) {
             assertThat(cluster.core("a").limit().enter()).isTrue();
 
-            BulkWriteResult result = cluster.text("a").putAll(entries(100));
+            BulkWriteResult result = cluster.text("a").putAll(entries(20));
 
             assertThat(result.stored()).isZero();
-            assertThat(result.failures().values()).hasSize(100).hasOnlyElementsOfType(OverloadedException.class);
+            assertThat(result.failures().values()).hasSize(20).hasOnlyElementsOfType(OverloadedException.class);
+        }
+    }
+
+    @Test
+    void getAll_onASilentNetwork_endsWithinFourTimeouts_andReportsEveryKey() {
+        try (TestCluster cluster = TestCluster.of(3, "request.timeout", "1s")) {
+            List<String> keys = entries(100).map(Map.Entry::getKey).toList();
+            cluster.network.lose(sent -> sent.is(GetReplicaRequest.class));
+            var result = cluster.text("a").async().getAll(keys).toCompletableFuture();
+            cluster.time.run(Duration.ofSeconds(4));
+
+            assertThat(result).isDone();
+            assertThat(result.join().failures()).containsOnlyKeys(keys);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"lost", "refused", "closed"})
+    void putAll_withoutProgress_leavesItsStreamUnread_andAccountsForEachEntryTaken(String fault) {
+        try (TestCluster cluster = TestCluster.of(3, "request.timeout", "1s")) {
+            AtomicInteger taken = new AtomicInteger();
+            var entries = entries(500).peek(entry -> {
+                if (taken.incrementAndGet() == 50) {
+                    switch (fault) {
+                        case "lost" -> cluster.network.lose(sent -> sent.is(PutReplicaRequest.class));
+                        case "refused" -> cluster.network.refuse(sent -> sent.is(PutReplicaRequest.class));
+                        default -> cluster.node("a").close();
+                    }
+                }
+            });
+
+            assertThatThrownBy(() -> cluster.text("a").putAll(entries))
+                    .isInstanceOfSatisfying(BulkWriteException.class, e -> {
+                        assertThat(e.attempted()).isEqualTo(taken.get()).isLessThan(200);
+                        assertThat(e.result().stored())
+                                .isPositive()
+                                .isEqualTo(e.attempted() - e.result().failures().size());
+                    });
+        }
+    }
+
+    @Test
+    void putAll_doesNotCountTheWaitForItsStream_asLackOfProgress() {
+        try (TestCluster cluster = TestCluster.of(1, "limits.in-flight", "1", "request.timeout", "1s")) {
+            OperationLimit limit = cluster.core("a").limit();
+            assertThat(limit.enter()).isTrue();
+            var slow = entries(2).peek(entry -> cluster.time.run(Duration.ofSeconds(5)));
+            var thenRoom = Stream.concat(slow, entries(1).peek(entry -> limit.leave()));
+
+            assertThat(cluster.text("a").putAll(thenRoom)).isEqualTo(new BulkWriteResult(3, Map.of()));
+        }
+    }
+
+    @Test
+    void putAll_whenCancelled_startsNoMoreWrites_andReportsThoseInFlight() {
+        try (TestCluster cluster = TestCluster.of(3)) {
+            AtomicInteger taken = new AtomicInteger();
+            var result = cluster.text("a")
+                    .async()
+                    .putAll(entries(500).peek(entry -> taken.incrementAndGet()))
+                    .toCompletableFuture();
+            cluster.time.runUntil(() -> taken.get() > 50, Duration.ofSeconds(5));
+
+            assertThat(result.cancel(false)).isTrue();
+            cluster.time.run(Duration.ofSeconds(5));
+
+            assertThat(result).isCancelled();
+            assertThat(result.handle((done, failure) -> failure).join().getCause())
+                    .isInstanceOfSatisfying(BulkWriteException.class, e -> {
+                        assertThat(e.attempted())
+                                .isEqualTo(taken.get())
+                                .isEqualTo(cluster.text("a").keys().count());
+                        assertThat(e.result().failures().values())
+                                .hasSize((int) (e.attempted() - e.result().stored()))
+                                .allMatch(failure -> failure.outcome() == Outcome.UNKNOWN);
+                    });
+        }
+    }
+
+    @Test
+    void putAll_interruptedWhileItReadsItsStream_takesNoFurtherEntry() {
+        try (DynamoNode node = DynamoNode.open(DynamoConfig.empty())) {
+            Store<String> store = node.store("notes", Codec.utf8(), Reconciler.siblings());
+
+            Throwable thrown = catchThrowable(() -> store.putAll(
+                    entries(100).peek(entry -> Thread.currentThread().interrupt())));
+
+            assertThat(Thread.interrupted()).isTrue();
+            assertThat(thrown)
+                    .isInstanceOfSatisfying(
+                            BulkWriteException.class,
+                            e -> assertThat(e.attempted()).isOne());
         }
     }
 
