@@ -135,6 +135,26 @@ public record RequestOptions(
                 r, pr, needsOwner, askAll, session, after, w, pw, durable, expiry, id, null, null, restored, trace);
     }
 
+    /** {@return the same options with no expiry set} */
+    public RequestOptions withoutExpiry() {
+        return new RequestOptions(
+                r,
+                pr,
+                needsOwner,
+                askAll,
+                session,
+                after,
+                w,
+                pw,
+                durable,
+                null,
+                id,
+                timeout,
+                timeoutAtMost,
+                restored,
+                trace);
+    }
+
     /** {@return an option that sets several options at once} It passes a remote client's options to a typed store. */
     public static Option asOption(Consumer<Builder> setter) {
         return new Option(setter);

@@ -1,6 +1,7 @@
 package io.dynamo.internal;
 
 import io.dynamo.api.DynamoException;
+import io.dynamo.api.Expiry;
 import io.dynamo.api.RequestOptions;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteId;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -44,9 +46,17 @@ final class CoalescingUpdate<V> extends Update<V> {
         });
     }
 
-    /** Returns the options without the timeouts; null for a retry, and for the last try, which others must not spoil. */
+    /** Returns the options that must be equal in a group; null for a retry, and for the last try, which others must not spoil. */
     private @Nullable RequestOptions sharing() {
-        return options.id() != null || tries >= TRIES_MAX - 1 ? null : options.withoutTimeouts();
+        if (options.id() != null || tries >= TRIES_MAX - 1) {
+            return null;
+        }
+        // A later update must not extend a value that would have expired before its turn.
+        Expiry expiry = options.expiry();
+        boolean expiresMeanwhile = expiry != null
+                && expiry.atMillis() != 0
+                && expiry.atMillis() <= stores.millis() + TimeUnit.NANOSECONDS.toMillis(timeoutNanos);
+        return (expiresMeanwhile ? options : options.withoutExpiry()).withoutTimeouts();
     }
 
     @Override
@@ -108,13 +118,7 @@ final class CoalescingUpdate<V> extends Update<V> {
 
     /** Waits for the leader, and starts again if its write was not applied. */
     private Step<Optional<V>> follow(SharedWrite shared, Function<End, Step<Optional<V>>> then) {
-        CompletableFuture<End> mine = shared.ended.copy();
-        unlessDone(
-                mine,
-                leftNanos(),
-                () -> mine.completeExceptionally(new UnavailableException(
-                        this + ": timed out waiting for a write coalesced with other updates")));
-        return Step.await(mine, end -> end.write() == null ? startAgain() : then.apply(end));
+        return Step.await(withinTimeout(shared.ended), end -> end.write() == null ? startAgain() : then.apply(end));
     }
 
     private Step<Optional<V>> startAgain() {

@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** An operation that reads a key and then writes it. A store runs those of a key in order of arrival (ADR 0010). */
@@ -31,8 +32,14 @@ class QueuedOperation<R> extends Operation<R> {
      * @param sharing if not null, an earlier update with these options may end the wait by passing on its write
      */
     final Step<R> inTurn(@Nullable RequestOptions sharing, Function<@Nullable SharedWrite, Step<R>> then) {
+        // An update that shares a read adds no load.
+        return awaitTurn(sharing, shared -> shared == null ? withPermit(() -> then.apply(null)) : then.apply(shared));
+    }
+
+    /** Waits like {@link #inTurn}, but takes no permit. */
+    final Step<R> awaitTurn(@Nullable RequestOptions sharing, Function<@Nullable SharedWrite, Step<R>> then) {
         CompletableFuture<@Nullable SharedWrite> mine = new CompletableFuture<>();
-        turn = queue.enter(key, turn, new UpdateQueue.Wait(sharing, mine));
+        turn = queue.enter(this, turn, new UpdateQueue.Wait(sharing, mine));
         if (mine.isDone()) {
             return begin(mine.getNow(null), then);
         }
@@ -47,14 +54,28 @@ class QueuedOperation<R> extends Operation<R> {
 
     private Step<R> begin(@Nullable SharedWrite shared, Function<@Nullable SharedWrite, Step<R>> then) {
         isWaiting = false;
-        // An update that shares a read adds no load.
-        if (isAsync() && shared == null) {
+        return then.apply(shared);
+    }
+
+    final Step<R> withPermit(Supplier<Step<R>> then) {
+        if (isAsync()) {
             isInWindow = stores.window.enterUpdate();
             if (!isInWindow) {
                 throw overloaded(WriteWindow.REFUSAL);
             }
         }
-        return then.apply(shared);
+        return then.get();
+    }
+
+    /** Waits for the outcome of another operation's write, but no longer than this operation's timeout. */
+    final <T extends @Nullable Object> CompletableFuture<T> withinTimeout(CompletableFuture<T> outcome) {
+        CompletableFuture<T> mine = outcome.copy();
+        unlessDone(
+                mine,
+                leftNanos(),
+                () -> mine.completeExceptionally(new UnavailableException(
+                        this + ": timed out waiting for a write coalesced with other updates")));
+        return mine;
     }
 
     /** Runs a task after a delay, unless the future is done by then. */

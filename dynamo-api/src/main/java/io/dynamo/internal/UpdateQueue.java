@@ -27,10 +27,12 @@ final class UpdateQueue {
 
     /** An operation's place in the queue, which it keeps until it ends. */
     static final class Turn {
+        final Operation<?> operation;
         private final long arrival;
         volatile Wait current;
 
-        private Turn(long arrival, Wait first) {
+        private Turn(Operation<?> operation, long arrival, Wait first) {
+            this.operation = operation;
             this.arrival = arrival;
             this.current = first;
         }
@@ -40,9 +42,9 @@ final class UpdateQueue {
      * Begins a wait, in the caller's place if it has one. {@link #leave} must follow, even if the caller gives up before
      * its turn.
      */
-    synchronized Turn enter(String key, @Nullable Turn place, Wait wait) {
-        Deque<Turn> queue = queues.computeIfAbsent(key, ignored -> new ArrayDeque<>(1));
-        Turn turn = place == null ? new Turn(arrivals++, wait) : place;
+    synchronized Turn enter(Operation<?> operation, @Nullable Turn place, Wait wait) {
+        Deque<Turn> queue = queues.computeIfAbsent(operation.key, ignored -> new ArrayDeque<>(1));
+        Turn turn = place == null ? new Turn(operation, arrivals++, wait) : place;
         turn.current = wait;
         if (place == null) {
             queue.add(turn);

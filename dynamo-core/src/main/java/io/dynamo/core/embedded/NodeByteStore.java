@@ -29,6 +29,13 @@ import io.dynamo.core.versioning.WriteCommand;
 import io.dynamo.core.wire.ReplicaProtocol.ScanRequest.Detail;
 import io.dynamo.internal.Failures;
 import io.dynamo.spi.ByteStore;
+import io.dynamo.spi.ByteStore.Attempt;
+import io.dynamo.spi.ByteStore.CompleteRead;
+import io.dynamo.spi.ByteStore.Page;
+import io.dynamo.spi.ByteStore.Scanned;
+import io.dynamo.spi.ByteStore.Sibling;
+import io.dynamo.spi.ByteStore.Siblings;
+import io.dynamo.spi.ByteStore.Write;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -144,7 +151,7 @@ final class NodeByteStore implements ByteStore {
     public CompletableFuture<Context> awaitChange(String key, Context seen, long nanos) {
         byte[] keyBytes = bytes(key);
         String scope = scope(store, node.stores().generation(store));
-        ContextTokens.Seen known = tokens.open(seen, scope, keyBytes);
+        ContextTokens.Seen known = tokens.open(SessionTokens.unwrap(seen), scope, keyBytes);
         CompletableFuture<CausalContext> wait = node.awaitChange(store, keyBytes, known.causal(), nanos);
         return Failures.cancelling(wait, wait.thenApply(news -> {
             // A young session makes the read insist on it. That is futile if the owner has purged a part of it.
@@ -160,15 +167,15 @@ final class NodeByteStore implements ByteStore {
         WritePlan plan = resolver.write(options, leftNanos);
         check(key, write);
         long generation = node.stores().generation(store);
-        ContextTokens.Seen seen =
-                write.seen().isNone() ? null : tokens.open(write.seen(), scope(store, generation), keyBytes);
+        Context given = SessionTokens.unwrap(write.seen());
+        ContextTokens.Seen seen = given.isNone() ? null : tokens.open(given, scope(store, generation), keyBytes);
         // Remains above the limit are dropped, so that a key can always be deleted.
         byte[] remains = write.remains();
         boolean keepsRemains =
                 remains != null && remains.length <= settings.limits().valueBytesMax();
         WriteCommand command = new WriteCommand(
                 write.id(),
-                seen == null ? CausalContext.EMPTY : seen.causal(),
+                seen == null || given != write.seen() ? CausalContext.EMPTY : seen.causal(),
                 seen == null,
                 seen == null ? 0 : seen.highestTimestamp(),
                 write.value(),

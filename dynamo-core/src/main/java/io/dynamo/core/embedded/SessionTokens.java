@@ -5,6 +5,7 @@ import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.coordinator.SessionGuarantee;
 import io.dynamo.core.versioning.ContextTokens;
 import io.dynamo.core.versioning.HybridClock;
+import io.dynamo.internal.OverwrittenContext;
 import java.util.function.LongSupplier;
 
 /** Turns contexts that are given as session tokens into guarantees for reads (Dynamo §6.4). Thread-safe. */
@@ -32,7 +33,7 @@ final class SessionTokens {
                     + settings.store(store).clockTruncation().orElseThrow()
                     + " a read cannot tell whether it has all writes of its session; remove the option or the setting");
         }
-        ContextTokens.Seen seen = tokens.open(token, ContextTokens.scope(store, generation), key);
+        ContextTokens.Seen seen = tokens.open(unwrap(token), ContextTokens.scope(store, generation), key);
         long lifetimeStartMillis =
                 wallMillis.getAsLong() - settings.requests().sessionLifetime().toMillis();
         long newestMillis = HybridClock.millis(seen.highestTimestamp());
@@ -42,5 +43,10 @@ final class SessionTokens {
                 > wallMillis.getAsLong() + settings.requests().clockSkewMax().toMillis();
         boolean isExpired = (newestMillis != 0 && newestMillis < lifetimeStartMillis) || isFromTheFuture;
         return new SessionGuarantee(seen.causal(), isExpired, lifetimeStartMillis);
+    }
+
+    /** Removes the mark of an {@link OverwrittenContext}. A context that this process has made is not encoded for that. */
+    static Context unwrap(Context context) {
+        return context instanceof ContextTokens.Seen ? context : OverwrittenContext.unwrap(context);
     }
 }

@@ -73,14 +73,21 @@ final class ApplicationKey implements CallChecker.Evidence {
     }
 
     void judgeLifetime(long added, long lifetimeMillis, TrueTime.Interval began) {
-        checker.expiry.judgeLifetime(name, versionsWith(added).limit(1).toList(), lifetimeMillis, began);
+        checker.expiry.judgeLifetime(
+                name,
+                versionsWith(added)
+                        .limit(1)
+                        .filter(version -> coalescedWith(version, added) < added)
+                        .toList(),
+                lifetimeMillis,
+                began);
     }
 
     /** Checks that an update without a lifetime does not expire before any sibling that it has merged. */
     void judgeKeptExpiry(long added, long result) {
         versionsWith(added)
                 .findFirst()
-                .filter(update -> update.expiresAtMillis() != 0)
+                .filter(update -> update.expiresAtMillis() != 0 && coalescedWith(update, added) == 0)
                 .ifPresent(update -> versionsWith(result)
                         .filter(sibling -> (marks(sibling) & ~result) == 0
                                 && checker.ledger.successorsOf(sibling).indexOf(update) == 0)
@@ -88,6 +95,14 @@ final class ApplicationKey implements CallChecker.Evidence {
                                 && checker.ledger.dotsOf(sibling.writeId()).size() == 1)
                         .forEach(sibling -> checker.violated("I1 " + name + ": the update " + update
                                 + " has shortened the lifetime of " + sibling)));
+    }
+
+    /** Returns the marks that other calls have added in the same write. The last of their lifetimes applies to it. */
+    private long coalescedWith(Version version, long added) {
+        return checker.ledger.versions(name).stream()
+                .takeWhile(earlier -> earlier != version)
+                .mapToLong(this::marks)
+                .reduce(marks(version) & ~added, (rest, old) -> rest & ~old);
     }
 
     long onAllOwners() {

@@ -26,6 +26,7 @@ import io.dynamo.tests.scripted.TestCluster;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -302,6 +303,26 @@ class SharedWriteTest {
         List.of("P", "ab").forEach(this::append);
         assertThat(results()).containsExactly("", "P", "Pab");
         assertThat(text.get("k").expiresAt()).isEmpty();
+    }
+
+    @Test
+    void updatesWithDifferentExpiry_shareAWrite_andTheLastExpiryApplies() {
+        Instant end = Instant.parse("2100-01-01T00:00:00Z");
+        append("a", Option.expiresAfter(Duration.ofHours(1)));
+        append("b", Option.expiresAt(end));
+        append("c");
+
+        assertThat(results()).containsExactly("a", "ab", "abc");
+        assertThat(writes()).isEqualTo(1);
+        assertThat(text.get("k").expiresAt()).contains(end);
+    }
+
+    @Test
+    void updateThatExpiresAtOnce_isNotExtendedByTheNext() {
+        append("a", Option.expiresAt(Instant.ofEpochMilli(1)));
+        append("b", Option.neverExpires());
+
+        assertThat(results()).containsExactly("a", "b");
     }
 
     @Test
