@@ -4,7 +4,6 @@ import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -48,12 +47,7 @@ public final class CallbackThreads implements Executor, AutoCloseable {
         usual = new ThreadPoolExecutor(
                 THREADS, THREADS, IDLE_SECONDS, TimeUnit.SECONDS, tasks, task -> new CallbackThread(this, task));
         usual.allowCoreThreadTimeOut(true);
-        ThreadFactory watchThread = task -> {
-            Thread thread = new Thread(task, name + "-watch");
-            thread.setDaemon(true);
-            return thread;
-        };
-        watch = new ScheduledThreadPoolExecutor(1, watchThread);
+        watch = new ScheduledThreadPoolExecutor(1, Threads.daemons(name + "-watch"));
         watch.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
         watch.allowCoreThreadTimeOut(true);
     }
@@ -144,7 +138,7 @@ public final class CallbackThreads implements Executor, AutoCloseable {
         private final CallbackThreads owner;
 
         CallbackThread(CallbackThreads owner, Runnable task) {
-            super(task, owner.name);
+            super(null, task, owner.name, 0, false);
             this.owner = owner;
             setDaemon(true);
         }

@@ -26,7 +26,7 @@ public final class HeapReservation {
     private static final Semaphore ROOM = new Semaphore(BUDGET);
     // One thread waits on behalf of all calls, in order of arrival.
     private static final Executor WAITING = new ThreadPoolExecutor(
-            0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> new Thread(task, "dynamo-heap"));
+            0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Threads.daemons("dynamo-heap"));
 
     private int held;
     private boolean isReleased;

@@ -212,7 +212,7 @@ public final class SystemRuntime implements NodeRuntime, AutoCloseable {
         private final SystemRuntime runtime;
 
         OwnThread(SystemRuntime runtime, Runnable task, String name) {
-            super(task, name);
+            super(null, task, name, 0, false);
             this.runtime = runtime;
             setDaemon(true);
         }

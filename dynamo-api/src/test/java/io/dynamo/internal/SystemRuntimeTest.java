@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.HashSet;
+import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.random.RandomGenerator;
@@ -14,6 +16,7 @@ import org.junit.jupiter.api.Test;
 
 class SystemRuntimeTest {
 
+    private static final ThreadLocal<String> TENANT = new InheritableThreadLocal<>();
     private static final long LONG = TimeUnit.MINUTES.toNanos(1);
 
     @Test
@@ -113,5 +116,29 @@ class SystemRuntimeTest {
         first.complete(null);
 
         assertThat(last.orTimeout(1, TimeUnit.MINUTES).join()).isEqualTo("one two");
+    }
+
+    @Test
+    void threads_inheritNothing_fromTheCallerThatStartsThem() {
+        TENANT.set("alice");
+        try (SystemRuntime runtime = new SystemRuntime("a")) {
+            List<Executor> executors = List.of(
+                    runtime::execute,
+                    runtime.answers(),
+                    runtime.callbacks(),
+                    runtime.listeners(),
+                    task -> runtime.schedule(0, task),
+                    task -> Threads.daemons("plain").newThread(task).start(),
+                    task -> Threads.withoutInheritance(Thread::new)
+                            .newThread(task)
+                            .start());
+
+            assertThat(executors)
+                    .allSatisfy(executor -> assertThat(CompletableFuture.supplyAsync(TENANT::get, executor)
+                                    .join())
+                            .isNull());
+        } finally {
+            TENANT.remove();
+        }
     }
 }

@@ -1,6 +1,7 @@
 package io.dynamo.client;
 
 import io.dynamo.client.tls.TrustFile;
+import io.dynamo.internal.Threads;
 import io.dynamo.spi.Address;
 import io.grpc.ChannelCredentials;
 import io.grpc.ConnectivityState;
@@ -50,7 +51,9 @@ final class Channels {
     private final @Nullable TrustFile trust;
     private final ChannelCredentials credentials;
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(
-            1, new DefaultThreadFactory("dynamo-client-io", true), NioIoHandler.newFactory());
+            1,
+            Threads.withoutInheritance(new DefaultThreadFactory("dynamo-client-io", true)),
+            NioIoHandler.newFactory());
     private final ConcurrentHashMap<Address, ManagedChannel> channels = new ConcurrentHashMap<>();
     /** Nodes that did not answer, with the time of their next probe. */
     private final ConcurrentHashMap<Address, Long> suspects = new ConcurrentHashMap<>();

@@ -95,7 +95,7 @@ final class Committer implements Runnable {
         this.last = recovered;
         this.synced = Math.min(end.synced(), recovered);
         this.unacknowledgedRollback = end.synced() > recovered;
-        thread = new Thread(this, "dynamo-rocksdb-committer " + path);
+        thread = new Thread(null, this, "dynamo-rocksdb-committer " + path, 0, false);
         thread.setDaemon(true);
     }
 

@@ -54,8 +54,8 @@ final class RebuildableEngine implements StorageEngine {
 
     @Override
     public void rebuild(Consumer<Sink> content, Consumer<@Nullable StorageException> completion) {
-        Thread thread =
-                new Thread(() -> completion.accept(replace(content)), "dynamo-rocksdb-rebuild " + settings.path());
+        Thread thread = new Thread(
+                null, () -> completion.accept(replace(content)), "dynamo-rocksdb-rebuild " + settings.path(), 0, false);
         thread.setDaemon(true);
         rebuilder = thread;
         thread.start();

@@ -59,7 +59,7 @@ final class Reclaimer {
         this.database = database;
         this.db = database.db();
         this.thread = Executors.newSingleThreadScheduledExecutor(task -> {
-            Thread created = new Thread(task, "dynamo-rocksdb-reclaimer " + path);
+            Thread created = new Thread(null, task, "dynamo-rocksdb-reclaimer " + path, 0, false);
             created.setDaemon(true);
             return created;
         });

@@ -31,7 +31,7 @@ final class Scrubber {
     Scrubber(RocksDbSettings settings, NativeDatabase database) {
         this.directory = settings.database();
         this.database = database;
-        thread = new Thread(this::run, "dynamo-rocksdb-scrubber " + settings.path());
+        thread = new Thread(null, this::run, "dynamo-rocksdb-scrubber " + settings.path(), 0, false);
         thread.setDaemon(true);
     }
 

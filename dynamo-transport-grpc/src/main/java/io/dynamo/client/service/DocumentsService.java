@@ -22,6 +22,7 @@ import io.dynamo.client.proto.WriteOptions;
 import io.dynamo.internal.Failures;
 import io.dynamo.internal.HeapReservation;
 import io.dynamo.internal.Remains;
+import io.dynamo.internal.Threads;
 import io.dynamo.proto.Mode;
 import io.dynamo.spi.ByteStore;
 import io.dynamo.spi.ByteStore.Siblings;
@@ -29,7 +30,6 @@ import io.dynamo.spi.ClientService;
 import io.dynamo.spi.JsonDocuments;
 import io.dynamo.spi.JsonDocuments.Patch;
 import io.grpc.Status;
-import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.Objects;
@@ -51,12 +51,7 @@ final class DocumentsService extends DocumentsGrpc.DocumentsImplBase {
     private final JsonDocuments json;
     // The admission bounds the queue; idle threads end.
     private final ThreadPoolExecutor rendering = new ThreadPoolExecutor(
-            THREADS,
-            THREADS,
-            1,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
-            new DefaultThreadFactory("dynamo-json", true));
+            THREADS, THREADS, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Threads.daemons("dynamo-json"));
 
     DocumentsService(RemoteServices services, JsonDocuments json) {
         this.services = services;

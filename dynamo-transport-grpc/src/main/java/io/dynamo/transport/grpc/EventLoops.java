@@ -1,5 +1,6 @@
 package io.dynamo.transport.grpc;
 
+import io.dynamo.internal.Threads;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
@@ -46,10 +47,13 @@ final class EventLoops {
         this.watch = watch;
         IoHandlerFactory io = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
         // Netty's own factory, because its threads have faster access to their buffer caches.
-        members = new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory("dynamo-grpc-" + node, true), io);
+        members = new MultiThreadIoEventLoopGroup(
+                threads, Threads.withoutInheritance(new DefaultThreadFactory("dynamo-grpc-" + node, true)), io);
         clients =
                 new MultiThreadIoEventLoopGroup(
-                        threads, new DefaultThreadFactory("dynamo-grpc-" + node + "-clients", true), io) {
+                        threads,
+                        Threads.withoutInheritance(new DefaultThreadFactory("dynamo-grpc-" + node + "-clients", true)),
+                        io) {
                     @Override
                     public ChannelFuture register(Channel connection) {
                         callLimits.add(connection);

@@ -2,6 +2,7 @@ package io.dynamo.transport.grpc;
 
 import io.dynamo.client.proto.KeyValueGrpc;
 import io.dynamo.client.service.RemoteServices;
+import io.dynamo.internal.Threads;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.ClientService;
 import io.dynamo.spi.Transport.Receiver;
@@ -13,7 +14,6 @@ import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
-import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import java.io.IOException;
@@ -170,10 +170,11 @@ final class GrpcEndpoint {
         peers.values().forEach(Destination::close);
         slow.shutdownNow();
         // On a separate thread, because gRPC waits here for its event loops, and the caller may be running on one.
-        Thread closing = new DefaultThreadFactory("dynamo-grpc-" + identity.node() + "-close", true).newThread(() -> {
-            server.shutdownNow();
-            loops.close();
-        });
+        Thread closing = Threads.daemons("dynamo-grpc-" + identity.node() + "-close")
+                .newThread(() -> {
+                    server.shutdownNow();
+                    loops.close();
+                });
         closing.start();
         if (loops.isCurrent()) {
             return;
@@ -238,7 +239,7 @@ final class GrpcEndpoint {
     /** Creates the executor for tasks that may wait for a disk or a name server. It has no thread while it is idle. */
     private static ScheduledThreadPoolExecutor slowThread(String node) {
         ScheduledThreadPoolExecutor executor =
-                new ScheduledThreadPoolExecutor(1, new DefaultThreadFactory("dynamo-grpc-" + node + "-slow", true));
+                new ScheduledThreadPoolExecutor(1, Threads.daemons("dynamo-grpc-" + node + "-slow"));
         executor.setKeepAliveTime(5, TimeUnit.SECONDS);
         executor.allowCoreThreadTimeOut(true);
         return executor;

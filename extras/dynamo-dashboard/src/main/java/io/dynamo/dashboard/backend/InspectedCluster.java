@@ -2,9 +2,9 @@ package io.dynamo.dashboard.backend;
 
 import io.dynamo.api.admin.ClusterAdmin;
 import io.dynamo.api.inspect.NodeEvent;
-import io.dynamo.dashboard.http.Daemons;
 import io.dynamo.dashboard.http.Problem;
 import io.dynamo.internal.Failures;
+import io.dynamo.internal.Threads;
 import io.dynamo.internal.admin.EventMapper;
 import io.dynamo.internal.admin.Inspection;
 import io.dynamo.proto.AdminRequest;
@@ -53,8 +53,8 @@ public final class InspectedCluster implements ClusterBackend {
     private final NavigableMap<String, Feed> feeds = new ConcurrentSkipListMap<>();
 
     // Asking for the members may block one thread. Answers that arrive after the end are discarded.
-    private final ScheduledExecutorService threads =
-            new ScheduledThreadPoolExecutor(2, Daemons.named("dashboard-feed"), new ThreadPoolExecutor.DiscardPolicy());
+    private final ScheduledExecutorService threads = new ScheduledThreadPoolExecutor(
+            2, Threads.daemons("dashboard-feed"), new ThreadPoolExecutor.DiscardPolicy());
 
     private volatile Set<String> leaving = Set.of();
     private volatile Consumer<NodeEvent> listener = event -> {};

@@ -1,5 +1,6 @@
 package io.dynamo.dashboard.http;
 
+import io.dynamo.internal.Threads;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.util.LinkedHashSet;
@@ -25,7 +26,7 @@ final class RequestThreads extends ThreadPoolExecutor {
 
     RequestThreads() {
         super(THREADS_MAX, THREADS_MAX, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>());
-        setThreadFactory(Daemons.named("dynamo-http"));
+        setThreadFactory(Threads.daemons("dynamo-http"));
         allowCoreThreadTimeOut(true);
     }
 

@@ -8,12 +8,12 @@ import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.api.inspect.NodeInspector.Placement;
 import io.dynamo.dashboard.backend.ClusterBackend;
 import io.dynamo.dashboard.backend.NodeIds;
-import io.dynamo.dashboard.http.Daemons;
 import io.dynamo.dashboard.http.Json;
 import io.dynamo.dashboard.http.ProblemException;
 import io.dynamo.dashboard.model.ClusterOverview.Belief;
 import io.dynamo.dashboard.model.ClusterOverview.Config;
 import io.dynamo.dashboard.model.ClusterOverview.Members;
+import io.dynamo.internal.Threads;
 import io.dynamo.proto.MemberStatus;
 import io.dynamo.proto.NodeStatus;
 import io.dynamo.proto.RecoveryProgress;
@@ -58,7 +58,7 @@ public final class ClusterWatch implements AutoCloseable {
     private final Clock clock = Clock.systemUTC();
     // Discards tasks after close, because nodes may still emit events.
     private final ScheduledExecutorService timer = new ScheduledThreadPoolExecutor(
-            1, Daemons.named("dashboard-watch"), new ThreadPoolExecutor.DiscardPolicy());
+            1, Threads.daemons("dashboard-watch"), new ThreadPoolExecutor.DiscardPolicy());
     // Remembers when each belief began, so that its growing age does not count as a change.
     private final Map<String, Belief> beliefs = new TreeMap<>();
     private final String store;

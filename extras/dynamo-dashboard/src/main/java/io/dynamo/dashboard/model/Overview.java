@@ -1,6 +1,7 @@
 package io.dynamo.dashboard.model;
 
 import io.dynamo.api.admin.ClusterAdmin;
+import io.dynamo.internal.Threads;
 import io.dynamo.internal.admin.PlainValues;
 import io.dynamo.proto.ClusterStatus;
 import io.dynamo.proto.NodeStatus;
@@ -58,11 +59,8 @@ public final class Overview implements AutoCloseable {
             boolean partial) {}
 
     private final Supplier<ClusterAdmin> admin;
-    private final ScheduledExecutorService sampler = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread thread = new Thread(task, "dashboard-overview");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledExecutorService sampler =
+            Executors.newSingleThreadScheduledExecutor(Threads.daemons("dashboard-overview"));
     private final Deque<Point> history = new ArrayDeque<>();
     private @Nullable ClusterStatus latest;
     private long latestMillis;

@@ -2,9 +2,9 @@ package io.dynamo.dashboard.page;
 
 import io.dynamo.api.admin.ClusterAdmin;
 import io.dynamo.dashboard.backend.InspectedCluster;
-import io.dynamo.dashboard.http.Daemons;
 import io.dynamo.dashboard.http.HttpCall;
 import io.dynamo.dashboard.http.Problem;
+import io.dynamo.internal.Threads;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
@@ -47,7 +47,7 @@ public final class OpenPages implements AutoCloseable {
     private final Map<String, Open> open = new HashMap<>();
     private final Object opening = new Object();
     private final ScheduledExecutorService timer =
-            Executors.newSingleThreadScheduledExecutor(Daemons.named("dashboard-pages"));
+            Executors.newSingleThreadScheduledExecutor(Threads.daemons("dashboard-pages"));
 
     /** {@code values} has the stores whose values may be shown. */
     public OpenPages(Supplier<ClusterAdmin> admin, Map<String, Function<byte[], String>> values) {
