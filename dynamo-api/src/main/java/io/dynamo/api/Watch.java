@@ -11,6 +11,7 @@ public interface Watch extends AutoCloseable {
     /**
      * Returns why the listener may not have the current value: the last read has failed, the value cannot be decoded,
      * or the node or client is closed. The watch keeps retrying until it, or its node or client, is closed.
+     * A warning is logged when the watches of a key begin to fail, and another when they have recovered.
      *
      * @return the failure; empty again once a read succeeds
      */

@@ -195,7 +195,7 @@ public final class KeyWatch<V, T> implements Watch {
             pausedUntilNanos = runtime.nanoTime() + (read.context().equals(seen) ? watches.retryNanos() : PACE_NANOS);
         }
         if (isShown(read)) {
-            problem = null;
+            setProblem(null);
             return completedFuture(read).thenAccept(this::awaitNews);
         }
         pausedUntilNanos = runtime.nanoTime() + PACE_NANOS;
@@ -207,7 +207,7 @@ public final class KeyWatch<V, T> implements Watch {
     private void show(Siblings read) {
         T value = listener.convert().apply(new TypedReadResult<>(store, key, read).checked());
         shown = hash(read);
-        problem = null;
+        setProblem(null);
         try {
             if (!hasEnded()) {
                 listener.target().accept(value);
@@ -240,7 +240,8 @@ public final class KeyWatch<V, T> implements Watch {
     }
 
     private @Nullable Void report(Throwable failure) {
-        problem = Failures.unwrap(failure) instanceof RuntimeException known ? known : new CompletionException(failure);
+        setProblem(
+                Failures.unwrap(failure) instanceof RuntimeException known ? known : new CompletionException(failure));
         return null;
     }
 
@@ -251,6 +252,16 @@ public final class KeyWatch<V, T> implements Watch {
 
     private Option[] options(Option... more) {
         return Stream.concat(options.stream(), Stream.of(more)).toArray(Option[]::new);
+    }
+
+    private synchronized void setProblem(@Nullable RuntimeException failure) {
+        RuntimeException next = hasEnded() ? null : failure;
+        if (problem == null && next != null) {
+            store.stores.watchProblems.begin(toString(), next);
+        } else if (problem != null && next == null) {
+            store.stores.watchProblems.end(toString(), hasEnded());
+        }
+        problem = next;
     }
 
     private boolean hasEnded() {
@@ -267,6 +278,7 @@ public final class KeyWatch<V, T> implements Watch {
     public void close() {
         if (isClosed.compareAndSet(false, true)) {
             watches.leave();
+            setProblem(null);
             waiting.cancel(false);
         }
     }

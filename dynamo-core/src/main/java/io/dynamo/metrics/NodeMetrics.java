@@ -86,6 +86,7 @@ public final class NodeMetrics implements MeterBinder {
                 "dynamo.frames.dropped", "messages dropped because a worker queue (lane) was full", Stats::dropped);
         meters.counter(
                 "dynamo.frames.too-old", "requests dropped for being older than message.lifetime", Stats::tooOld);
+        meters.gauge("dynamo.watches.failing", "watches that cannot deliver the current value", node::failingWatches);
         meters.counter("dynamo.siblings", "reads that found several versions", Stats::siblings);
         meters.counter("dynamo.read.repairs", "stale replicas repaired after a read", Stats::repairs);
         meters.counter("dynamo.clock.truncations", "writes that truncated their version vector", Stats::truncations);

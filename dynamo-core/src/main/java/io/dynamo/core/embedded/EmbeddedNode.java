@@ -91,6 +91,11 @@ public final class EmbeddedNode implements DynamoNode, Inspectable {
         return stores.serveDocuments(name, () -> new NodeByteStore(core, name, StoreMode.SIBLINGS, tokens));
     }
 
+    /** Returns the number of watches that were opened on this node and have a problem. */
+    public int failingWatches() {
+        return stores.failingWatches();
+    }
+
     ClientService clientService() {
         return new EmbeddedClientService(this, core, stores);
     }

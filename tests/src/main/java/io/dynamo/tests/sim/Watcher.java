@@ -96,7 +96,10 @@ public final class Watcher<V> {
         }
     }
 
-    private void fail(String warning, Throwable cause) {
+    private void fail(String warning, @Nullable Throwable cause) {
+        if (cause == null) {
+            return; // A problem has begun or ended, which is normal under faults.
+        }
         scheduler.at(scheduler.nowNanos(), null, () -> {
             throw new AssertionError("WATCH " + name + ", " + warning + ": " + cause, cause);
         });

@@ -19,11 +19,15 @@ import io.dynamo.api.admin.MemberChange;
 import io.dynamo.api.admin.StoreDrop;
 import io.dynamo.api.inspect.NodeInspector;
 import io.dynamo.core.codec.MessageFrame;
+import io.dynamo.core.embedded.EmbeddedNode;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaResponse;
 import io.dynamo.testkit.internal.VirtualCluster;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -223,20 +227,36 @@ class WatchSimTest {
     }
 
     @Test
-    void unreadableValue_isAProblem_untilItIsReplaced() {
+    void unreadableValue_isAProblem_thatIsCountedAndLoggedOnce_untilItIsReplaced() {
         start("");
         Codec<Integer> numbers =
                 Codec.of(n -> new byte[0], bytes -> Integer.valueOf(Codec.utf8().decode(bytes)));
-        Watch watch = cluster.open(watcher)
-                .store("notes", numbers, Reconciler.siblings())
-                .watch("k", read -> calls.add("" + read.siblings()));
-        put("one");
-        cluster.run(POLL);
-        assertThat(watch.problem()).containsInstanceOf(ValueException.class);
+        Store<Integer> store = cluster.open(watcher).store("notes", numbers, Reconciler.siblings());
+        Watch watch = store.watch("k", read -> calls.add("" + read.siblings()));
+        Watch second = store.watch("k", read -> {});
+        EmbeddedNode node = (EmbeddedNode) cluster.node(watcher);
+        PrintStream before = System.err;
+        ByteArrayOutputStream log = new ByteArrayOutputStream();
+        System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));
+        try {
+            put("one");
+            cluster.run(POLL);
+            assertThat(watch.problem()).containsInstanceOf(ValueException.class);
+            assertThat(node.failingWatches()).isEqualTo(2);
+            second.close();
+            assertThat(node.failingWatches()).isEqualTo(1);
 
-        put("2");
-        arrives("[2]", ofMillis(60));
+            put("2");
+            arrives("[2]", ofMillis(60));
+        } finally {
+            System.setErr(before);
+        }
         assertThat(watch.problem()).isEmpty();
+        assertThat(node.failingWatches()).isZero();
+        assertThat(log.toString(StandardCharsets.UTF_8).lines().filter(line -> line.contains("watch notes/k")))
+                .satisfiesExactly(
+                        line -> assertThat(line).contains("cannot read the value"),
+                        line -> assertThat(line).endsWith("has recovered"));
     }
 
     @Test
