@@ -3,6 +3,8 @@ package io.dynamo.internal;
 import io.dynamo.api.LimitExceededException;
 import io.dynamo.spi.NodeRuntime;
 import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -18,7 +20,7 @@ final class Watches {
     /** Half of the fewest calls that a node admits. */
     private static final int TURNS_MAX = 8;
 
-    /** Watches with a problem have turns of their own, and keep them: their reads may last until the timeout. */
+    /** Loops whose last read failed have turns of their own, and keep them: their reads may last until the timeout. */
     private static final int RETRY_TURNS_MAX = 4;
 
     /** The limit of all other reads, including those that have given up their turn. */
@@ -26,6 +28,11 @@ final class Watches {
 
     /** A slower read gives up its turn, so that a distant or dead owner does not delay the watches of other keys. */
     private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    // WatchLoop maintains these three, under the lock of this object.
+    final Map<KeyWatch<?, ?>, WatchLoop> loopOf = new HashMap<>();
+    final Map<WatchLoop.Position, WatchLoop> loopAt = new HashMap<>();
+    int loops;
 
     private final NodeRuntime runtime;
     private final Queue<Runnable> queued = new ArrayDeque<>();
@@ -40,13 +47,17 @@ final class Watches {
         this.runtime = runtime;
     }
 
-    /** Counts a new watch, and returns its phase for {@link #untilPollNanos}. */
-    synchronized long enter(String name) {
+    /** Counts a new watch. */
+    synchronized void enter(String name) {
         if (open == OPEN_MAX) {
             throw new LimitExceededException(name + ": a node or client may have " + OPEN_MAX
                     + " watches open: close some, or share one watch among the users of a key");
         }
         open++;
+    }
+
+    /** Returns the phase of a new loop, for {@link #untilPollNanos}. */
+    synchronized long nextPhase() {
         // Any large odd step scatters the phases.
         phase += 0x9E3779B97F4A7C15L;
         // Polls start on whole seconds, so that they share messages. Each by itself costs several times as much.
@@ -57,14 +68,14 @@ final class Watches {
         open--;
     }
 
-    /** Returns the pause after a failure: one second for each 2,000 watches. */
+    /** Returns the pause after a failure: one second for each 2,000 loops. */
     synchronized long retryNanos() {
-        return TimeUnit.SECONDS.toNanos(1 + (open - 1) / RETRIES_PER_SECOND_MAX);
+        return TimeUnit.SECONDS.toNanos(1 + (loops - 1) / RETRIES_PER_SECOND_MAX);
     }
 
-    /** Returns the time until a watch reads without a wake-up. Watches that wake together still poll apart. */
+    /** Returns the time until a loop reads without a wake-up. Loops that wake together still poll apart. */
     synchronized long untilPollNanos(long ownPhase) {
-        long steps = 1 + (open - 1) / (POLL_SECONDS * POLLS_PER_SECOND_MAX);
+        long steps = 1 + (loops - 1) / (POLL_SECONDS * POLLS_PER_SECOND_MAX);
         long periodNanos = TimeUnit.SECONDS.toNanos(steps * POLL_SECONDS);
         // The margin keeps a wait that has ended slightly early from being followed by a tiny one.
         return TURN_NANOS + Math.floorMod(ownPhase - runtime.nanoTime() - TURN_NANOS, periodNanos);

@@ -10,8 +10,11 @@ import io.dynamo.api.Store;
 import io.dynamo.api.Watch;
 import io.dynamo.tests.repository.PatientNodes;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -80,5 +83,26 @@ class WatchListenerTest {
         assertThat(released).succeedsWithin(SOON);
         assertThat(other.problem().orElseThrow()).hasMessageContaining("is closed");
         other.close();
+    }
+
+    @Test
+    void blockedListener_delaysNoWatchOfItsKey_andThenGetsTheLatestValue() throws InterruptedException {
+        BlockingQueue<String> slow = new LinkedBlockingQueue<>();
+        BlockingQueue<String> quick = new LinkedBlockingQueue<>();
+        store.watch(
+                "k",
+                read -> read.value().ifPresent(value -> {
+                    slow.add(value);
+                    released.join();
+                }));
+        store.watch("k", read -> quick.addAll(read.siblings()));
+        for (String value : List.of("one", "two", "three")) {
+            store.put("k", value);
+            assertThat(quick.poll(1, TimeUnit.MINUTES)).isEqualTo(value);
+        }
+        released.complete(null);
+
+        assertThat(slow.poll(1, TimeUnit.MINUTES)).isEqualTo("one");
+        assertThat(slow.poll(1, TimeUnit.MINUTES)).isEqualTo("three");
     }
 }

@@ -81,6 +81,11 @@ class WatchSimTest {
         return watch;
     }
 
+    /** Returns an option whose only effect is that watches with different numbers share no reads. */
+    private static Option ownLoop(int number) {
+        return Option.timeoutAtMost(Duration.ofHours(1 + number));
+    }
+
     private void put(String value, Option... options) {
         notes(writer).put("k", value, options);
     }
@@ -203,7 +208,7 @@ class WatchSimTest {
     @Tag("deep")
     void readsThatLastUntilTheirTimeout_areFew() {
         start("");
-        IntStream.range(0, 300).forEach(i -> watch(Option.timeout(ofSeconds(1))));
+        IntStream.range(0, 300).forEach(i -> watch(Option.timeout(ofSeconds(1)), ownLoop(i)));
         Set<Long> begun = new HashSet<>();
         cluster.network().lose((from, to, frame) -> {
             var sent = MessageFrame.open(frame);
@@ -262,8 +267,9 @@ class WatchSimTest {
     @Test
     void closedWatches_areNotCalled_andLeaveNoWaitsBehind() {
         start("");
-        List<Watch> watches = IntStream.range(0, 10).mapToObj(i -> watch()).toList();
-        assertThat(cluster.core(watcher).waitCount()).isEqualTo(10);
+        List<Watch> watches =
+                IntStream.range(0, 10).mapToObj(i -> watch(ownLoop(i % 3))).toList();
+        assertThat(cluster.core(watcher).waitCount()).isEqualTo(3);
         watches.forEach(Watch::close);
         cluster.run(ofMillis(110));
         assertThat(cluster.ids()).allMatch(id -> cluster.core(id).waitCount() == 0);
@@ -302,7 +308,8 @@ class WatchSimTest {
     void wait_whoseOwnerDiesOrLeaves_movesToAnother() {
         start("");
         // With so many watches, each polls only every ten seconds.
-        IntStream.range(0, 2_001).forEach(i -> notes(watcher).watch("k", read -> calls.addAll(read.siblings())));
+        IntStream.range(0, 2_001)
+                .forEach(i -> notes(watcher).watch("k", read -> calls.addAll(read.siblings()), ownLoop(i)));
         String first = holder();
         cluster.crash(first);
         cluster.runUntil(() -> !cluster.core(watcher).membership().peer(first).isUp(), ofSeconds(10));
@@ -410,7 +417,8 @@ class WatchSimTest {
         Watch twice = notes(watcher).watch("k", read -> {});
         twice.close();
         twice.close();
-        IntStream.range(0, 10_000).forEach(i -> notes(watcher).watch("k", read -> calls.addAll(read.siblings())));
+        IntStream.range(0, 10_000)
+                .forEach(i -> notes(watcher).watch("k", read -> calls.addAll(read.siblings()), ownLoop(i)));
         assertThatThrownBy(this::watch)
                 .isInstanceOf(LimitExceededException.class)
                 .hasMessageContaining("10000 watches");
