@@ -332,9 +332,7 @@ final class RingCache {
         }
         ClientRing known = known();
         List<Address> nodes = new ArrayList<>(known.preferenceList(key));
-        int owners = Math.min(
-                nodes.size(),
-                replicas.getOrDefault(store, stores.getStoreDefaults().getN()));
+        int owners = Math.min(nodes.size(), replicasOf(store));
         int localOwners = known.moveLocalFirst(nodes.subList(0, owners));
         known.moveLocalFirst(nodes.subList(owners, nodes.size()));
         int nearest = localOwners > 0 ? localOwners : owners;
@@ -352,6 +350,11 @@ final class RingCache {
             choices++;
         }
         return new Route(ordered, choices);
+    }
+
+    /** Returns the N of a store. */
+    int replicasOf(String store) {
+        return replicas.getOrDefault(store, stores.getStoreDefaults().getN());
     }
 
     private static long rank(Address node, long turn) {

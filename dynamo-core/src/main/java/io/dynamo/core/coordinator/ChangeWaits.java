@@ -22,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Holds the waits of watches until an owner of the key has a version that they have not seen (ADR 0059). A wait ends
@@ -33,6 +34,7 @@ public final class ChangeWaits {
     private static final int WAITS_MAX = 100_000;
     private static final int WAKES_PER_TASK_MAX = 64;
     private static final Duration CHECK = Duration.ofSeconds(1);
+    private static final long HEDGE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long CANCEL_MICROS = TimeUnit.MILLISECONDS.toMicros(100);
 
     private final LaneServices services;
@@ -57,12 +59,19 @@ public final class ChangeWaits {
     }
 
     private void endSoon(Object id) {
-        if (!offer(() -> end(id, CausalContext.EMPTY))) {
-            services.runtime().schedule(CHECK.toNanos(), () -> endSoon(id));
+        runSoon(() -> end(id, CausalContext.EMPTY));
+    }
+
+    private void runSoon(Runnable task) {
+        if (!offer(task)) {
+            services.runtime().schedule(CHECK.toNanos(), () -> runSoon(task));
         }
     }
 
-    /** Waits at the nearest owner. Ends early if that owner goes down or returns, or if the placement changes. */
+    /**
+     * Waits at the nearest owner. Ends early if that owner goes down or returns, or if the placement changes. If it is
+     * another node and stays silent, also waits at the next owner: the first may be partitioned from the writers.
+     */
     public void await(StoredKey key, CausalContext seen, long nanos, CompletableFuture<CausalContext> result) {
         if (count.get() >= WAITS_MAX) {
             result.completeExceptionally(new OverloadedException(
@@ -71,9 +80,39 @@ public final class ChangeWaits {
             return;
         }
         PreferenceList list = PreferenceList.of(services.routing(), key.store(), key.partition());
-        Peer owner = Arrays.stream(list.peers(), 0, list.owners())
-                .min(Comparator.comparingLong(Peer::cost))
-                .orElse(services.self());
+        Peer first = nearestOwner(list, peer -> true).orElse(services.self());
+        awaitAt(first, key, seen, nanos, result);
+        if (!first.isSelf() && nanos > HEDGE_NANOS) {
+            Runnable hedge = () -> nearestOwner(list, peer -> !peer.equals(first))
+                    .ifPresent(second -> alsoAwaitAt(second, key, seen, nanos - HEDGE_NANOS, result));
+            Cancellable timer = services.runtime().schedule(HEDGE_NANOS, () -> runSoon(hedge));
+            var unused = result.whenComplete((news, cancelled) -> timer.cancel());
+        }
+    }
+
+    private static Optional<Peer> nearestOwner(PreferenceList list, Predicate<Peer> isEligible) {
+        return Arrays.stream(list.peers(), 0, list.owners())
+                .filter(isEligible)
+                .min(Comparator.comparingLong(Peer::cost));
+    }
+
+    private void alsoAwaitAt(
+            Peer owner, StoredKey key, CausalContext seen, long nanos, CompletableFuture<CausalContext> result) {
+        if (result.isDone() || count.get() >= WAITS_MAX) {
+            return;
+        }
+        CompletableFuture<CausalContext> second = new CompletableFuture<>();
+        awaitAt(owner, key, seen, nanos, second);
+        var unused = second.thenAccept(news -> {
+            if (!news.isEmpty() && result.complete(news)) {
+                end(result, news);
+            }
+        });
+        var unusedCancel = result.whenComplete((news, cancelled) -> second.cancel(false));
+    }
+
+    private void awaitAt(
+            Peer owner, StoredKey key, CausalContext seen, long nanos, CompletableFuture<CausalContext> result) {
         boolean wasUp = owner.isUp();
         long placement = services.routing().digest();
         BooleanSupplier isMisplaced =
@@ -93,7 +132,7 @@ public final class ChangeWaits {
             add(result, key, nanos, isMisplaced, news -> {
                 services.requests().stopListening(id);
                 if (!result.complete(news)) {
-                    // It was cancelled. The owner replaces its wait by this short one.
+                    // It was cancelled, or answered elsewhere. The owner replaces its wait by this short one.
                     owner.send(id, CANCEL_MICROS, request);
                 }
             });
