@@ -8,7 +8,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -29,21 +28,17 @@ final class WatchCommand extends DataCommand {
     private String key;
 
     private @Nullable List<String> shown;
-    private boolean isFailing;
 
     @Override
+    @SuppressWarnings("try") // the watch is only closed
     void run(Store<byte[]> store) throws IOException {
         BlockingQueue<ReadResult<byte[]>> latest = new ArrayBlockingQueue<>(1);
-        try (Watch watch = store.watch(key, read -> {
+        try (Watch unused = store.watch(key, read -> {
             latest.clear();
             latest.add(read);
         })) {
             while (true) {
-                ReadResult<byte[]> read = latest.poll(1, TimeUnit.SECONDS);
-                report(watch.problem().orElse(null));
-                if (read != null) {
-                    print(lines(read));
-                }
+                print(lines(latest.take()));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -57,13 +52,6 @@ final class WatchCommand extends DataCommand {
                 dynamo.err().println(name + "/" + key + " not found");
             }
             dynamo.output.write((String.join("\t", values) + "\n").getBytes(StandardCharsets.UTF_8));
-        }
-    }
-
-    private void report(@Nullable Throwable problem) {
-        if (isFailing != (problem != null)) {
-            isFailing = !isFailing;
-            dynamo.err().println(problem == null ? "reads succeed again" : "still trying; " + problem.getMessage());
         }
     }
 }

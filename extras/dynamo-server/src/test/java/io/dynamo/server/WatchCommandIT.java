@@ -12,9 +12,11 @@ import io.dynamo.api.Store;
 import io.dynamo.json.Counters;
 import io.dynamo.testkit.ChildProcess;
 import java.io.BufferedReader;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.channels.Channels;
@@ -67,14 +69,21 @@ class WatchCommandIT {
     void watch_printsRecordsAsJson_andReportsFailingReads() throws IOException {
         Counters.open(node, "likes").add("k", 7);
 
+        PrintStream before = System.err;
+        ByteArrayOutputStream log = new ByteArrayOutputStream();
+        System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));
         try (BufferedReader out = watch("likes")) {
             assertThat(out.readLine()).isEqualTo("{\"count\":7}");
             cluster.nodes().kill("a");
-            patiently("the problem").until(() -> err.toString().startsWith("still trying; "));
+            patiently("the problem")
+                    .until(() -> log.toString(StandardCharsets.UTF_8).contains("watch likes/k cannot deliver"));
             Counters.open(cluster.nodes().restart("a"), "likes").add("k", 1);
 
             assertThat(out.readLine()).isEqualTo("{\"count\":8}");
-            patiently("its end").until(() -> err.toString().contains("reads succeed again"));
+            patiently("its end")
+                    .until(() -> log.toString(StandardCharsets.UTF_8).contains("watch likes/k has recovered"));
+        } finally {
+            System.setErr(before);
         }
     }
 
