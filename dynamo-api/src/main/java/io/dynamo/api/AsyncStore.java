@@ -22,6 +22,9 @@ import java.util.stream.Stream;
  * immediately, for example because {@code limits.in-flight} is reached, the returned stage has already failed. The
  * methods themselves throw only if an argument is null.
  *
+ * <p>A burst of writes waits in a bounded queue, which reads bypass. A write fails with {@link OverloadedException},
+ * without being sent, if the queue is full or too slow for the write's timeout. A longer timeout allows a larger burst.
+ *
  * <p>This interface is thread-safe. Stages complete on callback threads, which are separate from the node's internal
  * threads. Callbacks and {@code update} functions may therefore be slow, and may wait for other operations. A callback
  * that is added to an already completed stage runs on the thread that adds it.

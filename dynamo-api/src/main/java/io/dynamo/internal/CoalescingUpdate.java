@@ -146,7 +146,7 @@ final class CoalescingUpdate<V> extends Update<V> {
         if (led == null) {
             return super.request(next, leftNanos);
         }
-        var sent = WriteWindow.begin(left -> super.request(next, left), leftNanos);
+        var sent = Failures.attempt(() -> super.request(next, leftNanos));
         return Failures.cancelling(sent, sent.exceptionally(thrown -> {
             Throwable failure = Failures.unwrap(thrown);
             throw failure instanceof IllegalArgumentException || failure instanceof SecurityException

@@ -58,13 +58,18 @@ class QueuedOperation<R> extends Operation<R> {
     }
 
     final Step<R> withPermit(Supplier<Step<R>> then) {
-        if (isAsync()) {
-            isInWindow = stores.window.enterUpdate();
-            if (!isInWindow) {
+        if (!isAsync() || isInWindow) {
+            return then.get();
+        }
+        Function<Boolean, Step<R>> next = isGranted -> {
+            if (!isGranted) {
                 throw overloaded(WriteWindow.REFUSAL);
             }
-        }
-        return then.get();
+            isInWindow = true;
+            return then.get();
+        };
+        CompletableFuture<Boolean> permit = acquire(stores.updateWindow);
+        return permit.isDone() ? next.apply(permit.getNow(false)) : Step.await(permit, next);
     }
 
     /** Waits for the outcome of another operation's write, but no longer than this operation's timeout. */
@@ -104,7 +109,7 @@ class QueuedOperation<R> extends Operation<R> {
     @Override
     void ended(@Nullable Throwable failure) {
         if (isInWindow) {
-            stores.window.leaveUpdate();
+            stores.updateWindow.release();
         }
         if (turn != null) {
             // An interrupt may coincide with an invitation.

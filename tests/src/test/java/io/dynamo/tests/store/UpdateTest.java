@@ -20,16 +20,13 @@ import io.dynamo.api.WriteIdException;
 import io.dynamo.api.cart.AddWinsCart;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
-import io.dynamo.internal.WriteWindow;
 import io.dynamo.tests.repository.PatientNodes;
 import io.dynamo.tests.scripted.TestCluster;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
@@ -38,27 +35,6 @@ import org.junit.jupiter.api.Test;
 
 /** An update reads, merges, changes and writes; its function runs again only after NOT_APPLIED. */
 class UpdateTest {
-
-    /** More of them would time out, and the outcome of their writes would be unknown. */
-    @Test
-    void updateLoop_fasterThanTheNode_isRefusedBeforeSending() {
-        try (TestCluster cluster = TestCluster.of(3)) {
-            cluster.network.lose(message -> true);
-            List<CompletableFuture<?>> all = new ArrayList<>();
-            for (int i = 0; i < 1_000; i++) {
-                all.add(cluster.text("a")
-                        .async()
-                        .update("k" + i, old -> Optional.of("v"))
-                        .toCompletableFuture());
-            }
-            assertThat(all).filteredOn(one -> !one.isDone()).hasSize(WriteWindow.WRITES_MIN);
-            assertThat(all.get(999))
-                    .failsWithin(Duration.ZERO)
-                    .withThrowableOfType(ExecutionException.class)
-                    .withCauseInstanceOf(OverloadedException.class)
-                    .withMessageContaining("update notes/k999: the write was not sent");
-        }
-    }
 
     private static Store<AddWinsCart> carts(TestCluster cluster, String node) {
         return cluster.node(node).store("carts", AddWinsCart.CODEC, AddWinsCart.RECONCILER);

@@ -1,0 +1,92 @@
+package io.dynamo.tests.admission;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dynamo.api.AsyncStore;
+import io.dynamo.api.Context;
+import io.dynamo.api.Outcome;
+import io.dynamo.api.OverloadedException;
+import io.dynamo.api.WriteResult;
+import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
+import io.dynamo.internal.WriteWindow;
+import io.dynamo.tests.scripted.TestCluster;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Asynchronous writes wait in a bounded queue. */
+class WriteWindowTest {
+
+    private static List<CompletableFuture<WriteResult>> puts(TestCluster cluster, boolean reads, int from, int to) {
+        AsyncStore<String> store = cluster.text("a").async();
+        return IntStream.range(from, to)
+                .mapToObj(i -> reads ? store.put("k" + i, "v") : store.put("k" + i, "v", Context.none()))
+                .map(CompletionStage::toCompletableFuture)
+                .toList();
+    }
+
+    private static void assertRefused(CompletableFuture<?> put) {
+        assertThatThrownBy(() -> put.getNow(null))
+                .cause()
+                .isInstanceOf(OverloadedException.class)
+                .hasFieldOrPropertyWithValue("outcome", Outcome.NOT_APPLIED)
+                .hasMessageContaining("the write was not sent");
+    }
+
+    private static void assertSucceed(TestCluster cluster, List<CompletableFuture<WriteResult>> puts) {
+        cluster.time.run(TestCluster.SECOND);
+        assertThat(puts).allMatch(put -> put.isDone() && !put.isCompletedExceptionally());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void burst_succeedsUpToHalfOfTheOperationLimit_andLeavesRoomForReads(boolean reads) {
+        try (TestCluster cluster = TestCluster.of(3, "limits.in-flight", "2000")) {
+            var admitted = puts(cluster, reads, 0, 1_000);
+            puts(cluster, reads, 1_000, 2_000).forEach(WriteWindowTest::assertRefused);
+
+            assertThat(cluster.text("a").get("other").value()).isEmpty();
+            assertThat(admitted.get(999)).isNotDone();
+            assertSucceed(cluster, admitted);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void stalledQueue_refusesNewWrites_thenQueuedOnes_andRecovers(boolean reads) {
+        try (TestCluster cluster = TestCluster.of(3)) {
+            cluster.network.lose(message -> true);
+            var queued = puts(cluster, reads, 0, 600).subList(WriteWindow.WRITES_MIN, 600);
+
+            cluster.time.run(Duration.ofMillis(260));
+            assertRefused(puts(cluster, reads, 600, 601).get(0));
+            assertThat(queued).noneMatch(CompletableFuture::isDone);
+
+            cluster.time.run(Duration.ofMillis(250));
+            queued.forEach(WriteWindowTest::assertRefused);
+
+            cluster.network.heal();
+            cluster.time.run(TestCluster.SECOND);
+            assertThat(cluster.text("a").get("k599").value()).isEmpty();
+            assertSucceed(cluster, puts(cluster, reads, 600, 900));
+        }
+    }
+
+    @Test
+    void newProcess_sendsFewWritesAtOnce() {
+        try (TestCluster cluster = TestCluster.of(3)) {
+            cluster.network.lose(message -> message.is(PutReplicaResponse.class));
+            var all = puts(cluster, false, 0, 100);
+            cluster.time.run(Duration.ofMillis(100));
+
+            assertThat(all).noneMatch(CompletableFuture::isDone);
+            assertThat(cluster.text("b").keys()).hasSize(16);
+        }
+    }
+}
