@@ -5,6 +5,8 @@ import io.dynamo.api.RequestOptions;
 import io.dynamo.api.RequestOptions.Verb;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteResult;
+import io.dynamo.spi.ByteStore.Write;
+import io.dynamo.api.Context;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -19,6 +21,8 @@ final class CoalescingPut extends QueuedOperation<WriteResult> {
     private final CompletableFuture<@Nullable WriteResult> outcome = new CompletableFuture<>();
     /** The last put of this put's group, which may be this one. */
     private volatile @Nullable CoalescingPut last;
+
+private Context replaced = Context.none();
 
     CoalescingPut(TypedStore<?> store, String key, RequestOptions options) {
         super(store, Verb.REPLACE, key, options);
@@ -36,7 +40,7 @@ final class CoalescingPut extends QueuedOperation<WriteResult> {
         }
         return Step.await(withinTimeout(writer.outcome), later -> {
             if (later != null) {
-                return new Step.Done<>(overwrittenBy(later));
+                return new Step.Done<>(writer.forOverwritten(later));
             }
             last = null;
             return run(readAndWrite);
@@ -60,16 +64,16 @@ final class CoalescingPut extends QueuedOperation<WriteResult> {
 
     private boolean mayBeOverwrittenBy(CoalescingPut later) {
         return options.id() == null
-                && !options.trace()
+                && !options.trace() && later.timeoutNanos >= timeoutNanos
                 && !later.outcome.isDone()
                 && options.withoutTimeouts()
                         .withoutExpiry()
                         .equals(later.options.withoutTimeouts().withoutExpiry());
     }
 
-    private WriteResult overwrittenBy(WriteResult later) {
+    private WriteResult forOverwritten(WriteResult later) {
         return new WriteResult(
-                OverwrittenContext.of(later.context()),
+                new OverwrittenContext(replaced, later.context()),
                 later.id(),
                 later.coordinator(),
                 later.acknowledged(),
@@ -78,6 +82,12 @@ final class CoalescingPut extends QueuedOperation<WriteResult> {
     }
 
     @Override
+CompletableFuture<WriteResult> request(Write write, long leftNanos) {
+replaced = write.seen();
+return super.request(write, leftNanos);
+}
+
+@Override
     void succeeded(WriteResult result) {
         outcome.complete(result);
     }

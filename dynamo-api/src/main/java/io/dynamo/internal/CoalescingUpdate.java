@@ -53,10 +53,11 @@ final class CoalescingUpdate<V> extends Update<V> {
         }
         // A later update must not extend a value that would have expired before its turn.
         Expiry expiry = options.expiry();
-        boolean expiresMeanwhile = expiry != null
-                && expiry.atMillis() != 0
-                && expiry.atMillis() <= stores.millis() + TimeUnit.NANOSECONDS.toMillis(timeoutNanos);
-        return (expiresMeanwhile ? options : options.withoutExpiry()).withoutTimeouts();
+        long aheadMillis = expiry == null || expiry.atMillis() == 0 ? Long.MAX_VALUE : expiry.atMillis() - stores.millis();
+if (aheadMillis > TimeUnit.NANOSECONDS.toMillis(timeoutNanos)) {
+return options.withoutExpiry().withoutTimeouts();
+}
+return aheadMillis > 0 ? options.withoutTimeouts() : null;
     }
 
     @Override

@@ -151,7 +151,7 @@ final class NodeByteStore implements ByteStore {
     public CompletableFuture<Context> awaitChange(String key, Context seen, long nanos) {
         byte[] keyBytes = bytes(key);
         String scope = scope(store, node.stores().generation(store));
-        ContextTokens.Seen known = tokens.open(SessionTokens.unwrap(seen), scope, keyBytes);
+        ContextTokens.Seen known = tokens.open(SessionTokens.unwrap(seen, false), scope, keyBytes);
         CompletableFuture<CausalContext> wait = node.awaitChange(store, keyBytes, known.causal(), nanos);
         return Failures.cancelling(wait, wait.thenApply(news -> {
             // A young session makes the read insist on it. That is futile if the owner has purged a part of it.
@@ -167,15 +167,14 @@ final class NodeByteStore implements ByteStore {
         WritePlan plan = resolver.write(options, leftNanos);
         check(key, write);
         long generation = node.stores().generation(store);
-        Context given = SessionTokens.unwrap(write.seen());
-        ContextTokens.Seen seen = given.isNone() ? null : tokens.open(given, scope(store, generation), keyBytes);
+        ContextTokens.Seen seen = write.seen().isNone() ? null : tokens.open(SessionTokens.unwrap(write.seen(), true), scope(store, generation), keyBytes);
         // Remains above the limit are dropped, so that a key can always be deleted.
         byte[] remains = write.remains();
         boolean keepsRemains =
                 remains != null && remains.length <= settings.limits().valueBytesMax();
         WriteCommand command = new WriteCommand(
                 write.id(),
-                seen == null || given != write.seen() ? CausalContext.EMPTY : seen.causal(),
+                seen == null  ? CausalContext.EMPTY : seen.causal(),
                 seen == null,
                 seen == null ? 0 : seen.highestTimestamp(),
                 write.value(),

@@ -33,7 +33,7 @@ final class SessionTokens {
                     + settings.store(store).clockTruncation().orElseThrow()
                     + " a read cannot tell whether it has all writes of its session; remove the option or the setting");
         }
-        ContextTokens.Seen seen = tokens.open(unwrap(token), ContextTokens.scope(store, generation), key);
+        ContextTokens.Seen seen = tokens.open(unwrap(token, false), ContextTokens.scope(store, generation), key);
         long lifetimeStartMillis =
                 wallMillis.getAsLong() - settings.requests().sessionLifetime().toMillis();
         long newestMillis = HybridClock.millis(seen.highestTimestamp());
@@ -45,8 +45,8 @@ final class SessionTokens {
         return new SessionGuarantee(seen.causal(), isExpired, lifetimeStartMillis);
     }
 
-    /** Removes the mark of an {@link OverwrittenContext}. A context that this process has made is not encoded for that. */
-    static Context unwrap(Context context) {
-        return context instanceof ContextTokens.Seen ? context : OverwrittenContext.unwrap(context);
+    /** Selects a part of an {@link OverwrittenContext}. A context that this process has made is not encoded for that. */
+    static Context unwrap(Context context, boolean isWrite) {
+        return context instanceof ContextTokens.Seen ? context : OverwrittenContext.unwrap(context, isWrite);
     }
 }
