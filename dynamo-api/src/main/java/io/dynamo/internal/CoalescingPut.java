@@ -1,12 +1,12 @@
 package io.dynamo.internal;
 
+import io.dynamo.api.Context;
 import io.dynamo.api.DynamoException;
 import io.dynamo.api.RequestOptions;
 import io.dynamo.api.RequestOptions.Verb;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteResult;
 import io.dynamo.spi.ByteStore.Write;
-import io.dynamo.api.Context;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -22,7 +22,7 @@ final class CoalescingPut extends QueuedOperation<WriteResult> {
     /** The last put of this put's group, which may be this one. */
     private volatile @Nullable CoalescingPut last;
 
-private Context replaced = Context.none();
+    private Context replaced = Context.none();
 
     CoalescingPut(TypedStore<?> store, String key, RequestOptions options) {
         super(store, Verb.REPLACE, key, options);
@@ -64,7 +64,8 @@ private Context replaced = Context.none();
 
     private boolean mayBeOverwrittenBy(CoalescingPut later) {
         return options.id() == null
-                && !options.trace() && later.timeoutNanos >= timeoutNanos
+                && !options.trace()
+                && later.timeoutNanos >= timeoutNanos
                 && !later.outcome.isDone()
                 && options.withoutTimeouts()
                         .withoutExpiry()
@@ -82,12 +83,12 @@ private Context replaced = Context.none();
     }
 
     @Override
-CompletableFuture<WriteResult> request(Write write, long leftNanos) {
-replaced = write.seen();
-return super.request(write, leftNanos);
-}
+    CompletableFuture<WriteResult> request(Write write, long leftNanos) {
+        replaced = write.seen();
+        return super.request(write, leftNanos);
+    }
 
-@Override
+    @Override
     void succeeded(WriteResult result) {
         outcome.complete(result);
     }

@@ -53,11 +53,12 @@ final class CoalescingUpdate<V> extends Update<V> {
         }
         // A later update must not extend a value that would have expired before its turn.
         Expiry expiry = options.expiry();
-        long aheadMillis = expiry == null || expiry.atMillis() == 0 ? Long.MAX_VALUE : expiry.atMillis() - stores.millis();
-if (aheadMillis > TimeUnit.NANOSECONDS.toMillis(timeoutNanos)) {
-return options.withoutExpiry().withoutTimeouts();
-}
-return aheadMillis > 0 ? options.withoutTimeouts() : null;
+        long aheadMillis =
+                expiry == null || expiry.atMillis() == 0 ? Long.MAX_VALUE : expiry.atMillis() - stores.millis();
+        if (aheadMillis > TimeUnit.NANOSECONDS.toMillis(timeoutNanos)) {
+            return options.withoutExpiry().withoutTimeouts();
+        }
+        return aheadMillis > 0 ? options.withoutTimeouts() : null;
     }
 
     @Override

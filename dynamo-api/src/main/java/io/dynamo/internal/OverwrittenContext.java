@@ -26,7 +26,12 @@ public final class OverwrittenContext extends Context {
     protected byte[] encoded() {
         byte[] first = replaced.toBytes();
         byte[] second = written.toBytes();
-        return ByteBuffer.allocate(HEADER_BYTES + first.length + second.length).put(MARK).putChar((char) first.length).put(first).put(second).array();
+        return ByteBuffer.allocate(HEADER_BYTES + first.length + second.length)
+                .put(MARK)
+                .putChar((char) first.length)
+                .put(first)
+                .put(second)
+                .array();
     }
 
     /** Returns the part of such a context that applies to a write or to a read. Returns any other context unchanged. */
@@ -39,6 +44,9 @@ public final class OverwrittenContext extends Context {
         if (middle >= token.length) {
             return context;
         }
-        return Context.ofBytes(isWrite ? Arrays.copyOfRange(token, HEADER_BYTES, middle) : Arrays.copyOfRange(token, middle, token.length));
+        return Context.ofBytes(
+                isWrite
+                        ? Arrays.copyOfRange(token, HEADER_BYTES, middle)
+                        : Arrays.copyOfRange(token, middle, token.length));
     }
 }

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits concurrent asynchronous writes: a fair semaphore with a bounded queue (ADR 0066). A write that waits here
+ * Limits concurrent asynchronous writes: a fair semaphore with a bounded queue (ADR 0065). A write that waits here
  * can still be rejected as not applied. One that times out at a replica has an unknown outcome.
  *
  * <p>Thread-safe.

@@ -167,14 +167,16 @@ final class NodeByteStore implements ByteStore {
         WritePlan plan = resolver.write(options, leftNanos);
         check(key, write);
         long generation = node.stores().generation(store);
-        ContextTokens.Seen seen = write.seen().isNone() ? null : tokens.open(SessionTokens.unwrap(write.seen(), true), scope(store, generation), keyBytes);
+        ContextTokens.Seen seen = write.seen().isNone()
+                ? null
+                : tokens.open(SessionTokens.unwrap(write.seen(), true), scope(store, generation), keyBytes);
         // Remains above the limit are dropped, so that a key can always be deleted.
         byte[] remains = write.remains();
         boolean keepsRemains =
                 remains != null && remains.length <= settings.limits().valueBytesMax();
         WriteCommand command = new WriteCommand(
                 write.id(),
-                seen == null  ? CausalContext.EMPTY : seen.causal(),
+                seen == null ? CausalContext.EMPTY : seen.causal(),
                 seen == null,
                 seen == null ? 0 : seen.highestTimestamp(),
                 write.value(),

@@ -158,6 +158,25 @@ class BulkTest {
     }
 
     @Test
+    void putAll_cancelledAfterAnInvalidEntry_reportsThatEntry() {
+        try (TestCluster cluster = TestCluster.of(3)) {
+            cluster.network.lose(sent -> sent.is(PutReplicaRequest.class));
+            var result = cluster.text("a")
+                    .async()
+                    .putAll(Stream.of(Map.entry("k", "v"), Map.entry("", "v")))
+                    .toCompletableFuture();
+            cluster.time.run(Duration.ofMillis(100));
+
+            result.cancel(false);
+
+            assertThat(result.handle((done, failure) -> failure).join().getCause())
+                    .isInstanceOfSatisfying(
+                            BulkWriteException.class,
+                            e -> assertThat(e.result().failures()).containsOnlyKeys("k", ""));
+        }
+    }
+
+    @Test
     void putAll_interruptedWhileItReadsItsStream_takesNoFurtherEntry() {
         try (DynamoNode node = DynamoNode.open(DynamoConfig.empty())) {
             Store<String> store = node.store("notes", Codec.utf8(), Reconciler.siblings());

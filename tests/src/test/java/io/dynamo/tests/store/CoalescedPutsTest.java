@@ -73,19 +73,19 @@ class CoalescedPutsTest {
     }
 
     @Test
-void contextOfAnOverwrittenPut_replacesTheOlderValue_onAReplicaThatMissedBothPuts() {
-text.put("k", "old", Option.w(3));
-cluster.network.refuse(sent -> sent.is(PutReplicaRequest.class));
-text.async().update("k", old -> old);
-var first = put("first", Option.w(1));
-put("second", Option.w(1));
+    void contextOfAnOverwrittenPut_replacesTheOlderValue_onAReplicaThatMissedBothPuts() {
+        text.put("k", "old", Option.w(3));
+        cluster.network.refuse(sent -> sent.is(PutReplicaRequest.class));
+        text.async().update("k", old -> old);
+        var first = put("first", Option.w(1));
+        put("second", Option.w(1));
 
-cluster.text("c").put("k", "third", await(first).context(), Option.w(1));
+        cluster.text("c").put("k", "third", await(first).context(), Option.w(1));
 
-assertThat(cluster.values("c", "k")).containsExactly("third");
-}
+        assertThat(cluster.values("c", "k")).containsExactly("third");
+    }
 
-@Test
+    @Test
     void lastPutThatIsRefused_failsAlone() {
         var first = put("first");
         var second = put("second");
