@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe.
  */
+@SuppressWarnings("CollectionUndefinedEquality") // requests are compared by identity
 public final class WriteWindow {
 
     /** The number of writes that are always admitted, and the number of permits in a warm process. */
