@@ -26,6 +26,24 @@ module io.dynamo.api {
             io.dynamo.dashboard,
             io.dynamo.json,
             io.dynamo.transport.grpc;
+    exports io.dynamo.internal.operation to
+            io.dynamo.core,
+            io.dynamo.dashboard,
+            io.dynamo.json,
+            io.dynamo.transport.grpc;
+    exports io.dynamo.internal.runtime to
+            io.dynamo.core,
+            io.dynamo.dashboard,
+            io.dynamo.transport.grpc;
+    exports io.dynamo.internal.store to
+            io.dynamo.core,
+            io.dynamo.dashboard,
+            io.dynamo.json,
+            io.dynamo.transport.grpc;
+    exports io.dynamo.internal.update to
+            io.dynamo.core;
+    exports io.dynamo.internal.watch to
+            io.dynamo.json;
 
     uses io.dynamo.api.NodeProvider;
     uses io.dynamo.spi.JsonDocuments;

@@ -2,24 +2,12 @@
  * Holds the code that an embedded node and a remote client share. Not for applications or plug-ins: it changes without
  * notice.
  *
- * <p>{@link io.dynamo.internal.Stores} puts codecs, merging, deadlines and {@code update} on top of a
+ * <p>{@link io.dynamo.internal.store.Stores} puts codecs, merging, deadlines and {@code update} on top of a
  * {@link io.dynamo.spi.ByteStore}. The application's code runs on its own thread in blocking calls, and on callback
  * threads in asynchronous ones; never on a thread of the node or of the network.
  *
  * <pre>{@code
- * update(key, change), all within one timeout
- *
- *   WAITING ---- earlier operations on the key have ended ------> READING
- *     +--------- an earlier update passes on its change ------> FOLLOWING
- *     \--------- three quarters of the timeout have passed ----> FAILED
- *   READING ---- get, apply the change to the merged value -----> WRITING
- *     \--------- nothing to change or to merge ----------------> DONE
- *   WRITING ---- put succeeds ----------------------------------> DONE
- *     +-> WRITING: outcome UNKNOWN: send the same write again after a pause, until the timeout ends
- *     +-> READING: NOT_APPLIED, too few replicas or overload: start again; three tries in all
- *   FOLLOWING -- add the change; the leader's put succeeds -----> DONE
- *     +-> WRITING: the leader gives up with UNKNOWN: send its write again
- *     +-> WAITING: NOT_APPLIED, or too late for the write; the third try shares nothing (ADR 0061)
+ * store --> update, watch, bulk --> operation --> runtime
  * }</pre>
  */
 @NullMarked

@@ -1,7 +1,7 @@
 package io.dynamo.client;
 
 import io.dynamo.client.tls.TrustFile;
-import io.dynamo.internal.Threads;
+import io.dynamo.internal.runtime.Threads;
 import io.dynamo.spi.Address;
 import io.grpc.ChannelCredentials;
 import io.grpc.ConnectivityState;

@@ -1,6 +1,6 @@
 package io.dynamo.client;
 
-import io.dynamo.internal.LatencyEstimate;
+import io.dynamo.internal.operation.LatencyEstimate;
 import io.dynamo.spi.Address;
 import java.util.Collection;
 import java.util.Collections;

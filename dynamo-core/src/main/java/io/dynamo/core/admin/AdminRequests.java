@@ -8,7 +8,7 @@ import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.PeerRequest;
 import io.dynamo.core.wire.AdminProtocol.AskRequest;
 import io.dynamo.core.wire.AdminProtocol.AskResponse;
-import io.dynamo.internal.Failures;
+import io.dynamo.internal.operation.Failures;
 import io.dynamo.proto.AdminRequest;
 import io.dynamo.proto.AdminResponse;
 import java.time.Duration;

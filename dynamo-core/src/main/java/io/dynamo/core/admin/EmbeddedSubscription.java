@@ -5,7 +5,7 @@ import io.dynamo.api.inspect.NodeEvent.RecordChanged;
 import io.dynamo.core.events.EventQueue;
 import io.dynamo.core.node.NodeCore;
 import io.dynamo.core.ring.StoredKey;
-import io.dynamo.internal.Stores;
+import io.dynamo.internal.store.Stores;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 

@@ -23,7 +23,7 @@ import io.dynamo.core.wire.MembershipProtocol.JoinRequest;
 import io.dynamo.core.wire.MembershipProtocol.ProbeRequest;
 import io.dynamo.core.wire.MembershipProtocol.ProbeResponse;
 import io.dynamo.core.wire.MembershipProtocol.SeedProbe;
-import io.dynamo.internal.Stores;
+import io.dynamo.internal.store.Stores;
 import io.dynamo.spi.Address;
 import java.util.List;
 import java.util.Map;

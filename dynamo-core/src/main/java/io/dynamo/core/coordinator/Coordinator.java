@@ -27,7 +27,7 @@ import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.versioning.WriteCommand;
 import io.dynamo.core.wire.ReplicaProtocol.ScanRequest;
-import io.dynamo.internal.OperationLimit;
+import io.dynamo.internal.operation.OperationLimit;
 import io.dynamo.spi.ByteStore.Attempt;
 import io.dynamo.spi.NodeRuntime;
 import io.dynamo.spi.StorageException;

@@ -2,7 +2,7 @@ package io.dynamo.core.coordinator;
 
 import io.dynamo.api.DynamoException;
 import io.dynamo.core.versioning.WriteCommand;
-import io.dynamo.internal.Failures;
+import io.dynamo.internal.operation.Failures;
 import java.util.concurrent.CompletableFuture;
 
 /** Turns the outcome of a failed retry from NOT_APPLIED into UNKNOWN, as an earlier attempt may have been applied. */

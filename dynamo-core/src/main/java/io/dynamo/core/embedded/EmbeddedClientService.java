@@ -11,7 +11,7 @@ import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.RoutingTable;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.Ring;
-import io.dynamo.internal.Stores;
+import io.dynamo.internal.store.Stores;
 import io.dynamo.spi.ByteStore;
 import io.dynamo.spi.ClientService;
 import java.nio.charset.StandardCharsets;

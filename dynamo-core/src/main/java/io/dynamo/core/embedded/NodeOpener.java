@@ -18,7 +18,7 @@ import io.dynamo.core.node.NodeCore;
 import io.dynamo.core.storage.MemoryStorageProvider;
 import io.dynamo.core.transport.InProcessNetwork;
 import io.dynamo.internal.Library;
-import io.dynamo.internal.SystemRuntime;
+import io.dynamo.internal.runtime.SystemRuntime;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.Durability;
 import io.dynamo.spi.NodeRuntime;

@@ -5,7 +5,7 @@ import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.coordinator.SessionGuarantee;
 import io.dynamo.core.versioning.ContextTokens;
 import io.dynamo.core.versioning.HybridClock;
-import io.dynamo.internal.OverwrittenContext;
+import io.dynamo.internal.update.OverwrittenContext;
 import java.util.function.LongSupplier;
 
 /** Turns contexts that are given as session tokens into guarantees for reads (Dynamo §6.4). Thread-safe. */

@@ -9,7 +9,7 @@ import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
-import io.dynamo.internal.LatencyEstimate;
+import io.dynamo.internal.operation.LatencyEstimate;
 import io.dynamo.proto.MemberStatus;
 import io.dynamo.proto.MemberStatus.State;
 import io.dynamo.spi.Address;

@@ -31,7 +31,7 @@ import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.tombstone.PurgeLane;
 import io.dynamo.core.versioning.Actor;
 import io.dynamo.core.wire.MembershipProtocol.Handshake;
-import io.dynamo.internal.OperationLimit;
+import io.dynamo.internal.operation.OperationLimit;
 import io.dynamo.proto.BackgroundWork;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.NodeRuntime;

@@ -21,7 +21,7 @@ import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.storage.MemoryStorageProvider;
 import io.dynamo.core.tombstone.PurgePolicy;
 import io.dynamo.core.versioning.Truncation;
-import io.dynamo.internal.OperationLimit;
+import io.dynamo.internal.operation.OperationLimit;
 import io.dynamo.spi.Durability;
 import io.dynamo.spi.PluginConfig;
 import io.dynamo.spi.StorageEngine;

@@ -7,7 +7,7 @@ import io.dynamo.api.inspect.NodeEvent;
 import io.dynamo.api.inspect.NodeEvent.EventsLost;
 import io.dynamo.api.inspect.NodeEvent.RecoveryChanged;
 import io.dynamo.api.inspect.NodeEvent.RequestDone;
-import io.dynamo.internal.SystemRuntime;
+import io.dynamo.internal.runtime.SystemRuntime;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

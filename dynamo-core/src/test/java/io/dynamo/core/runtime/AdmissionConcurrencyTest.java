@@ -1,6 +1,6 @@
 package io.dynamo.core.runtime;
 
-import io.dynamo.internal.OperationLimit;
+import io.dynamo.internal.operation.OperationLimit;
 import org.jetbrains.lincheck.datastructures.ModelCheckingOptions;
 import org.jetbrains.lincheck.datastructures.Operation;
 import org.jetbrains.lincheck.datastructures.StressOptions;

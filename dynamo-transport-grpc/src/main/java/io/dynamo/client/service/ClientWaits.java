@@ -6,7 +6,7 @@ import io.dynamo.api.OverloadedException;
 import io.dynamo.client.mapping.ErrorMapper;
 import io.dynamo.client.proto.WaitRequest;
 import io.dynamo.client.proto.WaitResponse;
-import io.dynamo.internal.Failures;
+import io.dynamo.internal.operation.Failures;
 import io.dynamo.proto.Mode;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;

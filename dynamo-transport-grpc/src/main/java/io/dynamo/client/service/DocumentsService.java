@@ -19,10 +19,11 @@ import io.dynamo.client.proto.GetDocumentResponse;
 import io.dynamo.client.proto.PatchRequest;
 import io.dynamo.client.proto.PatchResponse;
 import io.dynamo.client.proto.WriteOptions;
-import io.dynamo.internal.Failures;
-import io.dynamo.internal.HeapReservation;
-import io.dynamo.internal.Remains;
-import io.dynamo.internal.Threads;
+import io.dynamo.internal.operation.Failures;
+import io.dynamo.internal.operation.HeapReservation;
+import io.dynamo.internal.operation.Remains;
+import io.dynamo.internal.runtime.Threads;
+import io.dynamo.internal.store.Stores;
 import io.dynamo.proto.Mode;
 import io.dynamo.spi.ByteStore;
 import io.dynamo.spi.ByteStore.Siblings;
@@ -112,7 +113,7 @@ final class DocumentsService extends DocumentsGrpc.DocumentsImplBase {
                 response.setJson(patch.show());
                 return Optional.of(patch.document());
             };
-            return heap.appliedTo(node.documents(request.getStore()))
+            return Stores.reserving(heap, node.documents(request.getStore()))
                     .update(request.getKey(), apply, options)
                     .exceptionallyCompose(DocumentsService::restated)
                     .thenApply(changed -> response.build());
@@ -125,8 +126,8 @@ final class DocumentsService extends DocumentsGrpc.DocumentsImplBase {
                 request,
                 request.getOptions().getTimeoutMillis(),
                 answer,
-                (call, heap) -> heap.appliedTo(
-                                services.node(request.getCluster()).documents(request.getStore()))
+                (call, heap) -> Stores.reserving(
+                                heap, services.node(request.getCluster()).documents(request.getStore()))
                         .delete(
                                 request.getKey(),
                                 options(call, request.getCluster(), request.getStore(), request.getOptions()))

@@ -1,6 +1,6 @@
 package io.dynamo.transport.grpc;
 
-import io.dynamo.internal.Threads;
+import io.dynamo.internal.runtime.Threads;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;

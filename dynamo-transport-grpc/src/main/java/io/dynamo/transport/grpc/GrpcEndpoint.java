@@ -2,7 +2,7 @@ package io.dynamo.transport.grpc;
 
 import io.dynamo.client.proto.KeyValueGrpc;
 import io.dynamo.client.service.RemoteServices;
-import io.dynamo.internal.Threads;
+import io.dynamo.internal.runtime.Threads;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.ClientService;
 import io.dynamo.spi.Transport.Receiver;

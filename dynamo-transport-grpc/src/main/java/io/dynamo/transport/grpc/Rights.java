@@ -1,6 +1,6 @@
 package io.dynamo.transport.grpc;
 
-import io.dynamo.internal.Stores;
+import io.dynamo.internal.store.Stores;
 import io.dynamo.spi.PluginConfig;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;

@@ -14,7 +14,7 @@ import io.dynamo.dashboard.http.WebServer;
 import io.dynamo.dashboard.model.Overview;
 import io.dynamo.dashboard.page.OpenPages;
 import io.dynamo.dashboard.page.StorePage;
-import io.dynamo.internal.Stores;
+import io.dynamo.internal.store.Stores;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;

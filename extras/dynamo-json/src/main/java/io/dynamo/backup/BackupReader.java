@@ -1,7 +1,7 @@
 package io.dynamo.backup;
 
 import io.dynamo.api.admin.StoreMode;
-import io.dynamo.internal.Stores;
+import io.dynamo.internal.store.Stores;
 import io.dynamo.spi.Hashes;
 import java.io.BufferedInputStream;
 import java.io.BufferedReader;

@@ -1,7 +1,7 @@
 package io.dynamo.backup;
 
 import io.dynamo.api.Store;
-import io.dynamo.internal.Stores;
+import io.dynamo.internal.store.Stores;
 
 /** Detects that a store was dropped. Requests do not notice: they continue in a new, empty store of the same name. */
 record DropCheck(String name, Store<?> store, long generation) {

@@ -12,7 +12,7 @@ import io.dynamo.api.WriteId;
 import io.dynamo.api.admin.RestoreLimits;
 import io.dynamo.api.document.Document;
 import io.dynamo.backup.Restore.Effect;
-import io.dynamo.internal.Stores;
+import io.dynamo.internal.store.Stores;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

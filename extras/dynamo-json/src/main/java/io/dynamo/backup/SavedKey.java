@@ -11,7 +11,7 @@ import io.dynamo.api.Store;
 import io.dynamo.api.admin.RestoreLimits;
 import io.dynamo.api.admin.StoreMode;
 import io.dynamo.api.document.Document;
-import io.dynamo.internal.Remains;
+import io.dynamo.internal.operation.Remains;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;

@@ -8,7 +8,7 @@ import io.dynamo.api.Store;
 import io.dynamo.api.admin.StoreMode;
 import io.dynamo.api.document.Document;
 import io.dynamo.client.DynamoClient;
-import io.dynamo.internal.Stores;
+import io.dynamo.internal.store.Stores;
 import io.dynamo.json.Json;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

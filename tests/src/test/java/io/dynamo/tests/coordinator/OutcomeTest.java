@@ -24,7 +24,7 @@ import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaResponse;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
-import io.dynamo.internal.SystemRuntime;
+import io.dynamo.internal.runtime.SystemRuntime;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.Durability;
 import io.dynamo.spi.KeySpace;

@@ -20,7 +20,7 @@ import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
-import io.dynamo.internal.OperationLimit;
+import io.dynamo.internal.operation.OperationLimit;
 import io.dynamo.tests.scripted.TestCluster;
 import io.dynamo.tests.scripted.TestNetwork;
 import java.nio.charset.StandardCharsets;

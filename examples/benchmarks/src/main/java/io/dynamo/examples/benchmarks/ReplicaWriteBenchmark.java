@@ -22,7 +22,7 @@ import io.dynamo.core.tombstone.PurgePolicy;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.Truncation;
 import io.dynamo.core.versioning.WriteCommand;
-import io.dynamo.internal.SystemRuntime;
+import io.dynamo.internal.runtime.SystemRuntime;
 import io.dynamo.spi.ByteStore.Attempt;
 import io.dynamo.spi.Durability;
 import io.dynamo.spi.PluginConfig;

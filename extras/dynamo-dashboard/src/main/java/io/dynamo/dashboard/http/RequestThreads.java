@@ -1,6 +1,6 @@
 package io.dynamo.dashboard.http;
 
-import io.dynamo.internal.Threads;
+import io.dynamo.internal.runtime.Threads;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.util.LinkedHashSet;

@@ -13,7 +13,7 @@ import io.dynamo.dashboard.http.ProblemException;
 import io.dynamo.dashboard.model.ClusterOverview.Belief;
 import io.dynamo.dashboard.model.ClusterOverview.Config;
 import io.dynamo.dashboard.model.ClusterOverview.Members;
-import io.dynamo.internal.Threads;
+import io.dynamo.internal.runtime.Threads;
 import io.dynamo.proto.MemberStatus;
 import io.dynamo.proto.NodeStatus;
 import io.dynamo.proto.RecoveryProgress;

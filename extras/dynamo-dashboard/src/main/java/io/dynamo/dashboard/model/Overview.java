@@ -1,8 +1,8 @@
 package io.dynamo.dashboard.model;
 
 import io.dynamo.api.admin.ClusterAdmin;
-import io.dynamo.internal.Threads;
 import io.dynamo.internal.admin.PlainValues;
+import io.dynamo.internal.runtime.Threads;
 import io.dynamo.proto.ClusterStatus;
 import io.dynamo.proto.NodeStatus;
 import java.time.Duration;

@@ -4,7 +4,7 @@ import io.dynamo.api.admin.ClusterAdmin;
 import io.dynamo.dashboard.backend.InspectedCluster;
 import io.dynamo.dashboard.http.HttpCall;
 import io.dynamo.dashboard.http.Problem;
-import io.dynamo.internal.Threads;
+import io.dynamo.internal.runtime.Threads;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;

@@ -1,0 +1,314 @@
+package io.dynamo.internal.bulk;
+
+import io.dynamo.api.DynamoException;
+import io.dynamo.api.Option;
+import io.dynamo.api.Outcome;
+import io.dynamo.api.OverloadedException;
+import io.dynamo.api.QuorumException;
+import io.dynamo.api.RequestOptions;
+import io.dynamo.api.RequestOptions.Verb;
+import io.dynamo.api.UnavailableException;
+import io.dynamo.api.ValueException;
+import io.dynamo.internal.operation.Failures;
+import io.dynamo.internal.operation.OperationLimit;
+import io.dynamo.internal.operation.StoreHandle;
+import io.dynamo.internal.operation.WriteWindow;
+import io.dynamo.spi.NodeRuntime;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs one asynchronous operation for each of many keys, within a window. The window grows with each success, and is
+ * halved when an operation has to be repeated. When no key has succeeded for a few timeouts, no more operations start,
+ * and the call ends unless one of those in flight succeeds.
+ *
+ * <p>One thread at a time advances the call, and any thread may stop it. The source and the codec run outside the lock.
+ * Operations report their end through a queue.
+ *
+ * @param <I> the input of an operation besides its key
+ * @param <R> its result
+ */
+final class Bulk<I, R> {
+    private static final int WINDOW_FIRST = 32;
+    // Leaves half of the write window to the application's other writes.
+    private static final int WINDOW_MAX = WriteWindow.WRITES_MIN / 2;
+    private static final double GROWTH = 1.0 / 8;
+    // More than the two attempts of one key, so that a single unreachable key does not end the call.
+    private static final int STALL_TIMEOUTS = 3;
+
+    final NodeRuntime runtime;
+    final long stallNanos;
+
+    private final StoreHandle<?> store;
+    private final Verb verb;
+    private final Option[] options;
+    private final Iterator<? extends Map.Entry<String, ? extends I>> source;
+    private final Single<I, R> single;
+    private final BiConsumer<String, R> succeeded;
+
+    // The keys that are in flight or wait for another attempt. Reading the source pauses at a second entry for such a
+    // key.
+    private final Set<String> open = new LinkedHashSet<>();
+    private final Queue<Retry<I>> again = new ArrayDeque<>();
+    private final Map<String, DynamoException> failures = new LinkedHashMap<>();
+    private final Queue<Runnable> ended = new ConcurrentLinkedQueue<>();
+    private volatile CompletableFuture<Void> wake = new CompletableFuture<>();
+    private @Nullable Attempt<I> held;
+    // The latest failure, while the call makes no progress.
+    private @Nullable DynamoException stall;
+    private @Nullable Throwable fatal;
+    private double window = WINDOW_FIRST;
+    private boolean isExhausted;
+    private boolean isStopped;
+    private long attempted;
+    private long successes;
+    private long progressNanos;
+    private long pauseNanos;
+
+    /** Begins the operation of one key. */
+    interface Single<I, R> {
+        CompletionStage<R> begin(String key, I input, Option[] options);
+    }
+
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Attempt<I>(String key, I input, Option[] options, boolean isLast) {}
+
+    private record Retry<I>(Attempt<I> attempt, DynamoException failure) {}
+
+    /** Accounts for the entries that were attempted. {@code stopped} is the reason if the call ended early. */
+    record Report(
+            long attempted,
+            long successes,
+            Map<String, DynamoException> failures,
+            @Nullable UnavailableException stopped) {}
+
+    Bulk(
+            StoreHandle<?> store,
+            Verb verb,
+            Option[] options,
+            Iterator<? extends Map.Entry<String, ? extends I>> source,
+            Single<I, R> single,
+            BiConsumer<String, R> succeeded) {
+        this.store = store;
+        this.runtime = store.environment().runtime;
+        this.verb = verb;
+        this.options = options.clone();
+        long timeoutNanos = store.bytes().timeoutNanos(RequestOptions.of(verb, options), verb == Verb.PUT_ALL);
+        this.stallNanos = Math.min(timeoutNanos, Long.MAX_VALUE / STALL_TIMEOUTS) * STALL_TIMEOUTS;
+        this.source = source;
+        this.single = single;
+        this.succeeded = succeeded;
+        this.progressNanos = runtime.nanoTime();
+    }
+
+    /**
+     * Handles finished operations and starts more.
+     *
+     * @param isAbandoned whether the caller no longer wants the result
+     * @return a future that signals when to call again, and never completes for an abandoned call; null at the end
+     */
+    @Nullable
+    CompletableFuture<Void> advance(BooleanSupplier isAbandoned) {
+        CompletableFuture<Void> next = new CompletableFuture<>();
+        wake = next;
+        long pause = collect();
+        if (pause > 0) {
+            return runtime.delay(pause);
+        }
+        try {
+            fill(isAbandoned);
+        } catch (RuntimeException e) {
+            failAll(e);
+        }
+        return isAbandoned.getAsBoolean() ? new CompletableFuture<>() : unlessFinished(next);
+    }
+
+    /** Returns the report of a call that {@link #advance} has ended. */
+    synchronized Report finish() {
+        if (isExhausted) {
+            return report(null);
+        }
+        return stop(
+                store.environment().isClosed()
+                        ? "the node or client is closed"
+                        : "no key succeeded for " + STALL_TIMEOUTS + " timeouts",
+                stall);
+    }
+
+    /** Ends the call at once. Operations in flight continue, and are reported as failures. */
+    synchronized Report stop(String why, @Nullable Throwable cause) {
+        collect();
+        isStopped = true;
+        return report(
+                new UnavailableException(verb + " " + store.name() + ": " + why, Outcome.NOT_APPLIED, null, cause));
+    }
+
+    private Report report(@Nullable UnavailableException stopped) {
+        Map<String, DynamoException> all = new LinkedHashMap<>(failures);
+        Outcome outcome = verb == Verb.PUT_ALL ? Outcome.UNKNOWN : Outcome.NOT_APPLIED;
+        open.forEach(key -> all.put(
+                key,
+                new UnavailableException(
+                        verb + " " + store.name() + "/" + key + ": still in flight when the call ended",
+                        outcome,
+                        null,
+                        null)));
+        again.forEach(retry -> all.put(retry.attempt().key(), retry.failure()));
+        return new Report(attempted, successes, Collections.unmodifiableMap(all), stopped);
+    }
+
+    /** Handles finished operations, and returns how long to pause before the next attempt. */
+    private synchronized long collect() {
+        pauseNanos = 0;
+        for (Runnable completion = ended.poll(); completion != null; completion = ended.poll()) {
+            completion.run();
+        }
+        return inFlight() == 0 && mayBegin() ? pauseNanos : 0;
+    }
+
+    private synchronized @Nullable CompletableFuture<Void> unlessFinished(CompletableFuture<Void> next) {
+        if (isStopped || inFlight() > 0) {
+            return next;
+        }
+        if (fatal != null) {
+            throw Failures.unchecked(fatal);
+        }
+        return null;
+    }
+
+    private int inFlight() {
+        return open.size() - again.size();
+    }
+
+    private synchronized boolean mayBegin() {
+        return !isStopped && fatal == null && stall == null && inFlight() < (int) window;
+    }
+
+    private void fill(BooleanSupplier isAbandoned) {
+        while (!isAbandoned.getAsBoolean() && mayBegin()) {
+            long startNanos = runtime.nanoTime();
+            if (needsEntry()) {
+                isExhausted = !source.hasNext();
+                held = isExhausted ? null : first(Objects.requireNonNull(source.next(), "entries"));
+            }
+            Attempt<I> attempt = take(runtime.nanoTime() - startNanos);
+            if (attempt == null) {
+                return;
+            }
+            begin(attempt);
+        }
+    }
+
+    private synchronized boolean needsEntry() {
+        return held == null && again.isEmpty();
+    }
+
+    private synchronized @Nullable Attempt<I> take(long sourceNanos) {
+        // A slow source says nothing about the cluster.
+        progressNanos += sourceNanos;
+        if (isStopped) {
+            return null;
+        }
+        if (!again.isEmpty()) {
+            return again.remove().attempt();
+        }
+        Attempt<I> attempt = held;
+        if (attempt == null || !open.add(attempt.key())) {
+            return null;
+        }
+        held = null;
+        attempted++;
+        return attempt;
+    }
+
+    private void begin(Attempt<I> attempt) {
+        var unused = single.begin(attempt.key(), attempt.input(), attempt.options())
+                .whenComplete((result, failure) -> {
+                    ended.add(
+                            failure == null
+                                    ? () -> succeed(attempt, result)
+                                    : () -> fail(attempt, Failures.unwrap(failure)));
+                    wake.complete(null);
+                });
+    }
+
+    private void succeed(Attempt<I> attempt, R result) {
+        open.remove(attempt.key());
+        succeeded.accept(attempt.key(), result);
+        successes++;
+        progressNanos = runtime.nanoTime();
+        stall = null;
+        window = Math.min(WINDOW_MAX, window + GROWTH);
+    }
+
+    private void fail(Attempt<I> attempt, Throwable thrown) {
+        if (!(thrown instanceof DynamoException failure)) {
+            open.remove(attempt.key());
+            // The call throws this, unless it is stopped first and reports its keys instead.
+            failures.put(attempt.key(), new UnavailableException(thrown.toString(), Outcome.NOT_APPLIED, null, thrown));
+            failAll(thrown);
+            return;
+        }
+        if (failure instanceof ValueException) {
+            // The cluster has answered.
+            progressNanos = runtime.nanoTime();
+        }
+        stall = runtime.nanoTime() - progressNanos >= stallNanos
+                        || store.environment().isClosed()
+                ? failure
+                : null;
+        if (failure instanceof OverloadedException refusal) {
+            retry(attempt, failure, refusal.retryAfter());
+        } else if ((failure instanceof QuorumException || failure instanceof UnavailableException)
+                && !attempt.isLast()) {
+            // The window itself may be the cause: large values fill the queues of the transport.
+            // The pause keeps immediate failures from using up the source.
+            retry(last(attempt, failure), failure, OperationLimit.RETRY_AFTER);
+        } else {
+            open.remove(attempt.key());
+            failures.put(attempt.key(), failure);
+        }
+    }
+
+    private synchronized void failAll(Throwable failure) {
+        fatal = fatal == null ? failure : fatal;
+    }
+
+    private void retry(Attempt<I> attempt, DynamoException failure, Duration pause) {
+        window = Math.max(1, window / 2);
+        pauseNanos = pause.toNanos();
+        again.add(new Retry<>(attempt, failure));
+    }
+
+    private Attempt<I> first(Map.Entry<String, ? extends I> entry) {
+        return new Attempt<>(
+                Objects.requireNonNull(entry.getKey(), "key"),
+                Objects.requireNonNull(entry.getValue(), "value"),
+                options,
+                false);
+    }
+
+    private Attempt<I> last(Attempt<I> attempt, DynamoException failure) {
+        List<Option> given = new ArrayList<>(List.of(options));
+        if (failure.outcome() == Outcome.UNKNOWN) {
+            given.add(Option.retryOf(failure.writeId().orElseThrow()));
+        }
+        return new Attempt<>(attempt.key(), attempt.input(), given.toArray(Option[]::new), true);
+    }
+}

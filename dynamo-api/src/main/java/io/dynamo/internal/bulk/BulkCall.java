@@ -1,0 +1,142 @@
+package io.dynamo.internal.bulk;
+
+import io.dynamo.api.AsyncStore;
+import io.dynamo.api.BulkReadResult;
+import io.dynamo.api.BulkWriteException;
+import io.dynamo.api.BulkWriteResult;
+import io.dynamo.api.DynamoException;
+import io.dynamo.api.Option;
+import io.dynamo.api.ReadResult;
+import io.dynamo.api.RequestOptions.Verb;
+import io.dynamo.api.UnavailableException;
+import io.dynamo.api.WriteResult;
+import io.dynamo.internal.bulk.Bulk.Report;
+import io.dynamo.internal.operation.CallerTimeout;
+import io.dynamo.internal.operation.Failures;
+import io.dynamo.internal.operation.StoreHandle;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Runs {@code getAll} and {@code putAll}, blocking or asynchronously.
+ *
+ * @param summary builds the result of a call that has ended by itself
+ * @param abandoned builds the failure of a call that was interrupted or cancelled
+ */
+public record BulkCall<T>(
+        Bulk<?, ?> bulk, Function<Report, T> summary, Function<Report, UnavailableException> abandoned) {
+
+    public static <V> BulkCall<BulkReadResult<V>> getAll(
+            StoreHandle<V> store, AsyncStore<V> async, List<String> keys, Option... options) {
+        Map<String, ReadResult<V>> found = new HashMap<>();
+        Bulk<String, ReadResult<V>> bulk = new Bulk<>(
+                store,
+                Verb.GET_ALL,
+                options,
+                keys.stream().distinct().map(key -> Map.entry(key, key)).iterator(),
+                (key, unused, given) -> async.get(key, given),
+                found::put);
+        return new BulkCall<>(bulk, report -> read(keys, found, report), BulkCall::reason);
+    }
+
+    private static <V> BulkReadResult<V> read(List<String> keys, Map<String, ReadResult<V>> found, Report report) {
+        Map<String, ReadResult<V>> reads = new LinkedHashMap<>();
+        Map<String, DynamoException> failures = new LinkedHashMap<>(report.failures());
+        for (String key : keys) {
+            ReadResult<V> read = found.get(key);
+            if (read != null) {
+                reads.put(key, read);
+            } else {
+                failures.computeIfAbsent(key, notAttempted -> reason(report));
+            }
+        }
+        return new BulkReadResult<>(Collections.unmodifiableMap(reads), Collections.unmodifiableMap(failures));
+    }
+
+    public static <V> BulkCall<BulkWriteResult> putAll(
+            StoreHandle<V> store,
+            AsyncStore<V> async,
+            Stream<? extends Map.Entry<String, ? extends V>> entries,
+            Option... options) {
+        Bulk<V, WriteResult> bulk =
+                new Bulk<>(store, Verb.PUT_ALL, options, entries.iterator(), async::put, (key, written) -> {});
+        return new BulkCall<>(bulk, BulkCall::written, BulkCall::incomplete);
+    }
+
+    private static BulkWriteResult written(Report report) {
+        // A result cannot name the entries that were never read, so its caller would miss them.
+        if (report.stopped() != null) {
+            throw incomplete(report);
+        }
+        return new BulkWriteResult(report.successes(), report.failures());
+    }
+
+    private static BulkWriteException incomplete(Report report) {
+        return new BulkWriteException(
+                reason(report), report.attempted(), new BulkWriteResult(report.successes(), report.failures()));
+    }
+
+    private static UnavailableException reason(Report report) {
+        return Objects.requireNonNull(report.stopped());
+    }
+
+    /** Runs the call, and reads its source on the caller's thread. */
+    public T block() {
+        long waitNanos = CallerTimeout.beyond(bulk.stallNanos);
+        try {
+            CompletableFuture<Void> next;
+            while ((next = bulk.advance(bulk.runtime::isInterrupted)) != null) {
+                bulk.runtime.await(next, waitNanos);
+            }
+        } catch (InterruptedException e) {
+            throw abandoned.apply(bulk.stop("the calling thread was interrupted", e));
+        } catch (TimeoutException e) {
+            return summary.apply(bulk.stop("no result, even after the timeout", e));
+        }
+        return summary.apply(bulk.finish());
+    }
+
+    /** Starts a call; a call that cannot be prepared fails its stage. */
+    public static <T> CompletionStage<T> start(Supplier<BulkCall<T>> prepare) {
+        return Failures.attempt(() -> prepare.get().runAsync());
+    }
+
+    private CompletableFuture<T> runAsync() {
+        CompletableFuture<T> result = new CompletableFuture<>() {
+            @Override
+            public boolean cancel(boolean mayInterruptIfRunning) {
+                if (!isDone()) {
+                    UnavailableException report = abandoned.apply(bulk.stop("the call was cancelled", null));
+                    completeExceptionally(new CancellationException(report.getMessage()).initCause(report));
+                }
+                return isCancelled();
+            }
+        };
+        bulk.runtime.callbacks().execute(() -> resume(result));
+        return result;
+    }
+
+    private void resume(CompletableFuture<T> result) {
+        try {
+            CompletableFuture<Void> next = bulk.advance(result::isDone);
+            if (next == null) {
+                result.complete(summary.apply(bulk.finish()));
+            } else {
+                var unused = next.thenRunAsync(() -> resume(result), bulk.runtime.callbacks());
+            }
+        } catch (Throwable e) {
+            result.completeExceptionally(e);
+        }
+    }
+}

@@ -1,0 +1,81 @@
+package io.dynamo.internal.bulk;
+
+import io.dynamo.api.Option;
+import io.dynamo.api.RequestOptions;
+import io.dynamo.api.RequestOptions.Verb;
+import io.dynamo.internal.operation.Operation;
+import io.dynamo.internal.operation.Step;
+import io.dynamo.internal.operation.StoreHandle;
+import io.dynamo.spi.ByteStore.Page;
+import io.dynamo.spi.ByteStore.Scanned;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Spliterator;
+import java.util.Spliterators;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
+
+/** Reads a listing or a scan page by page. Each page has the whole timeout. */
+public record Pages<T>(StoreHandle<?> store, Verb verb, String prefix, RequestOptions options, Source<T> source) {
+    private static final byte[] FIRST = {};
+
+    /** Requests one page. */
+    interface Source<T> {
+        CompletableFuture<Page<T>> page(byte[] start, long timeoutNanos);
+    }
+
+    public static Pages<String> ofKeys(StoreHandle<?> store, Option... options) {
+        RequestOptions given = RequestOptions.of(Verb.KEYS, options);
+        return new Pages<>(
+                store, Verb.KEYS, "", given, (start, nanos) -> store.bytes().keys(start, given, nanos));
+    }
+
+    public static Pages<Scanned> ofScan(StoreHandle<?> store, String prefix, Option... options) {
+        RequestOptions given = RequestOptions.of(Verb.SCAN, options);
+        return new Pages<>(
+                store, Verb.SCAN, prefix, given, (start, nanos) -> store.bytes().scan(prefix, start, given, nanos));
+    }
+
+    public <R> Operation<R> operation() {
+        return new Operation<>(store.environment(), store.bytes(), store.name(), verb, prefix, options);
+    }
+
+    /** Returns a lazy stream. Each page is an operation of its own, as the caller may ask for it late or never. */
+    public Stream<T> stream() {
+        long timeoutNanos = operation().timeoutNanos;
+        Spliterator<List<T>> pages = new Spliterators.AbstractSpliterator<>(Long.MAX_VALUE, Spliterator.ORDERED) {
+            private @Nullable Page<T> last;
+
+            @Override
+            public boolean tryAdvance(Consumer<? super List<T>> action) {
+                if (last != null && last.next().length == 0) {
+                    return false;
+                }
+                byte[] start = last == null ? FIRST : last.next();
+                Operation<Page<T>> page = operation();
+                last = page.call(() -> Step.await(source.page(start, timeoutNanos), Step.Done::new));
+                action.accept(last.items());
+                return true;
+            }
+        };
+        return StreamSupport.stream(pages, false).flatMap(List::stream);
+    }
+
+    /** Collects the first items, in the steps of one operation. */
+    public <E> Step<List<E>> collect(Operation<?> operation, int limit, Function<T, E> convert) {
+        return collect(FIRST, operation.timeoutNanos, limit, convert, new ArrayList<>());
+    }
+
+    private <E> Step<List<E>> collect(byte[] start, long timeoutNanos, int limit, Function<T, E> convert, List<E> all) {
+        return Step.await(source.page(start, timeoutNanos), page -> {
+            page.items().stream().limit(limit - all.size()).map(convert).forEach(all::add);
+            return page.next().length == 0 || all.size() == limit
+                    ? new Step.Done<>(all)
+                    : collect(page.next(), timeoutNanos, limit, convert, all);
+        });
+    }
+}

@@ -1,0 +1,68 @@
+package io.dynamo.internal.operation;
+
+import io.dynamo.api.DynamoException;
+import io.dynamo.api.Outcome;
+import io.dynamo.api.QuorumException;
+import io.dynamo.api.UnavailableException;
+import io.dynamo.api.WriteId;
+import io.dynamo.api.WriteIdException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** Unwraps and restates the failures of operations. */
+public final class Failures {
+    private Failures() {}
+
+    /** Returns the failure itself, without the wrappers of futures. */
+    public static Throwable unwrap(Throwable failure) {
+        Throwable cause = failure.getCause();
+        return failure instanceof CompletionException && cause != null ? unwrap(cause) : failure;
+    }
+
+    /** Starts asynchronous work, and returns an exception that it throws at once as a failed future. */
+    public static <T> CompletableFuture<T> attempt(Supplier<? extends CompletionStage<T>> work) {
+        try {
+            return work.get().toCompletableFuture();
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /** Returns a future that was derived from another, and cancels that one when it is cancelled itself. */
+    public static <T> CompletableFuture<T> cancelling(CompletableFuture<?> source, CompletableFuture<T> derived) {
+        var unused = derived.whenComplete((done, failure) -> source.cancel(false));
+        return derived;
+    }
+
+    /** Returns a failure as one that can be thrown; throws it at once if it is an error. */
+    public static RuntimeException unchecked(Throwable failure) {
+        if (failure instanceof Error error) {
+            throw error;
+        }
+        return failure instanceof RuntimeException runtime ? runtime : new CompletionException(failure);
+    }
+
+    /** Gives a failure the outcome UNKNOWN, because this or an earlier attempt of the write may have been applied. */
+    public static DynamoException asUnknown(WriteId id, DynamoException failure) {
+        if (failure.outcome() == Outcome.UNKNOWN
+                && failure.writeId().filter(id::equals).isPresent()) {
+            return failure;
+        }
+        if (failure instanceof QuorumException quorum) {
+            return new QuorumException(
+                    quorum.operation(),
+                    Outcome.UNKNOWN,
+                    quorum.required(),
+                    quorum.acknowledged(),
+                    quorum.replicas(),
+                    id);
+        }
+        // The advice in the failure of a shared write names another update's id.
+        String message = String.valueOf(failure.getMessage()).replaceFirst("; the write may have been applied.*", "");
+        return failure instanceof WriteIdException
+                ? new WriteIdException(message, Outcome.UNKNOWN, id)
+                : new UnavailableException(message, Outcome.UNKNOWN, id, failure);
+    }
+}

@@ -1,0 +1,281 @@
+package io.dynamo.internal.operation;
+
+import io.dynamo.api.Context;
+import io.dynamo.api.DynamoException;
+import io.dynamo.api.Outcome;
+import io.dynamo.api.OverloadedException;
+import io.dynamo.api.RequestOptions;
+import io.dynamo.api.RequestOptions.Verb;
+import io.dynamo.api.UnavailableException;
+import io.dynamo.api.WriteId;
+import io.dynamo.api.WriteResult;
+import io.dynamo.internal.runtime.CallbackThreads;
+import io.dynamo.spi.ByteStore;
+import io.dynamo.spi.ByteStore.Attempt;
+import io.dynamo.spi.ByteStore.Write;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One call of a store, from its first request to its result, within one deadline. Used by one thread at a time.
+ *
+ * <p>One rule gives every failure its outcome: while a write may have been applied, each failure is UNKNOWN and names that
+ * write.
+ */
+public class Operation<R> {
+    public final Environment environment;
+    public final ByteStore bytes;
+    public final String store;
+    public final String key;
+    public final RequestOptions options;
+    public final long timeoutNanos;
+
+    /** The write that may have been applied, by this operation or by the operation that it retries. */
+    @Nullable
+    public WriteId unconfirmed;
+
+    private final Verb verb;
+    private final long startNanos;
+    private boolean isAsync;
+
+    /** Checks key and options; nothing is sent yet. The key of a listing is empty, that of a scan is its prefix. */
+    public Operation(
+            Environment environment, ByteStore bytes, String store, Verb verb, String key, RequestOptions options) {
+        this.environment = environment;
+        this.bytes = bytes;
+        this.store = store;
+        this.verb = verb;
+        this.key = key;
+        this.options = options;
+        this.timeoutNanos = bytes.timeoutNanos(options, verb != Verb.GET && verb != Verb.KEYS && verb != Verb.SCAN);
+        this.startNanos = environment.runtime.nanoTime();
+        this.unconfirmed =
+                options.id() != null && options.id().repeated() ? options.id().id() : null;
+        if (!key.isEmpty() || (verb != Verb.KEYS && verb != Verb.SCAN)) {
+            checkKey(key);
+        }
+        if (!options.after().isEmpty()) {
+            checkKey(options.after());
+            if (!options.after().startsWith(key)) {
+                throw new IllegalArgumentException(
+                        "after = " + options.after() + "; allowed: a key that begins with the prefix " + key);
+            }
+        }
+    }
+
+    private void checkKey(String key) {
+        // UTF-8 replaces half a surrogate pair by '?', so that two different keys would become one.
+        boolean isText = true;
+        for (int i = 0; i < key.length(); i += Character.charCount(key.codePointAt(i))) {
+            isText &= Character.getType(key.codePointAt(i)) != Character.SURROGATE;
+        }
+        if (key.isEmpty() || !isText) {
+            throw new IllegalArgumentException(
+                    "a key of store " + store + " " + (isText ? "is empty" : "has an unpaired surrogate")
+                            + "; allowed: text of at least 1 byte as UTF-8");
+        }
+    }
+
+    /** Runs the steps on the caller's thread. */
+    public final R call(Supplier<Step<R>> first) {
+        enter();
+        Step<R> step;
+        try {
+            step = first.get();
+            while (step instanceof Step.Await<?, R> await) {
+                step = block(await);
+            }
+        } catch (Throwable e) {
+            throw Failures.unchecked(leave(e));
+        }
+        return leave((Step.Done<R>) step);
+    }
+
+    private <T> Step<R> block(Step.Await<T, R> await) {
+        T answer;
+        try {
+            answer = environment.runtime.await(await.request(), CallerTimeout.beyond(leftNanos()));
+        } catch (InterruptedException | TimeoutException e) {
+            await.request().cancel(false);
+            throw new UnavailableException(this
+                    + (e instanceof InterruptedException
+                            ? ": the calling thread was interrupted"
+                            : ": no result, even after the timeout"));
+        } catch (DynamoException e) {
+            // The exception was created on another thread, so its own stack trace does not show the caller.
+            e.addSuppressed(new Exception("called here: " + this));
+            return await.otherwise().apply(e);
+        }
+        return await.then().apply(answer);
+    }
+
+    /** Runs the first step on the caller's thread, and the others on an executor. */
+    public final CompletableFuture<R> start(Supplier<Step<R>> first, Executor executor) {
+        isAsync = true;
+        if (executor instanceof CallbackThreads threads && !threads.mayBegin()) {
+            throw restated(overloaded(CallbackThreads.REFUSAL));
+        }
+        enter();
+        CompletableFuture<R> result = new CompletableFuture<>();
+        advance(first, executor, result);
+        return result;
+    }
+
+    private void advance(Supplier<Step<R>> next, Executor executor, CompletableFuture<R> result) {
+        Step<R> step;
+        try {
+            step = next.get();
+        } catch (Throwable e) {
+            result.completeExceptionally(leave(e));
+            return;
+        }
+        if (step instanceof Step.Await<?, R> await) {
+            resume(await, executor, result);
+        } else {
+            // Before the application's callbacks run, so that a callback can begin the next operation.
+            result.complete(leave((Step.Done<R>) step));
+        }
+    }
+
+    private <T> void resume(Step.Await<T, R> await, Executor executor, CompletableFuture<R> result) {
+        // A refusal stays on the caller's thread, so that refusals slow the caller down.
+        var unused = await.request()
+                .whenCompleteAsync(
+                        (answer, failure) -> advance(() -> await.next(answer, failure), executor, result),
+                        await.request().isCompletedExceptionally() ? Runnable::run : executor);
+    }
+
+    private void enter() {
+        environment.limit.stack().check();
+        if (!environment.limit.enter()) {
+            throw restated(overloaded(environment.limit.refusal()));
+        }
+    }
+
+    private R leave(Step.Done<R> done) {
+        unconfirmed = null;
+        environment.limit.leave();
+        succeeded(done.result());
+        ended(null);
+        return done.result();
+    }
+
+    private Throwable leave(Throwable thrown) {
+        environment.limit.leave();
+        Throwable failure = thrown instanceof DynamoException known ? restated(known) : thrown;
+        ended(failure);
+        return failure;
+    }
+
+    private DynamoException restated(DynamoException failure) {
+        return unconfirmed == null ? failure : Failures.asUnknown(unconfirmed, failure);
+    }
+
+    /** Runs before {@link #ended} if the operation has a result. */
+    protected void succeeded(R result) {}
+
+    /** Runs once for an operation that has started. */
+    protected void ended(@Nullable Throwable failure) {}
+
+    protected final boolean isAsync() {
+        return isAsync;
+    }
+
+    /** Returns whether a new write must find room in the {@link WriteWindow}. */
+    protected boolean needsWindow() {
+        return isAsync;
+    }
+
+    public final long leftNanos() {
+        return timeoutNanos - (environment.runtime.nanoTime() - startNanos);
+    }
+
+    protected final OverloadedException overloaded(String reason) {
+        return new OverloadedException(this + ": " + reason, OperationLimit.RETRY_AFTER);
+    }
+
+    /** Returns a put or a delete with the id and the expiry that the options give it. A document was stamped with that id. */
+    public final Write named(byte @Nullable [] value, Context seen, boolean isDocument) {
+        RequestOptions.Id given = options.id();
+        return given == null
+                ? new Write(value, seen, options.expiry(), environment.newWriteId(), Attempt.ANONYMOUS, 0, null)
+                : new Write(
+                        value,
+                        seen,
+                        options.expiry(),
+                        given.id(),
+                        given.repeated() ? Attempt.RETRY_ELSEWHERE : Attempt.FIRST,
+                        isDocument ? given.id().epochMillis() : 0,
+                        null);
+    }
+
+    /** Sends a write. */
+    public final Step<R> send(
+            Write write,
+            long leftNanos,
+            Function<WriteResult, Step<R>> then,
+            Function<DynamoException, Step<R>> otherwise) {
+        boolean isRetry = write.attempt().isRetry();
+        // An update that repeats a shared write keeps its own id.
+        unconfirmed = unconfirmed == null ? write.id() : unconfirmed;
+        CompletableFuture<WriteResult> sent =
+                needsWindow() && !isRetry ? requestInWindow(write) : attempt(() -> request(write, leftNanos));
+        return new Step.Await<>(sent, then, failure -> {
+            if (!isRetry && failure.outcome() == Outcome.NOT_APPLIED) {
+                unconfirmed = null;
+            }
+            return otherwise.apply(failure);
+        });
+    }
+
+    /** Waits for a permit for half of the remaining time, which leaves the other half for the work. */
+    protected final CompletableFuture<Boolean> acquire(WriteWindow window) {
+        return window.acquire(leftNanos() / 2);
+    }
+
+    private CompletableFuture<WriteResult> requestInWindow(Write write) {
+        CompletableFuture<Boolean> permit = acquire(environment.writeWindow);
+        return permit.thenComposeAsync(
+                isGranted -> isGranted ? requestWithPermit(write) : refusal(),
+                permit.isDone() ? Runnable::run : environment.runtime.answers());
+    }
+
+    private CompletableFuture<WriteResult> requestWithPermit(Write write) {
+        // A pause of the process may have used up the timeout. As a stage, so that any exception releases the permit.
+        return CompletableFuture.completedFuture(leftNanos())
+                .thenCompose(leftNanos -> leftNanos > 0 ? request(write, leftNanos) : refusal())
+                .whenComplete((result, failure) -> environment.writeWindow.release());
+    }
+
+    private CompletableFuture<WriteResult> refusal() {
+        return CompletableFuture.failedFuture(overloaded(WriteWindow.REFUSAL));
+    }
+
+    protected CompletableFuture<WriteResult> request(Write write, long leftNanos) {
+        return bytes.write(key, write, options, leftNanos);
+    }
+
+    /** Sends a write once, and ends with its result. */
+    public static Step<WriteResult> sendOnce(Operation<WriteResult> operation, Write write, long leftNanos) {
+        return operation.send(write, leftNanos, Step.Done::new, failure -> {
+            throw failure;
+        });
+    }
+
+    private static <T> CompletableFuture<T> attempt(Supplier<CompletableFuture<T>> request) {
+        try {
+            return request.get();
+        } catch (DynamoException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    @Override
+    public final String toString() {
+        return verb + " " + store + (key.isEmpty() ? "" : "/" + key);
+    }
+}

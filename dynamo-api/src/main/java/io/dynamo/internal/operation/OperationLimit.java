@@ -1,0 +1,91 @@
+package io.dynamo.internal.operation;
+
+import io.dynamo.internal.runtime.StackReserve;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Limits the operations in flight on a node or client, and with them all the work that they queue.
+ *
+ * <p>Thread-safe.
+ */
+public final class OperationLimit {
+
+    /** How long a rejected caller should wait before it retries. */
+    public static final Duration RETRY_AFTER = Duration.ofMillis(100);
+
+    private final int operationsMax;
+    private final String setting;
+    private final Runnable shed;
+    private final AtomicInteger inFlight = new AtomicInteger();
+    private final StackReserve stack = new StackReserve();
+
+    /**
+     * Creates a limit with no operation in flight.
+     *
+     * @param setting the name of the setting that holds this number
+     * @param shed called for each rejected operation
+     */
+    public OperationLimit(int operationsMax, String setting, Runnable shed) {
+        this.setting = setting;
+        this.operationsMax = operationsMax;
+        this.shed = shed;
+    }
+
+    /** Returns the stack reserve. Callers need it because their threads run the node's tasks. */
+    public StackReserve stack() {
+        return stack;
+    }
+
+    /**
+     * Starts an operation if there is room; {@link #leave} must follow.
+     *
+     * @return false if the operation is rejected
+     */
+    public boolean enter() {
+        int now = inFlight.get();
+        // Do not increment and undo: that would reject others while there is room.
+        while (now < operationsMax) {
+            if (inFlight.compareAndSet(now, now + 1)) {
+                return true;
+            }
+            now = inFlight.get();
+        }
+        shed.run();
+        return false;
+    }
+
+    /** Counts an operation that was rejected before it reached this limit. */
+    public void countShed() {
+        shed.run();
+    }
+
+    /** Ends an operation. */
+    public void leave() {
+        inFlight.decrementAndGet();
+    }
+
+    /**
+     * Counts work that continues after its caller has given up, even above the limit. Otherwise a caller that retries
+     * again and again could pile it up.
+     */
+    public void keepUntil(CompletionStage<?> work) {
+        inFlight.incrementAndGet();
+        var unused = work.whenComplete((done, failure) -> leave());
+    }
+
+    /** Returns the number of operations in flight. */
+    public int inFlight() {
+        return inFlight.get();
+    }
+
+    boolean isOverHalfFull() {
+        return inFlight.get() > operationsMax / 2;
+    }
+
+    /** Returns the reason for a rejection. */
+    public String refusal() {
+        return operationsMax + " operations are already in flight (" + setting + "): retry later";
+    }
+}

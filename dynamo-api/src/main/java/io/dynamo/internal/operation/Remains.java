@@ -1,0 +1,62 @@
+package io.dynamo.internal.operation;
+
+import io.dynamo.api.ReadResult;
+import io.dynamo.api.document.Document;
+import io.dynamo.spi.ByteStore.Sibling;
+import io.dynamo.spi.ByteStore.Siblings;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Merges the remains of deleted documents. Remains are the cleared document that a tombstone carries. Merged into a
+ * concurrent update, they remove everything that the delete has seen (ADR 0045).
+ */
+public final class Remains {
+    private Remains() {}
+
+    /**
+     * Returns copies of a read's values without the deleted content. If there are remains, all documents become one:
+     * applying the remains to each sibling would multiply their size. Other values stay as they are.
+     */
+    public static List<byte[]> applyTo(Siblings read) {
+        List<byte[]> values = new ArrayList<>(read.values().size());
+        read.values().forEach(sibling -> values.add(sibling.value()));
+        if (!read.remains().isEmpty() && values.removeIf(Remains::isDocument)) {
+            values.add(Document.CODEC.encode(seenBy(read).orElseThrow()));
+        }
+        return values;
+    }
+
+    /** Returns the remains and the values of a read as they are stored. As siblings, they merge into the same document. */
+    public static Stream<byte[]> asSiblings(ReadResult<byte[]> result) {
+        return result instanceof TypedReadResult<?> typed
+                ? Stream.concat(typed.read.remains().stream().filter(Remains::isDocument), values(typed.read))
+                : result.siblings().stream();
+    }
+
+    /** Merges the documents that a read has seen, live or deleted. Decodes one at a time. */
+    public static Optional<Document> seenBy(Siblings read) {
+        return Stream.concat(values(read), read.remains().stream())
+                .flatMap(value -> decode(value).stream())
+                .reduce(Document.RECONCILER::merge);
+    }
+
+    private static Stream<byte[]> values(Siblings read) {
+        return read.values().stream().map(Sibling::value);
+    }
+
+    private static boolean isDocument(byte[] value) {
+        return decode(value).isPresent();
+    }
+
+    public static Optional<Document> decode(byte[] value) {
+        try {
+            return Optional.of(value).filter(Document::isEncoded).map(Document.CODEC::decode);
+        } catch (IllegalArgumentException e) {
+            // An arbitrary value may start with a document's magic bytes. It must still be readable and deletable.
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package io.dynamo.internal.operation;
+
+import io.dynamo.api.Codec;
+import io.dynamo.api.Option;
+import io.dynamo.api.ReadResult;
+import io.dynamo.api.Reconciler;
+import io.dynamo.api.RequestOptions;
+import io.dynamo.api.RequestOptions.Verb;
+import io.dynamo.spi.ByteStore;
+import io.dynamo.spi.ByteStore.Siblings;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A store's bytes, and how its values are encoded and merged. Thread-safe.
+ *
+ * @param heap null unless this is the view of one remote call
+ */
+public record StoreHandle<V>(
+        Environment environment,
+        ByteStore bytes,
+        String name,
+        Codec<V> codec,
+        Reconciler<V> reconciler,
+        @Nullable HeapReservation heap) {
+
+    public StoreHandle<V> with(Codec<V> other, @Nullable HeapReservation reservation) {
+        return new StoreHandle<>(environment, bytes, name, other, reconciler, reservation);
+    }
+
+    public Siblings covered(Siblings read) {
+        return heap == null ? read : heap.cover(read);
+    }
+
+    public byte[] covered(byte[] value) {
+        if (heap != null) {
+            heap.cover(value.length);
+        }
+        return value;
+    }
+
+    public <R> Operation<R> operation(Verb verb, String key, Option... options) {
+        return new Operation<>(environment, bytes, name, verb, key, RequestOptions.of(verb, options));
+    }
+
+    public Call<ReadResult<V>> read(String key, Option... options) {
+        Operation<ReadResult<V>> get = operation(Verb.GET, key, options);
+        return new Call<>(
+                get,
+                () -> Step.await(
+                        bytes.get(key, get.options, get.timeoutNanos),
+                        read -> new Step.Done<>(new TypedReadResult<>(this, key, read).checked())));
+    }
+
+    public byte[] encode(V value) {
+        return Objects.requireNonNull(codec.encode(value), "a codec must not return null");
+    }
+}

@@ -1,0 +1,132 @@
+package io.dynamo.internal.operation;
+
+import io.dynamo.api.Codec;
+import io.dynamo.api.ConflictException;
+import io.dynamo.api.Context;
+import io.dynamo.api.Expiry;
+import io.dynamo.api.ReadResult;
+import io.dynamo.api.Reconciler;
+import io.dynamo.api.Trace;
+import io.dynamo.api.ValueException;
+import io.dynamo.spi.ByteStore.Siblings;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Holds the decoded values of a read, and merges siblings on demand (Dynamo §4.4). */
+public final class TypedReadResult<V> implements ReadResult<V> {
+    public final StoreHandle<V> store;
+    private final String key;
+    public final Siblings read;
+    private volatile @Nullable List<V> decoded;
+
+    public TypedReadResult(StoreHandle<V> store, String key, Siblings read) {
+        this.store = store;
+        this.key = key;
+        this.read = store.covered(read);
+    }
+
+    /** Decodes the values now, so that the operation fails if one cannot be read. */
+    public TypedReadResult<V> checked() {
+        var unused = siblings();
+        return this;
+    }
+
+    @SuppressWarnings("unchecked") // V is byte[] with that codec
+    private V decode(byte[] value) {
+        if (store.codec() == Codec.bytes()) {
+            // The codec would only copy this copy.
+            return (V) value;
+        }
+        try {
+            return Objects.requireNonNull(store.codec().decode(value), "a codec must not return null");
+        } catch (Throwable e) {
+            throw failed("the codec of store " + store.name() + " cannot read the value of", e);
+        }
+    }
+
+    /** Reports whatever the application's code throws: other languages throw checked exceptions without declaring them. */
+    private ValueException failed(String what, Throwable cause) {
+        return new ValueException(what + " key " + key, cause, context(), Remains.applyTo(read));
+    }
+
+    @Override
+    public Optional<V> value() {
+        List<V> values = siblings();
+        if (values.size() <= 1) {
+            return values.isEmpty() ? Optional.empty() : Optional.of(values.get(0));
+        }
+        if (store.reconciler() == Reconciler.<V>siblings()) {
+            throw new ConflictException(
+                    store.name() + "/" + key + " has " + values.size()
+                            + " concurrent values: choose from siblings() and put the result",
+                    values);
+        }
+        V merged = values.get(0);
+        for (V value : values.subList(1, values.size())) {
+            try {
+                merged = Objects.requireNonNull(
+                        store.reconciler().merge(merged, value), "a reconciler must not return null");
+            } catch (Throwable e) {
+                throw failed("the reconciler of store " + store.name() + " failed on", e);
+            }
+        }
+        return Optional.of(merged);
+    }
+
+    /** Returns when the key expires; null if there is no value. */
+    @Nullable
+    public Expiry expiry() {
+        return read.values().isEmpty()
+                ? null
+                : new Expiry(0, read.values().get(0).expiresAtMillis());
+    }
+
+    @Override
+    public Optional<Instant> expiresAt() {
+        return Optional.ofNullable(expiry())
+                .filter(end -> !end.equals(Expiry.NEVER))
+                .map(end -> Instant.ofEpochMilli(end.atMillis()));
+    }
+
+    @Override
+    public List<V> siblings() {
+        List<V> values = decoded;
+        if (values == null) {
+            List<V> all = new ArrayList<>(read.values().size());
+            Remains.applyTo(read).forEach(value -> all.add(decode(value)));
+            values = Collections.unmodifiableList(all);
+            decoded = values;
+        }
+        return values;
+    }
+
+    @Override
+    public Context context() {
+        return DocumentContext.of(read);
+    }
+
+    @Override
+    public List<String> answered() {
+        return Collections.unmodifiableList(read.answered());
+    }
+
+    @Override
+    public boolean sessionExpired() {
+        return read.sessionExpired();
+    }
+
+    @Override
+    public Trace trace() {
+        return read.trace();
+    }
+
+    @Override
+    public String toString() {
+        return store.name() + "/" + key + "=" + siblings();
+    }
+}

@@ -1,0 +1,220 @@
+package io.dynamo.internal.runtime;
+
+import io.dynamo.spi.NodeRuntime;
+import java.nio.ByteBuffer;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+
+/**
+ * Provides the threads, clocks and randomness of the JVM to a node or client. One thread runs timers, one runs the
+ * lanes' leftover tasks, up to two work outside lanes. {@link CallbackThreads} run the application's callbacks. All are
+ * daemons.
+ */
+public final class SystemRuntime implements NodeRuntime, AutoCloseable {
+
+    private static final int ANSWER_THREADS = 2;
+    private static final int IDLE_SECONDS = 10;
+    private static final int LAST_IDLE_MILLIS = 1;
+    private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
+    private final String name;
+    private final ScheduledThreadPoolExecutor timer;
+    private final ThreadPoolExecutor worker;
+    private final ThreadPoolExecutor answers;
+    private final CallbackThreads callbacks;
+    private final CallbackThreads listeners;
+    private volatile Consumer<Throwable> broken = failure ->
+            Thread.currentThread().getUncaughtExceptionHandler().uncaughtException(Thread.currentThread(), failure);
+
+    /**
+     * Creates a runtime; threads start when they are needed.
+     *
+     * @param name part of the threads' names, for example the node's id
+     */
+    public SystemRuntime(String name) {
+        this.name = name;
+        timer = new ScheduledThreadPoolExecutor(1, named("timer"), new ThreadPoolExecutor.DiscardPolicy());
+        timer.setRemoveOnCancelPolicy(true);
+        worker = new ThreadPoolExecutor(
+                1, 1, LAST_IDLE_MILLIS, TimeUnit.MILLISECONDS, new LinkedBlockingQueue<>(), named("worker"));
+        answers = new ThreadPoolExecutor(
+                ANSWER_THREADS,
+                ANSWER_THREADS,
+                IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                named("answer"));
+        answers.allowCoreThreadTimeOut(true);
+        callbacks = new CallbackThreads("dynamo-" + name + "-callback");
+        listeners = new CallbackThreads("dynamo-" + name + "-listener");
+    }
+
+    /**
+     * Sets the action for a task that throws.
+     *
+     * @param action stops the node, whose state may be inconsistent
+     */
+    public void onBroken(Consumer<Throwable> action) {
+        broken = action;
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        worker.execute(() -> runGuarded(task));
+    }
+
+    @Override
+    public Cancellable schedule(long delayNanos, Runnable task) {
+        if (timer.isShutdown()) {
+            return () -> {};
+        }
+        ScheduledFuture<?> future =
+                timer.schedule(() -> runGuarded(task), toTick(nanoTime(), delayNanos), TimeUnit.NANOSECONDS);
+        return () -> future.cancel(false);
+    }
+
+    /**
+     * Rounds a deadline up to the next millisecond, so that timers fire together. Waking the timer thread costs more
+     * than most timer tasks.
+     */
+    static long toTick(long nowNanos, long delayNanos) {
+        if (delayNanos <= 0 || delayNanos > Long.MAX_VALUE - TICK_NANOS) {
+            return delayNanos;
+        }
+        return delayNanos + Math.floorMod(-(nowNanos + delayNanos), TICK_NANOS);
+    }
+
+    @Override
+    public CompletableFuture<Void> delay(long delayNanos) {
+        return CompletableFuture.runAsync(
+                () -> {}, CompletableFuture.delayedExecutor(delayNanos, TimeUnit.NANOSECONDS, answers));
+    }
+
+    @Override
+    public long nanoTime() {
+        return System.nanoTime();
+    }
+
+    @Override
+    public long wallMicros() {
+        Instant now = Instant.now();
+        return now.getEpochSecond() * 1_000_000 + now.getNano() / 1_000;
+    }
+
+    @Override
+    public long wallMillis() {
+        return System.currentTimeMillis();
+    }
+
+    @Override
+    public RandomGenerator random(String label) {
+        return new BufferedSecureRandom();
+    }
+
+    @Override
+    public Executor callbacks() {
+        return callbacks;
+    }
+
+    @Override
+    public Executor listeners() {
+        return listeners;
+    }
+
+    @Override
+    public Executor answers() {
+        return answers;
+    }
+
+    @Override
+    public boolean isInterrupted() {
+        return Thread.currentThread().isInterrupted();
+    }
+
+    @Override
+    public <T> T await(CompletionStage<T> stage, long limitNanos) throws InterruptedException, TimeoutException {
+        if (Thread.currentThread() instanceof OwnThread own && own.runtime == this) {
+            throw new IllegalStateException("blocking call on " + own.getName()
+                    + ", a thread of the node, would deadlock: move it to a thread of the application");
+        }
+        try {
+            return stage.toCompletableFuture().get(limitNanos, TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw e;
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof RuntimeException failure) {
+                throw failure;
+            }
+            throw new CompletionException(e.getCause());
+        }
+    }
+
+    /**
+     * Cancels timers. Queued tasks and callbacks still run, as do any that they submit: a caller may wait for them.
+     * Threads end when nothing is left to do.
+     */
+    @Override
+    public void close() {
+        timer.shutdownNow();
+        worker.allowCoreThreadTimeOut(true);
+        answers.setKeepAliveTime(LAST_IDLE_MILLIS, TimeUnit.MILLISECONDS);
+        callbacks.close();
+        listeners.close();
+    }
+
+    private ThreadFactory named(String role) {
+        return task -> new OwnThread(this, task, "dynamo-" + name + "-" + role);
+    }
+
+    private void runGuarded(Runnable task) {
+        try {
+            task.run();
+        } catch (RuntimeException | Error e) {
+            // Tasks handle their own failures; an exception here is a bug, or the heap is full.
+            broken.accept(e);
+            throw e;
+        }
+    }
+
+    /** Secure random numbers, fetched in blocks: every read draws one, and a single draw takes a microsecond. */
+    private static final class BufferedSecureRandom implements RandomGenerator {
+        private static final int BLOCK = 64 * Long.BYTES;
+
+        private final SecureRandom source = new SecureRandom();
+        private final ByteBuffer block = ByteBuffer.allocate(BLOCK).limit(0);
+
+        @Override
+        public long nextLong() {
+            if (!block.hasRemaining()) {
+                source.nextBytes(block.array());
+                block.clear();
+            }
+            return block.getLong();
+        }
+    }
+
+    private static final class OwnThread extends Thread {
+        private final SystemRuntime runtime;
+
+        OwnThread(SystemRuntime runtime, Runnable task, String name) {
+            super(null, task, name, 0, false);
+            this.runtime = runtime;
+            setDaemon(true);
+        }
+    }
+}

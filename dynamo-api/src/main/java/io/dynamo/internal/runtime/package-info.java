@@ -1,0 +1,5 @@
+/** Provides the real clock and threads, which a simulation replaces. Depends on no other internal package. */
+@NullMarked
+package io.dynamo.internal.runtime;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,80 @@
+package io.dynamo.internal.store;
+
+import io.dynamo.api.Context;
+import io.dynamo.api.RequestOptions;
+import io.dynamo.api.RequestOptions.Verb;
+import io.dynamo.api.WriteResult;
+import io.dynamo.internal.operation.Environment;
+import io.dynamo.internal.operation.Failures;
+import io.dynamo.internal.operation.Operation;
+import io.dynamo.internal.operation.Step;
+import io.dynamo.spi.ByteStore;
+import io.dynamo.spi.ByteStore.CompleteRead;
+import io.dynamo.spi.ByteStore.Page;
+import io.dynamo.spi.ByteStore.Scanned;
+import io.dynamo.spi.ByteStore.Siblings;
+import io.dynamo.spi.ByteStore.Write;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/**
+ * Counts the requests of remote clients like the node's own operations, and completes them outside the node's threads.
+ */
+record ServedStore(Environment environment, ByteStore bytes, String name, Executor answers) implements ByteStore {
+
+    @Override
+    public long generation() {
+        return bytes.generation();
+    }
+
+    @Override
+    public long timeoutNanos(RequestOptions options, boolean isWrite) {
+        return bytes.timeoutNanos(options, isWrite);
+    }
+
+    @Override
+    public CompletableFuture<Siblings> get(String key, RequestOptions options, long leftNanos) {
+        return read(Verb.GET, key, options, () -> bytes.get(key, options, leftNanos));
+    }
+
+    @Override
+    public CompletableFuture<Context> awaitChange(String key, Context seen, long nanos) {
+        CompletableFuture<Context> wait = bytes.awaitChange(key, seen, nanos);
+        return Failures.cancelling(wait, wait.whenCompleteAsync((newer, failure) -> {}, answers));
+    }
+
+    @Override
+    public CompletableFuture<WriteResult> write(String key, Write write, RequestOptions options, long leftNanos) {
+        Verb verb = write.value() == null ? Verb.DELETE : Verb.PUT;
+        Operation<WriteResult> put = new Operation<>(environment, bytes, name, verb, key, options) {
+            @Override
+            protected boolean needsWindow() {
+                return false; // the transport has admitted it
+            }
+        };
+        return put.start(() -> Operation.sendOnce(put, write, leftNanos), answers);
+    }
+
+    @Override
+    public CompletableFuture<Page<String>> keys(byte[] page, RequestOptions options, long leftNanos) {
+        return read(Verb.KEYS, "", options, () -> bytes.keys(page, options, leftNanos));
+    }
+
+    @Override
+    public CompletableFuture<Page<Scanned>> scan(String prefix, byte[] page, RequestOptions options, long leftNanos) {
+        return read(Verb.SCAN, prefix, options, () -> bytes.scan(prefix, page, options, leftNanos));
+    }
+
+    private <T> CompletableFuture<T> read(
+            Verb verb, String key, RequestOptions options, Supplier<CompletableFuture<T>> request) {
+        Operation<T> read = new Operation<>(environment, bytes, name, verb, key, options);
+        return read.start(() -> Step.await(request.get(), Step.Done::new), answers);
+    }
+
+    @Override
+    public CompletableFuture<CompleteRead> getComplete(String key, long leftNanos) {
+        Operation<CompleteRead> get = new Operation<>(environment, bytes, name, Verb.GET, key, RequestOptions.NONE);
+        return get.start(() -> Step.await(bytes.getComplete(key, leftNanos), Step.Done::new), answers);
+    }
+}

@@ -1,0 +1,160 @@
+package io.dynamo.internal.store;
+
+import io.dynamo.api.AsyncStore;
+import io.dynamo.api.Codec;
+import io.dynamo.api.ReadResult;
+import io.dynamo.api.Reconciler;
+import io.dynamo.api.Store;
+import io.dynamo.api.WriteId;
+import io.dynamo.api.admin.StoreMode;
+import io.dynamo.api.document.Document;
+import io.dynamo.internal.operation.Environment;
+import io.dynamo.internal.operation.HeapReservation;
+import io.dynamo.internal.operation.OperationLimit;
+import io.dynamo.internal.operation.Remains;
+import io.dynamo.internal.operation.StoreHandle;
+import io.dynamo.internal.operation.TypedReadResult;
+import io.dynamo.internal.update.DocumentWriter;
+import io.dynamo.internal.update.FailedUpdates;
+import io.dynamo.internal.update.StoreWriter;
+import io.dynamo.internal.watch.Watches;
+import io.dynamo.spi.ByteStore;
+import io.dynamo.spi.NodeRuntime;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Opens the stores of one node or client, and holds the limits that they share. Thread-safe. */
+public final class Stores {
+    /** The codec that a restore uses for documents. The application may have the same store open with another codec. */
+    public static final Codec<Document> RESTORED_DOCUMENTS = Codec.of(Document.CODEC::encode, Document.CODEC::decode);
+
+    private static final Codec<Document> LENIENT_DOCUMENTS =
+            Codec.of(Document.CODEC::encode, bytes -> Remains.decode(bytes).orElse(Document.EMPTY));
+
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,64}");
+
+    final Watches watches;
+    private final Environment environment;
+    private final FailedUpdates failedUpdates = new FailedUpdates();
+    private final BiFunction<String, StoreMode, ByteStore> byName;
+    private final Map<String, TypedStore<?>> opened = new ConcurrentHashMap<>();
+    private final Map<String, TypedStore<Document>> served = new ConcurrentHashMap<>();
+
+    /**
+     * Creates the stores.
+     *
+     * @param clusterMillis the wall clock of the cluster, for write ids
+     * @param warn logs a warning, with an exception only if its stack trace is of interest
+     * @param byName opens a store as bytes; throws if it has another mode
+     */
+    public Stores(
+            NodeRuntime runtime,
+            OperationLimit limit,
+            LongSupplier clusterMillis,
+            BiConsumer<String, @Nullable Throwable> warn,
+            BiFunction<String, StoreMode, ByteStore> byName) {
+        this.environment = new Environment(runtime, limit, clusterMillis);
+        this.watches = new Watches(runtime, warn);
+        this.byName = byName;
+    }
+
+    /** See {@link io.dynamo.api.Dynamo#store}. */
+    @SuppressWarnings("unchecked") // the same codec object has the same type
+    public <V> Store<V> open(String name, Codec<V> codec, Reconciler<V> reconciler) {
+        checkName(Objects.requireNonNull(name, "name"));
+        Objects.requireNonNull(codec, "codec");
+        Objects.requireNonNull(reconciler, "reconciler");
+        StoreMode mode = reconciler == Reconciler.<V>lastWriteWins() ? StoreMode.LWW : StoreMode.SIBLINGS;
+        boolean isRaw = codec == Codec.bytes() && (mode == StoreMode.LWW || reconciler == Reconciler.<V>siblings());
+        String handle = isRaw ? name + "/" + mode : codec == RESTORED_DOCUMENTS ? name + "/restore" : name;
+        TypedStore<?> typed = opened.get(handle);
+        if (typed == null || typed.store.codec() != codec || typed.store.reconciler() != reconciler) {
+            // A client waits for a node here, so the map must not be locked.
+            ByteStore bytes = byName.apply(name, mode);
+            // A store that was dropped since may have another codec and reconciler.
+            typed = opened.compute(
+                    handle,
+                    (same, known) -> known != null && known.store.bytes().generation() >= bytes.generation()
+                            ? known
+                            : create(bytes, name, codec, reconciler));
+        }
+        if (typed.store.codec() != codec || typed.store.reconciler() != reconciler) {
+            throw new IllegalStateException("store " + name
+                    + " is open with another codec or reconciler; keep them in constants and pass the same objects");
+        }
+        return (Store<V>) typed;
+    }
+
+    private <V> TypedStore<V> create(ByteStore bytes, String name, Codec<V> codec, Reconciler<V> reconciler) {
+        StoreHandle<V> store = new StoreHandle<>(environment, bytes, name, codec, reconciler, null);
+        return new TypedStore<>(this, store, new StoreWriter<>(store, failedUpdates));
+    }
+
+    /** Wraps a store for remote clients; see {@link io.dynamo.spi.ClientService#store}. */
+    public ByteStore serve(String name, ByteStore bytes, Executor answers) {
+        return new ServedStore(environment, bytes, name, answers);
+    }
+
+    /** See {@link io.dynamo.spi.ClientService#documents}. */
+    public Store<Document> serveDocuments(String name, Supplier<ByteStore> bytes) {
+        checkName(name);
+        return served.computeIfAbsent(name, same -> create(bytes.get(), name, Document.CODEC, Document.RECONCILER));
+    }
+
+    /** Returns the number of open watches that have a problem. */
+    public int failingWatches() {
+        return watches.failing();
+    }
+
+    /** Notes that the node or client is closed, so that updates stop repeating their writes and watches end. */
+    public void close() {
+        environment.close();
+    }
+
+    /** Asks a node for the generation of a store, which each drop raises; 0 if none answers. Defines no store. */
+    public static long generation(Store<?> store) {
+        return store instanceof TypedStore<?> typed
+                ? typed.stores
+                        .byName
+                        .apply(typed.store.name(), StoreMode.UNDECIDED)
+                        .generation()
+                : 0;
+    }
+
+    /** Returns a view of a store that reads any other bytes as an empty document, so that an update replaces them. */
+    public static Store<Document> lenient(Store<Document> store) {
+        return store instanceof TypedStore<Document> typed ? typed.with(LENIENT_DOCUMENTS, typed.store.heap()) : store;
+    }
+
+    /** Returns a view of a node's store whose operations use a reservation. */
+    public static AsyncStore<Document> reserving(HeapReservation heap, Store<Document> store) {
+        TypedStore<Document> typed = (TypedStore<Document>) store;
+        return typed.with(typed.store.codec(), heap).async();
+    }
+
+    /** Returns whether a document is settled or stamped later than the cluster time that a read reported. */
+    public static boolean isAhead(Document document, ReadResult<?> read) {
+        return read instanceof TypedReadResult<?> typed && DocumentWriter.isAhead(document, typed);
+    }
+
+    /** Throws if a store cannot have this name. */
+    public static void checkName(String name) {
+        if (!NAME.matcher(Objects.requireNonNull(name, "store")).matches()) {
+            throw new IllegalArgumentException(
+                    "store '" + name + "'; a name has 1 to 64 letters, digits, dashes or underscores");
+        }
+    }
+
+    /** Returns an id that cannot be guessed from others. */
+    public WriteId newWriteId() {
+        return environment.newWriteId();
+    }
+}

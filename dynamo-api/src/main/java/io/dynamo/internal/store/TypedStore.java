@@ -1,0 +1,231 @@
+package io.dynamo.internal.store;
+
+import io.dynamo.api.AsyncStore;
+import io.dynamo.api.BulkReadResult;
+import io.dynamo.api.BulkWriteResult;
+import io.dynamo.api.Codec;
+import io.dynamo.api.Context;
+import io.dynamo.api.Entry;
+import io.dynamo.api.Option;
+import io.dynamo.api.ReadResult;
+import io.dynamo.api.Store;
+import io.dynamo.api.Watch;
+import io.dynamo.api.WriteResult;
+import io.dynamo.internal.bulk.BulkCall;
+import io.dynamo.internal.bulk.Pages;
+import io.dynamo.internal.operation.Call;
+import io.dynamo.internal.operation.Failures;
+import io.dynamo.internal.operation.HeapReservation;
+import io.dynamo.internal.operation.Operation;
+import io.dynamo.internal.operation.StoreHandle;
+import io.dynamo.internal.operation.TypedReadResult;
+import io.dynamo.internal.update.StoreWriter;
+import io.dynamo.internal.watch.KeyWatch;
+import io.dynamo.spi.ByteStore;
+import io.dynamo.spi.ByteStore.Scanned;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Implements {@link Store} and its asynchronous view on a {@link ByteStore}. Thread-safe. */
+final class TypedStore<V> implements Store<V> {
+
+    final Stores stores;
+    final StoreHandle<V> store;
+    private final StoreWriter<V> writer;
+    private final AsyncStore<V> async = new Async();
+
+    TypedStore(Stores stores, StoreHandle<V> store, StoreWriter<V> writer) {
+        this.stores = stores;
+        this.store = store;
+        this.writer = writer;
+    }
+
+    /** Returns a view, whose updates are ordered with those of this store. */
+    TypedStore<V> with(Codec<V> codec, @Nullable HeapReservation heap) {
+        StoreHandle<V> view = store.with(codec, heap);
+        return new TypedStore<>(stores, view, writer.of(view));
+    }
+
+    @Override
+    public ReadResult<V> get(String key, Option... options) {
+        return store.read(required(key, options), options).block();
+    }
+
+    @Override
+    public WriteResult put(String key, V value, Option... options) {
+        return writer.replace(required(key, options), Objects.requireNonNull(value, "value"), options)
+                .block();
+    }
+
+    @Override
+    public WriteResult put(String key, V value, Context context, Option... options) {
+        return writer.write(required(key, context, options), Objects.requireNonNull(value, "value"), context, options)
+                .block();
+    }
+
+    @Override
+    public WriteResult delete(String key, Option... options) {
+        return writer.replace(required(key, options), null, options).block();
+    }
+
+    @Override
+    public WriteResult delete(String key, Context context, Option... options) {
+        return writer.write(required(key, context, options), null, context, options)
+                .block();
+    }
+
+    @Override
+    public Optional<V> update(String key, UnaryOperator<Optional<V>> change, Option... options) {
+        return writer.change(required(key, options), Objects.requireNonNull(change, "change"), options)
+                .block();
+    }
+
+    @Override
+    public Stream<String> keys(Option... options) {
+        required("", options);
+        return Pages.ofKeys(store, options).stream();
+    }
+
+    @Override
+    public Stream<Entry<V>> scan(String prefix, Option... options) {
+        required(Objects.requireNonNull(prefix, "prefix"), options);
+        return Pages.ofScan(store, prefix, options).stream().map(this::entry);
+    }
+
+    @Override
+    public BulkReadResult<V> getAll(Collection<String> keys, Option... options) {
+        return BulkCall.getAll(store, async, required(keys, options), options).block();
+    }
+
+    @Override
+    public BulkWriteResult putAll(Stream<? extends Map.Entry<String, ? extends V>> entries, Option... options) {
+        required("", options);
+        return BulkCall.putAll(store, async, Objects.requireNonNull(entries, "entries"), options)
+                .block();
+    }
+
+    @Override
+    public Watch watch(String key, Consumer<ReadResult<V>> listener, Option... options) {
+        KeyWatch.Listener<V, ?> typed = listener instanceof KeyWatch.Listener<V, ?> converting
+                ? converting
+                : new KeyWatch.Listener<V, ReadResult<V>>(read -> read, Objects.requireNonNull(listener, "listener"));
+        return new KeyWatch<>(stores.watches, store, required(key, options), typed).start(options);
+    }
+
+    @Override
+    public AsyncStore<V> async() {
+        return async;
+    }
+
+    private static <T, E> Call<List<E>> list(Pages<T> pages, int limit, Function<T, E> convert) {
+        if (limit < 1) {
+            throw new IllegalArgumentException("limit = " + limit + "; allowed: at least 1");
+        }
+        Operation<List<E>> list = pages.operation();
+        return new Call<>(list, () -> pages.collect(list, limit, convert));
+    }
+
+    private Entry<V> entry(Scanned found) {
+        return new Entry<>(found.key(), new TypedReadResult<>(store, found.key(), found.read()));
+    }
+
+    private static List<String> required(Collection<String> keys, Option... options) {
+        required("", options);
+        return Objects.requireNonNull(keys, "keys").stream()
+                .map(key -> Objects.requireNonNull(key, "keys"))
+                .toList();
+    }
+
+    private static String required(String key, Context context, Option... options) {
+        Objects.requireNonNull(context, "context");
+        return required(key, options);
+    }
+
+    private static String required(String key, Option... options) {
+        for (Option option : Objects.requireNonNull(options, "options")) {
+            Objects.requireNonNull(option, "options");
+        }
+        return Objects.requireNonNull(key, "key");
+    }
+
+    private final class Async implements AsyncStore<V> {
+        @Override
+        public CompletionStage<ReadResult<V>> get(String key, Option... options) {
+            required(key, options);
+            return start(() -> store.read(key, options));
+        }
+
+        @Override
+        public CompletionStage<WriteResult> put(String key, V value, Option... options) {
+            required(key, options);
+            Objects.requireNonNull(value, "value");
+            return start(() -> writer.replace(key, value, options));
+        }
+
+        @Override
+        public CompletionStage<WriteResult> put(String key, V value, Context context, Option... options) {
+            required(key, context, options);
+            Objects.requireNonNull(value, "value");
+            return start(() -> writer.write(key, value, context, options));
+        }
+
+        @Override
+        public CompletionStage<WriteResult> delete(String key, Option... options) {
+            required(key, options);
+            return start(() -> writer.replace(key, null, options));
+        }
+
+        @Override
+        public CompletionStage<WriteResult> delete(String key, Context context, Option... options) {
+            required(key, context, options);
+            return start(() -> writer.write(key, null, context, options));
+        }
+
+        @Override
+        public CompletionStage<Optional<V>> update(String key, UnaryOperator<Optional<V>> change, Option... options) {
+            required(key, options);
+            Objects.requireNonNull(change, "change");
+            return start(() -> writer.change(key, change, options));
+        }
+
+        @Override
+        public CompletionStage<List<String>> keys(Option... options) {
+            required("", options);
+            return start(() -> list(Pages.ofKeys(store, options), Integer.MAX_VALUE, key -> key));
+        }
+
+        @Override
+        public CompletionStage<List<Entry<V>>> scan(String prefix, int limit, Option... options) {
+            required(Objects.requireNonNull(prefix, "prefix"), options);
+            return start(() -> list(Pages.ofScan(store, prefix, options), limit, TypedStore.this::entry));
+        }
+
+        @Override
+        public CompletionStage<BulkReadResult<V>> getAll(Collection<String> keys, Option... options) {
+            List<String> given = required(keys, options);
+            return BulkCall.start(() -> BulkCall.getAll(store, async, given, options));
+        }
+
+        @Override
+        public CompletionStage<BulkWriteResult> putAll(
+                Stream<? extends Map.Entry<String, ? extends V>> entries, Option... options) {
+            required("", options);
+            Objects.requireNonNull(entries, "entries");
+            return BulkCall.start(() -> BulkCall.putAll(store, async, entries, options));
+        }
+
+        private <R> CompletionStage<R> start(Supplier<Call<R>> prepare) {
+            return Failures.attempt(() -> prepare.get().start());
+        }
+    }
+}

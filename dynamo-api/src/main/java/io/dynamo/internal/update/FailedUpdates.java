@@ -1,0 +1,47 @@
+package io.dynamo.internal.update;
+
+import io.dynamo.api.WriteId;
+import io.dynamo.spi.ByteStore.Write;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Remembers the writes of the last failed updates of a node or client, so that they can be retried. Thread-safe. */
+public final class FailedUpdates {
+    private static final long BYTES_MAX = 8 << 20;
+    private static final long ENTRY_BYTES = 512;
+
+    private final Map<WriteId, Failed> byId = new LinkedHashMap<>();
+    private long bytes;
+
+    /**
+     * A failed update.
+     *
+     * @param write null if it was certainly not applied
+     * @param result the update's own value; a shared write also has the changes of later updates
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Failed(String store, String key, @Nullable Write write, byte @Nullable [] result) {
+        long bytes() {
+            long written = write == null || write.value() == null || write.value() == result ? 0 : write.value().length;
+            return ENTRY_BYTES + key.length() + written + (result == null ? 0 : result.length);
+        }
+    }
+
+    synchronized void add(WriteId id, String store, String key, @Nullable Write write, byte @Nullable [] result) {
+        Failed failed = new Failed(store, key, write, write == null ? null : result);
+        Failed before = byId.put(id, failed);
+        bytes += failed.bytes() - (before == null ? 0 : before.bytes());
+        for (Iterator<Failed> oldest = byId.values().iterator();
+                bytes > BYTES_MAX && byId.size() > 1;
+                oldest.remove()) {
+            bytes -= oldest.next().bytes();
+        }
+    }
+
+    synchronized @Nullable Failed find(WriteId id, String store, String key) {
+        Failed failed = byId.get(id);
+        return failed != null && failed.store().equals(store) && failed.key().equals(key) ? failed : null;
+    }
+}

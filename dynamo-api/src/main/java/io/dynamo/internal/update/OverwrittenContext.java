@@ -1,0 +1,52 @@
+package io.dynamo.internal.update;
+
+import io.dynamo.api.Context;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/**
+ * The context that a coalesced put returns when a later put has overwritten it (ADR 0061). As a session token it demands
+ * the later put. In a write it covers only what that put has replaced, because its caller has not seen the later value.
+ */
+public final class OverwrittenContext extends Context {
+    // Every other token begins with its format, which is at least 1.
+    private static final byte MARK = 0;
+    private static final int HEADER_BYTES = 1 + Character.BYTES;
+
+    private final Context replaced;
+    private final Context written;
+
+    OverwrittenContext(Context replaced, Context written) {
+        this.replaced = replaced;
+        this.written = written;
+    }
+
+    /** The token is the mark, the length of the first part, and both parts. */
+    @Override
+    protected byte[] encoded() {
+        byte[] first = replaced.toBytes();
+        byte[] second = written.toBytes();
+        return ByteBuffer.allocate(HEADER_BYTES + first.length + second.length)
+                .put(MARK)
+                .putChar((char) first.length)
+                .put(first)
+                .put(second)
+                .array();
+    }
+
+    /** Returns the part of such a context that applies to a write or to a read. Returns any other context unchanged. */
+    public static Context unwrap(Context context, boolean isWrite) {
+        byte[] token = context.toBytes();
+        if (token.length <= HEADER_BYTES || token[0] != MARK) {
+            return context;
+        }
+        int middle = HEADER_BYTES + ByteBuffer.wrap(token).getChar(1);
+        if (middle >= token.length) {
+            return context;
+        }
+        return Context.ofBytes(
+                isWrite
+                        ? Arrays.copyOfRange(token, HEADER_BYTES, middle)
+                        : Arrays.copyOfRange(token, middle, token.length));
+    }
+}

@@ -1,0 +1,64 @@
+package io.dynamo.internal.update;
+
+import io.dynamo.api.document.Document;
+import io.dynamo.internal.operation.Step;
+import io.dynamo.spi.ByteStore.CompleteRead;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+
+/** Drops old writers from a document before an update changes it (ADR 0045). */
+record Settler<V>(StoreWriter<V> writer, QueuedOperation<?> update) {
+    /** The least timeout of a complete read that no update waits for. A local update may have a much shorter one. */
+    private static final long UNAWAITED_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** Continues unsettled if the read from all members fails. If it is slow, a later update uses its result. */
+    <R> Step<R> settle(Snapshot<V> current, Function<Snapshot<V>, Step<R>> then) {
+        DocumentWriter documents = writer.documents;
+        Document history = current.history().orElse(null);
+        if (history == null
+                || !documents.shouldSettle(history, current.siblings().floorMillis())) {
+            return then.apply(current);
+        }
+        UnaryOperator<Document> prepared = documents.takeSettling(update.key);
+        if (prepared != null) {
+            return then.apply(current.map(prepared));
+        }
+        // A heap reservation ends with its call, so it would not cover a read that arrives later.
+        if (documents.shouldAwaitRead(history)
+                || (writer.store.heap() != null && writer.store.heap().isHeld())) {
+            return new Step.Await<>(readAll(0), all -> then.apply(settled(all)), failure -> then.apply(current));
+        }
+        documents.settleLater(
+                update.key,
+                readAll(UNAWAITED_NANOS)
+                        .thenApplyAsync(
+                                this::prepare,
+                                writer.store.environment().runtime.callbacks()));
+        return then.apply(current);
+    }
+
+    private CompletableFuture<CompleteRead> readAll(long minNanos) {
+        long startNanos = writer.store.environment().runtime.nanoTime();
+        // Across regions it takes two round trips, and the write one. Among near members a long wait means a stall.
+        int eighths = writer.documents.wasLastReadFast() ? 2 : 5;
+        return writer.store
+                .bytes()
+                .getComplete(update.key, Math.max(update.timeForRequest() / 8 * eighths, minNanos))
+                .whenComplete((all, failure) ->
+                        writer.documents.readUpTo(failure == null ? all.beforeMillis() : 0, startNanos));
+    }
+
+    private Snapshot<V> settled(CompleteRead all) {
+        return Snapshot.of(writer.store, update.key, all.siblings())
+                .map(document -> document.settle(all.beforeMillis()));
+    }
+
+    private UnaryOperator<Document> prepare(CompleteRead all) {
+        return Snapshot.of(writer.store, update.key, all.siblings())
+                .history()
+                .map(document -> document.settleLater(all.beforeMillis()))
+                .orElse(UnaryOperator.identity());
+    }
+}
