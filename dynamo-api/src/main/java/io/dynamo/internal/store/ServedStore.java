@@ -74,7 +74,6 @@ record ServedStore(Environment environment, ByteStore bytes, String name, Execut
 
     @Override
     public CompletableFuture<CompleteRead> getComplete(String key, long leftNanos) {
-        Operation<CompleteRead> get = new Operation<>(environment, bytes, name, Verb.GET, key, RequestOptions.NONE);
-        return get.start(() -> Step.await(bytes.getComplete(key, leftNanos), Step.Done::new), answers);
+        return read(Verb.GET, key, RequestOptions.NONE, () -> bytes.getComplete(key, leftNanos));
     }
 }

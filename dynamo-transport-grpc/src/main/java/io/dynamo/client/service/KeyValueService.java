@@ -19,7 +19,6 @@ import io.dynamo.client.proto.OpenResponse;
 import io.dynamo.client.proto.PutRequest;
 import io.dynamo.client.proto.ScanRequest;
 import io.dynamo.client.proto.ScanResponse;
-import io.dynamo.client.proto.Seen;
 import io.dynamo.client.proto.WaitRequest;
 import io.dynamo.client.proto.WaitResponse;
 import io.dynamo.client.proto.WriteName;
@@ -34,7 +33,6 @@ import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Implements the gRPC service {@code dynamo.v1.KeyValue}: reads and writes for remote clients. Thread: called on event
@@ -120,64 +118,44 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
 
     @Override
     public void put(PutRequest request, StreamObserver<WriteResponse> answer) {
-        write(
-                request,
-                request.getOptions(),
-                request.getName(),
-                answer,
-                (call, name) -> write(
-                        call,
-                        services.store(request.getCluster(), request.getStore(), request.getMode()),
-                        request.getKey(),
-                        new Content(request.getValue().toByteArray(), null),
-                        request.getSeen(),
-                        request.getOptions(),
-                        name));
+        write(request, request.getOptions(), request.getName(), answer, (call, name) -> {
+            ByteStore store = services.store(request.getCluster(), request.getStore(), request.getMode());
+            RequestOptions options = OptionMapper.options(Verb.PUT, request.getOptions(), name);
+            Write put = new Write(
+                    request.getValue().toByteArray(),
+                    ApiMapper.context(request.getSeen()),
+                    options.expiry(),
+                    name.id(),
+                    attempt(request.getName(), name),
+                    request.getOptions().getSinceMillis(),
+                    null);
+            return store.write(request.getKey(), put, options, call.leftNanos(store.timeoutNanos(options, true)));
+        });
     }
 
     @Override
     public void delete(DeleteRequest request, StreamObserver<WriteResponse> answer) {
-        write(
-                request,
-                request.getOptions(),
-                request.getName(),
-                answer,
-                (call, name) -> write(
-                        call,
-                        services.store(request.getCluster(), request.getStore(), request.getMode()),
-                        request.getKey(),
-                        new Content(null, ApiMapper.remains(request.getRemains())),
-                        request.getSeen(),
-                        request.getOptions(),
-                        name));
+        write(request, request.getOptions(), request.getName(), answer, (call, name) -> {
+            ByteStore store = services.store(request.getCluster(), request.getStore(), request.getMode());
+            RequestOptions options = OptionMapper.options(Verb.DELETE, request.getOptions(), name);
+            Write delete = new Write(
+                    null,
+                    ApiMapper.context(request.getSeen()),
+                    options.expiry(),
+                    name.id(),
+                    attempt(request.getName(), name),
+                    request.getOptions().getSinceMillis(),
+                    ApiMapper.remains(request.getRemains()));
+            return store.write(request.getKey(), delete, options, call.leftNanos(store.timeoutNanos(options, true)));
+        });
     }
 
-    /** {@code isGiven} is false if the node has created the id, so that the client does not know it yet (ADR 0004). */
-    record Name(RequestOptions.Id option, boolean isGiven) {
-        Attempt attempt() {
-            if (!isGiven) {
-                return Attempt.ANONYMOUS;
-            }
-            return option.repeated() ? Attempt.RETRY_ELSEWHERE : Attempt.FIRST;
+    /** A write is anonymous if the node has created its id, which the client does not know yet (ADR 0004). */
+    private static Attempt attempt(WriteName given, RequestOptions.Id name) {
+        if (!given.hasId()) {
+            return Attempt.ANONYMOUS;
         }
-    }
-
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Content(byte @Nullable [] value, byte @Nullable [] remains) {}
-
-    static CompletionStage<WriteResult> write(
-            AdmittedCall call, ByteStore store, String key, Content content, Seen seen, WriteOptions given, Name name) {
-        RequestOptions options =
-                OptionMapper.options(content.value == null ? Verb.DELETE : Verb.PUT, given, name.option);
-        Write write = new Write(
-                content.value,
-                ApiMapper.context(seen),
-                options.expiry(),
-                name.option.id(),
-                name.attempt(),
-                given.getSinceMillis(),
-                content.remains);
-        return store.write(key, write, options, call.leftNanos(store.timeoutNanos(options, true)));
+        return name.repeated() ? Attempt.RETRY_ELSEWHERE : Attempt.FIRST;
     }
 
     private void write(
@@ -185,7 +163,7 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
             WriteOptions options,
             WriteName given,
             StreamObserver<WriteResponse> answer,
-            BiFunction<AdmittedCall, Name, CompletionStage<WriteResult>> work) {
+            BiFunction<AdmittedCall, RequestOptions.Id, CompletionStage<WriteResult>> work) {
         RequestOptions.Id name;
         try {
             name = ApiMapper.named(given, services::newWriteId);
@@ -197,14 +175,13 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
         admission.offer(new AdmittedCall(admission, services.loop(), request, options.getTimeoutMillis(), answer) {
             @Override
             CompletionStage<?> serve() {
-                return Failures.attempt(() -> work.apply(this, new Name(name, given.hasId())))
-                        .whenComplete((result, failure) -> {
-                            if (failure == null) {
-                                answer(answer, name, result);
-                            } else {
-                                answer.onError(ErrorMapper.ofWrite(failure, name, false));
-                            }
-                        });
+                return Failures.attempt(() -> work.apply(this, name)).whenComplete((result, failure) -> {
+                    if (failure == null) {
+                        answer(answer, name, result);
+                    } else {
+                        answer.onError(ErrorMapper.ofWrite(failure, name, false));
+                    }
+                });
             }
 
             @Override
