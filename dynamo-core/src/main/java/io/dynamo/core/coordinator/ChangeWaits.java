@@ -69,10 +69,17 @@ public final class ChangeWaits {
     }
 
     /**
-     * Waits at the nearest owner. Ends early if that owner goes down or returns, or if the placement changes. If it is
-     * another node and stays silent, also waits at the next owner: the first may be partitioned from the writers.
+     * Waits at the nearest owner. Ends early if that owner goes down or returns, or if the placement changes. If it stays
+     * silent, also waits at the next owner: the first may be partitioned from the writers.
+     *
+     * @param isForClient whether a remote client waits; if this node is an owner, the client asks the next one itself
      */
-    public void await(StoredKey key, CausalContext seen, long nanos, CompletableFuture<CausalContext> result) {
+    public void await(
+            StoredKey key,
+            CausalContext seen,
+            long nanos,
+            boolean isForClient,
+            CompletableFuture<CausalContext> result) {
         if (count.get() >= WAITS_MAX) {
             result.completeExceptionally(new OverloadedException(
                     "long poll for " + key + ": this node already has " + WAITS_MAX + " long polls open: retry later",
@@ -82,7 +89,7 @@ public final class ChangeWaits {
         PreferenceList list = PreferenceList.of(services.routing(), key.store(), key.partition());
         Peer first = nearestOwner(list, peer -> true).orElse(services.self());
         awaitAt(first, key, seen, nanos, result);
-        if (!first.isSelf() && nanos > HEDGE_NANOS) {
+        if (!(isForClient && first.isSelf()) && nanos > HEDGE_NANOS) {
             Runnable hedge = () -> nearestOwner(list, peer -> !peer.equals(first))
                     .ifPresent(second -> alsoAwaitAt(second, key, seen, nanos - HEDGE_NANOS, result));
             Cancellable timer = services.runtime().schedule(HEDGE_NANOS, () -> runSoon(hedge));
@@ -104,7 +111,7 @@ public final class ChangeWaits {
         CompletableFuture<CausalContext> second = new CompletableFuture<>();
         awaitAt(owner, key, seen, nanos, second);
         var unused = second.thenAccept(news -> {
-            if (!news.isEmpty() && result.complete(news)) {
+            if (result.complete(news)) {
                 end(result, news);
             }
         });

@@ -78,17 +78,17 @@ public final class EmbeddedNode implements DynamoNode, Inspectable {
         core.stores().contradiction(name, core.membership().state().latest()).ifPresent(why -> {
             throw new IllegalArgumentException(why);
         });
-        return new NodeByteStore(core, name, mode, tokens);
+        return new NodeByteStore(core, name, mode, tokens, false);
     }
 
     /** Opens a store for a remote client. The cluster's definition counts, whatever this node has configured. */
     public ByteStore serve(String name, StoreMode mode, Executor answers) {
         Stores.checkName(name);
-        return stores.serve(name, new NodeByteStore(core, name, mode, tokens), answers);
+        return stores.serve(name, new NodeByteStore(core, name, mode, tokens, true), answers);
     }
 
     Store<Document> serveDocuments(String name) {
-        return stores.serveDocuments(name, () -> new NodeByteStore(core, name, StoreMode.SIBLINGS, tokens));
+        return stores.serveDocuments(name, () -> new NodeByteStore(core, name, StoreMode.SIBLINGS, tokens, true));
     }
 
     /** Returns the number of watches that were opened on this node and have a problem. */

@@ -57,13 +57,15 @@ final class NodeByteStore implements ByteStore {
     private final StoreMode expected;
     private final Expiry expiry;
     private final long openedGeneration;
+    private final boolean isForClient;
 
     /** {@code expected} is the mode that the caller needs; with {@code UNDECIDED}, only a write defines a new store. */
-    NodeByteStore(NodeCore node, String store, StoreMode expected, ContextTokens tokens) {
+    NodeByteStore(NodeCore node, String store, StoreMode expected, ContextTokens tokens, boolean isForClient) {
         this.node = node;
         this.settings = node.settings();
         this.store = store;
         this.tokens = tokens;
+        this.isForClient = isForClient;
         this.resolver = new RequestOptionResolver(node, store);
         this.sessions = new SessionTokens(settings, tokens, node.clock()::millis);
         this.expected = expected;
@@ -152,7 +154,7 @@ final class NodeByteStore implements ByteStore {
         byte[] keyBytes = bytes(key);
         String scope = scope(store, node.stores().generation(store));
         ContextTokens.Seen known = tokens.open(SessionTokens.unwrap(seen, false), scope, keyBytes);
-        CompletableFuture<CausalContext> wait = node.awaitChange(store, keyBytes, known.causal(), nanos);
+        CompletableFuture<CausalContext> wait = node.awaitChange(store, keyBytes, known.causal(), nanos, isForClient);
         return Failures.cancelling(wait, wait.thenApply(news -> {
             // A young session makes the read insist on it. That is futile if the owner has purged a part of it.
             long timestamp =

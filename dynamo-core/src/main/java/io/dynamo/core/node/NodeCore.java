@@ -213,14 +213,15 @@ public final class NodeCore {
     }
 
     /** Waits for a version that a context lacks. Returns an owner's context, or an empty one if there is no news. */
-    public CompletableFuture<CausalContext> awaitChange(String store, byte[] key, CausalContext seen, long nanos) {
+    public CompletableFuture<CausalContext> awaitChange(
+            String store, byte[] key, CausalContext seen, long nanos, boolean isForClient) {
         StoredKey placed = place(store, key);
         CompletableFuture<CausalContext> result = new CompletableFuture<>();
         NodeLane lane = lanes.of(placed.partition());
         boolean isQueued = lane.waits().offer(() -> {
             // A cancelled wait counts towards no limit, so a flood of them must not cost reads.
             if (!result.isCancelled() && isOpen(result)) {
-                lane.waits().await(placed, seen, nanos, result);
+                lane.waits().await(placed, seen, nanos, isForClient, result);
             }
         });
         if (!isQueued) {

@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Watches keys on node a, while node c is partitioned from the writer b. */
+/** Watches keys on node a, while a or c is partitioned from the writer b. */
 class PartitionedWatchSimTest {
     private final VirtualCluster cluster =
             VirtualCluster.start(1, 5, DynamoConfig.empty().with("storage.engine", "memory"));
@@ -28,24 +28,35 @@ class PartitionedWatchSimTest {
 
     @Test
     void owner_thatReachesOnlyTheWatcher_doesNotDelayChangesUntilThePoll() {
-        assertChangesArrive(100, List.of("b", "d", "e"), ofSeconds(2));
+        assertChangesArrive(100, "c", List.of("b", "d", "e"), ofSeconds(2));
     }
 
     @Test
     @Tag("nightly")
     void owner_thatReachesNoMember_delaysTenThousandWatchesByAtMostFiveSeconds() {
-        assertChangesArrive(10_000, List.of("a", "b", "d", "e"), ofSeconds(5));
+        assertChangesArrive(10_000, "c", List.of("a", "b", "d", "e"), ofSeconds(5));
     }
 
-    private void assertChangesArrive(int keys, List<String> unreachable, Duration limit) {
+    @Test
+    void watchingOwner_thatMissesWrites_hearsOfThemFromAnotherOwner() {
+        assertChangesArrive(1_000, "a", List.of("b"), ofSeconds(4));
+    }
+
+    @Test
+    @Tag("nightly")
+    void watchingOwner_partitionedFromTheWriter_delaysTenThousandWatchesByAtMostFiveSeconds() {
+        assertChangesArrive(10_000, "a", List.of("b"), ofSeconds(5));
+    }
+
+    private void assertChangesArrive(int keys, String node, List<String> unreachable, Duration limit) {
         List<String> calls = new ArrayList<>();
         List<Watch> watches = IntStream.range(0, keys)
                 .mapToObj(i -> notes("a").watch("k" + i, read -> calls.addAll(read.siblings())))
                 .toList();
         cluster.run(ofSeconds(2));
         for (String other : unreachable) {
-            cluster.cut("c", other);
-            cluster.cut(other, "c");
+            cluster.cut(node, other);
+            cluster.cut(other, node);
         }
         IntStream.range(0, 100).forEach(i -> notes("b").async().put("k" + (i * keys / 100), "v", Context.none()));
         cluster.run(limit);

@@ -464,10 +464,11 @@ class WatchSimTest {
         var owner = cluster.core(owners.get(0));
         byte[] key = Codec.utf8().encode("k");
         IntStream.range(0, 100_000)
-                .forEach(i -> owner.awaitChange("other", key, CausalContext.EMPTY, SESSION.toNanos()));
+                .forEach(i -> owner.awaitChange("other", key, CausalContext.EMPTY, SESSION.toNanos(), false));
         watch();
 
-        assertThat(owner.awaitChange("other", key, CausalContext.EMPTY, 1)).isCompletedExceptionally();
+        assertThat(owner.awaitChange("other", key, CausalContext.EMPTY, 1, false))
+                .isCompletedExceptionally();
         assertThat(owner.waitCount()).isEqualTo(100_000);
         put("v");
         arrives("v", POLL);
