@@ -1,4 +1,4 @@
-package io.dynamo.client;
+package io.dynamo.tests.contract;
 
 import io.dynamo.api.Dynamo;
 
@@ -6,7 +6,7 @@ import io.dynamo.api.Dynamo;
 class NodeStoreIT extends StoreContract {
 
     @Override
-    Dynamo open(Clusters cluster) {
+    Dynamo open(GrpcCluster cluster) {
         return cluster.cluster().node("a");
     }
 }

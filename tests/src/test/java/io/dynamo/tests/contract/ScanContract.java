@@ -1,4 +1,4 @@
-package io.dynamo.client;
+package io.dynamo.tests.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package io.dynamo.client;
+package io.dynamo.tests.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -260,7 +260,7 @@ abstract class StoreContract extends WatchContract {
 
     @Test
     void explicitQuorum_aboveTheNumberOfMembers_isRefused() {
-        try (Clusters one = Clusters.open(1);
+        try (GrpcCluster one = GrpcCluster.open(1);
                 Dynamo alone = open(one)) {
             Store<String> store = alone.store("notes", Codec.utf8(), Reconciler.siblings());
 
@@ -278,7 +278,7 @@ abstract class StoreContract extends WatchContract {
 
     @Test
     void closedNode_isUnavailable_andDoesNotBlameItsStorage() {
-        try (Clusters one = Clusters.open(1);
+        try (GrpcCluster one = GrpcCluster.open(1);
                 Dynamo alone = open(one)) {
             Store<String> store = alone.store("notes", Codec.utf8(), Reconciler.siblings());
             assertThat(alone.health().serving()).isTrue();

@@ -1,4 +1,4 @@
-package io.dynamo.client;
+package io.dynamo.tests.contract;
 
 import io.dynamo.core.storage.MemoryStorageProvider;
 import io.dynamo.spi.Durability;

@@ -1,4 +1,4 @@
-package io.dynamo.client;
+package io.dynamo.tests.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -22,16 +22,16 @@ import org.junit.jupiter.api.TestInstance;
 /** A cluster of three nodes on gRPC, and the node or client through which {@link StoreContract} uses it. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class StoreFixture {
-    Clusters nodes;
+    GrpcCluster nodes;
 
     Dynamo dynamo;
 
     /** Returns the node or client under test: node a, or a client with a as its seed. */
-    abstract Dynamo open(Clusters cluster);
+    abstract Dynamo open(GrpcCluster cluster);
 
     @BeforeAll
     void openCluster() {
-        nodes = Clusters.open(3, "stores.last.mode", "lww", "storage.engine", "held");
+        nodes = GrpcCluster.open(3, "stores.last.mode", "lww", "storage.engine", "held");
         dynamo = open(nodes);
     }
 

@@ -1,4 +1,4 @@
-package io.dynamo.client;
+package io.dynamo.tests.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 class ClientStoreIT extends StoreContract {
 
     @Override
-    Dynamo open(Clusters cluster) {
-        return Clusters.connect(cluster.seed("a"));
+    Dynamo open(GrpcCluster cluster) {
+        return cluster.connect("30s");
     }
 
     @Test
