@@ -22,6 +22,10 @@ import java.util.stream.Stream;
  * immediately, for example because {@code limits.in-flight} is reached, the returned stage has already failed. The
  * methods themselves throw only if an argument is null.
  *
+ * <p>A stage completes within the time that the blocking method may take. For {@code keys} and {@code scan}, the timeout
+ * applies to each page. Cancelling a stage completes it at once, but stops only {@code getAll} and {@code putAll}. Any
+ * other operation continues, so a cancelled write may still be applied.
+ *
  * <p>A burst of writes waits in a bounded queue, which reads bypass. A write fails with {@link OverloadedException},
  * without being sent, if the queue is full or too slow for the write's timeout. A longer timeout allows a larger burst.
  *

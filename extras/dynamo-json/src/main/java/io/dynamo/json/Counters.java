@@ -37,7 +37,7 @@ public final class Counters {
 
     /**
      * Opens a store of counters. If the cluster is reachable, the first call samples a few keys to verify that they
-     * hold counters.
+     * hold counters. The first request of that check that fails or times out ends it, and the store opens anyway.
      *
      * @throws IllegalArgumentException if the store holds other records, or has the mode {@code lww}
      */

@@ -54,7 +54,8 @@ public final class Records<R extends Record> {
     }
 
     /**
-     * Opens a store of records. The same store may be open with several record classes at the same time.
+     * Opens a store of records. The same store may be open with several record classes at the same time. If the
+     * cluster is unreachable, this method returns after at most one timeout.
      *
      * @param initial the record that the first update of a key receives. Its values are stored with that update, but
      *     any concurrent change overrides them. Its sums must be 0, and its sets and maps must be empty
