@@ -24,6 +24,8 @@ final class CoalescingPut extends QueuedOperation<WriteResult> {
     private volatile @Nullable CoalescingPut last;
 
     private Context replaced = Context.none();
+    /** The latest write. That of a group continues if this put's caller is interrupted. */
+    private @Nullable CompletableFuture<WriteResult> sent;
 
     CoalescingPut(StoreWriter<?> writer, String key, RequestOptions options) {
         super(writer, Verb.REPLACE, key, options);
@@ -86,7 +88,8 @@ final class CoalescingPut extends QueuedOperation<WriteResult> {
     @Override
     protected CompletableFuture<WriteResult> request(Write write, long leftNanos) {
         replaced = write.seen();
-        return super.request(write, leftNanos);
+        sent = super.request(write, leftNanos);
+        return last == null ? sent : sent.copy();
     }
 
     @Override
@@ -97,9 +100,16 @@ final class CoalescingPut extends QueuedOperation<WriteResult> {
     @Override
     protected void ended(@Nullable Throwable failure) {
         if (failure instanceof DynamoException && unconfirmed != null) {
-            // An earlier put must not be written now: it could replace this one.
-            outcome.completeExceptionally(new UnavailableException(
-                    this + ": it was skipped in favour of a later put of this key, whose outcome is unknown"));
+            CompletableFuture<WriteResult> write = sent != null ? sent : CompletableFuture.failedFuture(failure);
+            var unused = write.whenComplete((result, unknown) -> {
+                if (unknown == null) {
+                    outcome.complete(result);
+                } else {
+                    // An earlier put must not be written now: it could replace this one.
+                    outcome.completeExceptionally(new UnavailableException(
+                            this + ": it was skipped in favour of a later put of this key, whose outcome is unknown"));
+                }
+            });
         } else {
             outcome.complete(null);
         }

@@ -210,6 +210,11 @@ public final class TestCluster implements AutoCloseable {
         runtime.interruptsWaits = false;
     }
 
+    /** Interrupts every blocking wait that begins on a node from now on. */
+    public void interruptLaterWaits(String id) {
+        running.get(id).runtime().interruptsWaits = true;
+    }
+
     public EmbeddedNode node(String id) {
         return running.get(id).node();
     }

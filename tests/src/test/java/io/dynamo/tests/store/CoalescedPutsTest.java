@@ -10,6 +10,7 @@ import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.Store;
 import io.dynamo.api.WriteResult;
+import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.tests.scripted.TestCluster;
 import java.time.Duration;
@@ -105,6 +106,30 @@ class CoalescedPutsTest {
                 .extracting(put -> catchThrowableOfType(DynamoException.class, () -> await(put))
                         .outcome())
                 .containsExactly(Outcome.NOT_APPLIED, Outcome.UNKNOWN);
+        assertThat(cluster.values("a", "k")).containsExactly("second");
+    }
+
+    @Test
+    void lastPutThatIsInterruptedWhileItWrites_failsAlone() {
+        var first = put("first");
+        // After its slow read, the next wait of the last put is for its write.
+        long readNanos = Duration.ofMillis(50).toNanos();
+        cluster.network.slow(sent -> sent.is(GetReplicaRequest.class), readNanos);
+        cluster.time.after(readNanos / 2, () -> cluster.interruptLaterWaits("a"));
+
+        var failure = catchThrowableOfType(DynamoException.class, () -> text.put("k", "second"));
+
+        assertThat(failure.outcome()).isEqualTo(Outcome.UNKNOWN);
+        assertThat(failure.writeId()).contains(await(first).id());
+        assertThat(cluster.text("b").get("k").siblings()).containsExactly("second");
+    }
+
+    @Test
+    void lastPutThatIsCancelled_isStillWrittenForTheOthers() {
+        var first = put("first");
+        put("second").cancel(true);
+
+        await(first);
         assertThat(cluster.values("a", "k")).containsExactly("second");
     }
 
