@@ -48,6 +48,7 @@ final class Bulk<I, R> {
     private static final int WINDOW_FIRST = 32;
     // Leaves half of the write window to the application's other writes.
     private static final int WINDOW_MAX = WriteWindow.WRITES_MIN / 2;
+    private static final int WINDOW_PROBE = 8;
     private static final double GROWTH = 1.0 / 8;
     // More than the two attempts of one key, so that a single unreachable key does not end the call.
     private static final int STALL_TIMEOUTS = 3;
@@ -76,6 +77,7 @@ final class Bulk<I, R> {
     private double window = WINDOW_FIRST;
     private boolean isExhausted;
     private boolean isStopped;
+    private boolean hasProbed;
     private long attempted;
     private long successes;
     private long progressNanos;
@@ -169,7 +171,8 @@ final class Bulk<I, R> {
                         outcome,
                         null,
                         null)));
-        again.forEach(retry -> all.put(retry.attempt().key(), retry.failure()));
+        again.forEach(
+                retry -> all.put(retry.attempt().key(), ofKey(retry.attempt().key(), retry.failure())));
         return new Report(attempted, successes, Collections.unmodifiableMap(all), stopped);
     }
 
@@ -251,6 +254,8 @@ final class Bulk<I, R> {
     private void succeed(Attempt<I> attempt, R result) {
         open.remove(attempt.key());
         succeeded.accept(attempt.key(), result);
+        failures.remove(attempt.key());
+        hasProbed = false;
         successes++;
         progressNanos = runtime.nanoTime();
         stall = null;
@@ -259,9 +264,8 @@ final class Bulk<I, R> {
 
     private void fail(Attempt<I> attempt, Throwable thrown) {
         if (!(thrown instanceof DynamoException failure)) {
-            open.remove(attempt.key());
             // The call throws this, unless it is stopped first and reports its keys instead.
-            failures.put(attempt.key(), new UnavailableException(thrown.toString(), Outcome.NOT_APPLIED, null, thrown));
+            giveUp(attempt.key(), new UnavailableException(thrown.toString(), Outcome.NOT_APPLIED, null, thrown));
             failAll(thrown);
             return;
         }
@@ -281,9 +285,28 @@ final class Bulk<I, R> {
             // The pause keeps immediate failures from using up the source.
             retry(last(attempt, failure), failure, OperationLimit.RETRY_AFTER);
         } else {
-            open.remove(attempt.key());
-            failures.put(attempt.key(), failure);
+            giveUp(attempt.key(), failure);
         }
+    }
+
+    private void giveUp(String key, DynamoException failure) {
+        open.remove(key);
+        failures.put(key, ofKey(key, failure));
+        if (!hasProbed && runtime.nanoTime() - progressNanos >= stallNanos / STALL_TIMEOUTS) {
+            // A few unreachable keys can fill a small window, so try others before the call ends.
+            hasProbed = true;
+            window = Math.max(window, WINDOW_PROBE);
+        }
+    }
+
+    /** Keeps the unknown outcome of an earlier entry of the key, but not its write id, which names another value. */
+    private DynamoException ofKey(String key, DynamoException failure) {
+        DynamoException earlier = failures.get(key);
+        if (earlier == null || earlier.outcome() != Outcome.UNKNOWN || failure.outcome() == Outcome.UNKNOWN) {
+            return failure;
+        }
+        return new UnavailableException(
+                failure.getMessage() + "; an earlier entry of this key may be stored", Outcome.UNKNOWN, null, failure);
     }
 
     private synchronized void failAll(Throwable failure) {

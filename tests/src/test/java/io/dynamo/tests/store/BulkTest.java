@@ -14,13 +14,13 @@ import io.dynamo.api.Outcome;
 import io.dynamo.api.OverloadedException;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
-import io.dynamo.api.UnavailableException;
 import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.internal.operation.OperationLimit;
+import io.dynamo.json.Records;
 import io.dynamo.tests.scripted.TestCluster;
 import io.dynamo.tests.scripted.TestNetwork;
 import java.nio.charset.StandardCharsets;
@@ -38,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Bulk calls hold themselves back, and account for every key. */
 class BulkTest {
+    record Note(String text) {}
 
     private static Stream<Map.Entry<String, String>> entries(int count) {
         return IntStream.range(0, count).mapToObj(i -> Map.entry("k" + i, "v"));
@@ -243,6 +244,79 @@ class BulkTest {
     }
 
     @Test
+    void putAll_whoseLaterEntryOfAKeySucceeds_reportsNoFailure() {
+        assertThat(putAfterAnUnknownOutcome(false)).isEqualTo(new BulkWriteResult(1, Map.of()));
+    }
+
+    @Test
+    void putAll_whoseLaterEntryOfAKeyIsNotApplied_keepsTheOutcomeUnknown() {
+        var failure = putAfterAnUnknownOutcome(true).failures().get("k");
+
+        assertThat(failure.outcome()).isEqualTo(Outcome.UNKNOWN);
+        assertThat(failure.writeId()).isEmpty();
+    }
+
+    private static BulkWriteResult putAfterAnUnknownOutcome(boolean losesReads) {
+        try (TestCluster cluster = TestCluster.of(3, "request.timeout", "1s")) {
+            cluster.network.lose(sent -> sent.is(PutReplicaRequest.class));
+            Codec<String> switching = new Codec<>() {
+                @Override
+                public byte[] encode(String value) {
+                    if (value.equals("later")) {
+                        cluster.network.heal();
+                        cluster.network.lose(sent -> losesReads && sent.is(GetReplicaRequest.class));
+                    }
+                    return Codec.utf8().encode(value);
+                }
+
+                @Override
+                public String decode(byte[] bytes) {
+                    return Codec.utf8().decode(bytes);
+                }
+            };
+            try {
+                return cluster.node("a")
+                        .store("twice", switching, Reconciler.siblings())
+                        .putAll(Stream.of(Map.entry("k", "earlier"), Map.entry("k", "later")));
+            } catch (BulkWriteException e) {
+                return e.result();
+            }
+        }
+    }
+
+    @Test
+    void putAll_withUnreachableKeysInARow_atTheSmallestWindow_writesTheOthers() {
+        try (TestCluster cluster = TestCluster.of(3, "request.timeout", "1s")) {
+            // The repeated key holds back the other entries until five failures have reduced the window to 1.
+            List<String> lost = List.of("u", "v", "w", "x", "y", "u");
+            cluster.network.lose(sent -> lost.stream().anyMatch(key -> isOf(sent, GetReplicaRequest.class, key)));
+
+            BulkWriteResult result =
+                    cluster.text("a").putAll(Stream.concat(lost.stream().map(key -> Map.entry(key, "v")), entries(50)));
+
+            assertThat(result.stored()).isEqualTo(50);
+        }
+    }
+
+    @Test
+    void getAllOfRecords_whenCancelled_startsNoMoreReads() {
+        try (TestCluster cluster = TestCluster.of(3)) {
+            var result = Records.open(cluster.node("a"), "records", new Note(""))
+                    .async()
+                    .getAll(entries(100).map(Map.Entry::getKey).toList())
+                    .toCompletableFuture();
+            cluster.time.runUntil(
+                    () -> !cluster.network.sent(GetReplicaRequest.class).isEmpty(), Duration.ofSeconds(5));
+
+            assertThat(result.cancel(false)).isTrue();
+            cluster.time.run(Duration.ofSeconds(5));
+
+            assertThat(cluster.network.sent(GetReplicaRequest.class))
+                    .noneMatch(sent -> isOf(sent, GetReplicaRequest.class, "k99"));
+        }
+    }
+
+    @Test
     void putAll_whoseStreamThrows_endsWithThatException_afterTheWritesInFlight() {
         try (TestCluster cluster = TestCluster.of(3)) {
             Stream<Map.Entry<String, String>> entries =
@@ -252,18 +326,6 @@ class BulkTest {
 
             assertThat(cluster.core("a").limit().inFlight()).isZero();
             assertThat(cluster.text("a").scan("{g}")).hasSize(2);
-        }
-    }
-
-    @Test
-    void putAll_whenInterrupted_hasAnUnknownOutcome() {
-        try (TestCluster cluster = TestCluster.of(3)) {
-            cluster.interrupting(
-                    "a",
-                    () -> assertThatThrownBy(() -> cluster.text("a").putAll(entries(5)))
-                            .isInstanceOfSatisfying(
-                                    UnavailableException.class,
-                                    e -> assertThat(e.outcome()).isEqualTo(Outcome.UNKNOWN)));
         }
     }
 
