@@ -104,7 +104,7 @@ public final class Option {
     /**
      * Sets the timeout of the whole operation. An operation does not wait for nodes that are down. If too few replicas
      * are reachable, it fails immediately and reports the reason for each replica. The timeout of a write must not
-     * exceed {@code write-id.retention}.
+     * exceed {@code write-id.retention}. A longer timeout does not delay failover to another node.
      *
      * @param limit a positive duration
      */

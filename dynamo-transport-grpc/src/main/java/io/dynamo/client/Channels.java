@@ -46,6 +46,8 @@ final class Channels {
     private static final long ANSWER_NANOS = TimeUnit.SECONDS.toNanos(4);
 
     final SlowNodes slow = new SlowNodes();
+    /** Twice the failover delay of a node, which may itself have to replace a replica (ADR 0066). Only tests change it. */
+    volatile long failoverNanos = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final ClientSettings settings;
     private final @Nullable TrustFile trust;

@@ -6,6 +6,7 @@ import io.dynamo.api.ReplicaAnswer;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteId;
 import io.dynamo.client.mapping.ErrorMapper;
+import io.dynamo.client.proto.AdminGrpc;
 import io.dynamo.client.proto.Failure;
 import io.dynamo.client.proto.Failure.Kind;
 import io.dynamo.internal.Library;
@@ -25,8 +26,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends one request of a client to a node, and to the next one if that node fails or is silent for a quarter of the
- * timeout. If a write may have reached a node, the next one gets it as a retry, so that it is not applied twice.
+ * Sends one request of a client to a node, and to the next one if that node fails or is silent for the failover
+ * delay. If a write may have reached a node, the next one gets it as a retry, so that it is not applied twice.
  *
  * <p>The request keeps waiting at a node that serves other calls, or if all the other nodes are silent too. Sending it to
  * them would multiply an overload (ADR 0042).
@@ -40,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class FailoverCall<Q, A> {
 
+    /** A short timeout shortens the failover delay, so that this many nodes can be tried. */
     private static final int HEDGE_PARTS = 4;
 
     /**
@@ -173,7 +175,11 @@ final class FailoverCall<Q, A> {
     }
 
     private long hedgeNanos() {
-        return operation.timeout().toNanos() / HEDGE_PARTS;
+        long shareNanos = operation.timeout().toNanos() / HEDGE_PARTS;
+        // A healthy node takes seconds to report the status if another member is unresponsive.
+        return operation.method().equals(AdminGrpc.getStatusMethod())
+                ? shareNanos
+                : Math.min(shareNanos, channels.failoverNanos);
     }
 
     private void onOverdue() {

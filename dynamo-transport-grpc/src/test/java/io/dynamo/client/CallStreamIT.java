@@ -26,7 +26,9 @@ class CallStreamIT {
 
     private static DynamoClient connect(String seed, String... setting) {
         DynamoConfig config = DynamoConfig.of(Map.of("client.seeds", seed, "client.timeout", "10s"));
-        return DynamoClient.connect(setting.length == 0 ? config : config.with(setting[0], setting[1]));
+        DynamoClient client = DynamoClient.connect(setting.length == 0 ? config : config.with(setting[0], setting[1]));
+        Clusters.delayFailover(client);
+        return client;
     }
 
     private static Store<byte[]> store(DynamoClient client) {

@@ -62,6 +62,7 @@ class ClientZoneIT {
                 .with("client.zone", zone)
                 .with("client.refresh", "1h")
                 .with("client.timeout", "60s"));
+        Clusters.delayFailover(client);
         return client.store("s", Codec.utf8(), Reconciler.lastWriteWins());
     }
 

@@ -45,6 +45,7 @@ class SlowNodeIT {
                 .with("client.seeds", "127.0.0.1:" + nodes.get(0).port())
                 .with("client.zone", "eu")
                 .with("client.timeout", "60s"));
+        Clusters.delayFailover(client);
         store = client.store("s", Codec.utf8(), Reconciler.siblings());
         channels = client.ring().channels;
     }

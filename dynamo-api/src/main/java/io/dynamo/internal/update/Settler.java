@@ -12,6 +12,12 @@ import java.util.function.UnaryOperator;
 record Settler<V>(StoreWriter<V> writer, QueuedOperation<?> update) {
     /** The least timeout of a complete read that no update waits for. A local update may have a much shorter one. */
     private static final long UNAWAITED_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** Among nearby members, a longer wait means that one of them has stalled. */
+    private static final long NEAR_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
+    /** A read from nearby members takes at most the remaining time divided by this. */
+    private static final int NEAR_DIVISOR = 4;
+    /** The read's share of the remaining time across regions, where it takes two round trips and the write one. */
+    private static final double DISTANT_SHARE = 5.0 / 8;
 
     /** Continues unsettled if the read from all members fails. If it is slow, a later update uses its result. */
     <R> Step<R> settle(Snapshot<V> current, Function<Snapshot<V>, Step<R>> then) {
@@ -41,11 +47,13 @@ record Settler<V>(StoreWriter<V> writer, QueuedOperation<?> update) {
 
     private CompletableFuture<CompleteRead> readAll(long minNanos) {
         long startNanos = writer.store.environment().runtime.nanoTime();
-        // Across regions it takes two round trips, and the write one. Among near members a long wait means a stall.
-        int eighths = writer.documents.wasLastReadFast() ? 2 : 5;
+        long leftNanos = update.timeForRequest();
+        long waitNanos = writer.documents.wasLastReadFast()
+                ? Math.min(NEAR_NANOS_MAX, leftNanos / NEAR_DIVISOR)
+                : (long) (leftNanos * DISTANT_SHARE);
         return writer.store
                 .bytes()
-                .getComplete(update.key, Math.max(update.timeForRequest() / 8 * eighths, minNanos))
+                .getComplete(update.key, Math.max(waitNanos, minNanos))
                 .whenComplete((all, failure) ->
                         writer.documents.readUpTo(failure == null ? all.beforeMillis() : 0, startNanos));
     }

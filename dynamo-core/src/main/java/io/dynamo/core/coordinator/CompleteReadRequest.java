@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * fallbacks are asked first: a hint that is gone by then has reached the owners before they are asked.
  */
 final class CompleteReadRequest extends PendingRequest {
-    private static final int RESENDS = 4;
 
     private final Coordinator coordinator;
     private final StoredKey key;
@@ -70,7 +69,7 @@ final class CompleteReadRequest extends PendingRequest {
             return;
         }
 
-        wakeIn((deadlineNanos - startNanos) / RESENDS + 1);
+        wakeIn(coordinator.retryBaseNanos(deadlineNanos - startNanos) / QuorumRequest.RESENDS + 1);
         for (Peer member : List.copyOf(asked)) {
             if (member.isSelf()) {
                 coordinator.replica().read(key, (set, failure) -> take(member, set, failure));

@@ -20,6 +20,8 @@ abstract class CoordinatedRequest extends PendingRequest {
 
     final Coordinator coordinator;
     final StorePolicy store;
+    /** See {@link Coordinator#retryBaseNanos}. */
+    final long retryBaseNanos;
     /** Null if neither the caller nor a listener wants a trace. */
     final @Nullable TraceRecorder recorder;
 
@@ -28,6 +30,7 @@ abstract class CoordinatedRequest extends PendingRequest {
         super(coordinator.requests(), timeoutNanos);
         this.coordinator = coordinator;
         this.store = store;
+        this.retryBaseNanos = coordinator.retryBaseNanos(timeoutNanos);
         this.recorder = recorder;
     }
 
@@ -39,6 +42,12 @@ abstract class CoordinatedRequest extends PendingRequest {
         if (recorder != null) {
             recorder.because(why);
         }
+    }
+
+    /** Extends a resend interval once the retry base has passed, so that long timeouts do not multiply the load. */
+    final long withBackoff(long intervalNanos) {
+        long elapsedNanos = elapsedNanos();
+        return elapsedNanos < retryBaseNanos ? intervalNanos : Math.max(intervalNanos, elapsedNanos / 2);
     }
 
     /** Adds a quarter to a distance, for jitter and the work of the replica. */

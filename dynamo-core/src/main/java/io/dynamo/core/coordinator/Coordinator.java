@@ -447,6 +447,16 @@ public final class Coordinator {
         return false;
     }
 
+    /**
+     * Returns the period from which resend and failover delays are derived: four failover delays, or the timeout if that
+     * is shorter (ADR 0066).
+     */
+    long retryBaseNanos(long timeoutNanos) {
+        long failoverNanos =
+                Math.max(QuorumRequest.FAILOVER_NANOS, 2 * routing().distanceNanos());
+        return Math.min(timeoutNanos, QuorumRequest.RESENDS * failoverNanos);
+    }
+
     /** Returns the delay after which a read asks one more replica, within the configured limits. */
     long hedgeNanos(long overdue) {
         return Math.min(

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ForwardRequest extends CoordinatedRequest {
 
-    /** Each send waits at least the timeout divided by this. Each coordinator is sent the write at most twice. */
+    /** Each send waits at least the retry base divided by this. Each coordinator is sent the write at most twice. */
     private static final int TRIES = 8;
 
     private static final long OTHER_STATE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -81,7 +81,7 @@ final class ForwardRequest extends CoordinatedRequest {
         this.result = result;
         this.coordinators = coordinators;
         this.mayBeMintedElsewhere = command.attempt() == Attempt.RETRY_ELSEWHERE;
-        this.retryNanos = plan.timeoutNanos() / TRIES;
+        this.retryNanos = retryBaseNanos / TRIES;
         if (recorder != null) {
             PreferenceList list = PreferenceList.of(coordinator.routing(), store.name(), key.partition());
             recorder.begin(list.peers(), list.n(), plan.w());
@@ -178,7 +178,7 @@ final class ForwardRequest extends CoordinatedRequest {
                         new CoordinatePutRequest.Acks(plan.w(), plan.pw(), plan.durable())));
         if (sent) {
             sendsToThis++;
-            wakeIn(waitNanos());
+            wakeIn(isLast() ? withBackoff(waitNanos()) : waitNanos());
         } else if (isLinked) {
             // The frame may have arrived although the transport reports a failure: the connection broke too late.
             mayBeMinted = true;

@@ -14,16 +14,18 @@ import org.jspecify.annotations.Nullable;
  * Asks the replicas of a partition until a quorum has answered (Dynamo §5), or the request times out. After the result
  * it waits a little longer for late answers.
  *
- * <p>After the hedge delay, a read asks one more replica. A replica that fails, or does not answer for a quarter of the
- * timeout, is replaced by the next node of the preference list (a sloppy quorum, §4.6). Its answer still counts if it
+ * <p>After the hedge delay, a read asks one more replica. A replica that fails, or does not answer within the failover
+ * delay, is replaced by the next node of the preference list (a sloppy quorum, §4.6). Its answer still counts if it
  * comes late. If the owners have changed when the {@link Quorum} is met, the new ones are asked too.
  */
 abstract class QuorumRequest extends CoordinatedRequest {
 
     /**
-     * The number of intervals in the timeout. An unanswered request is resent once per interval, as frames may be lost.
+     * The number of intervals in the retry base. An unanswered request is resent once per interval, as frames may be lost.
      */
-    private static final int RESENDS = 4;
+    static final int RESENDS = 4;
+    /** How long a nearby replica may be silent before it is replaced. */
+    static final long FAILOVER_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     /**
      * The delay before retrying a replica that has a different cluster state, so that both can learn the latest one.
      */
@@ -37,9 +39,10 @@ abstract class QuorumRequest extends CoordinatedRequest {
 
     final Quorum quorum;
     final List<ReplicaCall> calls;
-    final long resendNanos;
+
     private final Peer[] replicaPlan;
     private final int targetCount;
+    long resendNanos;
     private int next;
     private long lastAskNanos;
     // Replicas are being asked: the answers are evaluated once all have been asked.
@@ -57,7 +60,7 @@ abstract class QuorumRequest extends CoordinatedRequest {
         this.quorum = quorum;
         this.calls = quorum.calls();
         this.resendNanos = Math.max(
-                timeoutNanos / RESENDS,
+                retryBaseNanos / RESENDS,
                 Math.min(timeoutNanos / 2, withMargin(coordinator.routing().distanceNanos())));
         PreferenceList list = quorum.firstList();
         ReplicaPlan ordered = replicaPlan(list);
@@ -198,6 +201,7 @@ abstract class QuorumRequest extends CoordinatedRequest {
         for (; silent > 0; silent--) {
             askNext();
         }
+        resendNanos = withBackoff(resendNanos);
         isAsking = false;
         evaluate();
     }

@@ -29,7 +29,7 @@ final class ReadRequest extends QuorumRequest {
 
     private static final int FALLBACKS_ASKED = 2;
 
-    /** A read that misses writes of its session asks the replicas again this many times within the timeout. */
+    /** A read that misses writes of its session asks the replicas again this many times within the retry base. */
     private static final int SESSION_RETRIES = 8;
     /** From this size on, replicas are asked with the digest of a record, and send theirs only if it differs. */
     private static final int LARGE_BYTES = 4 << 10;
@@ -178,14 +178,19 @@ final class ReadRequest extends QuorumRequest {
 
     @Override
     long maxWaitNanos() {
-        return repeated != null ? (deadlineNanos - startNanos) / 2 : 0;
+        if (repeated == null) {
+            return 0;
+        }
+        long writeNanos = 2 * (deadlineNanos - startNanos);
+        long baseNanos = coordinator.retryBaseNanos(writeNanos);
+        long failoverNanos = baseNanos / RESENDS;
+        // The wait must end before a forwarding node fails over again. A short timeout has already shrunk by then.
+        return baseNanos < writeNanos ? failoverNanos * 3 / 4 : failoverNanos;
     }
 
     @Override
     long retryNanos() {
-        return !hadQuorum || session.isNone() || session.isExpired()
-                ? 0
-                : (deadlineNanos - startNanos) / SESSION_RETRIES;
+        return !hadQuorum || session.isNone() || session.isExpired() ? 0 : retryBaseNanos / SESSION_RETRIES;
     }
 
     @Override

@@ -44,11 +44,10 @@ import org.jspecify.annotations.Nullable;
 final class WriteRequest extends QuorumRequest {
 
     private static final long NO_HEDGE_NANOS = Long.MAX_VALUE / 2;
-    /** A joining node is asked this many times within the timeout, if no fallback can take its place. */
+    /** A joining node is asked this many times within the retry base, if no fallback can take its place. */
     private static final int JOINING_TRIES = 16;
     /**
-     * Owners are preferred to fallbacks for the timeout divided by this. A forwarding node waits an eighth of the
-     * timeout.
+     * Owners are preferred to fallbacks for the retry base divided by this. A forwarding node waits twice as long.
      */
     private static final int OWNERS_FIRST = 16;
 
@@ -307,7 +306,7 @@ final class WriteRequest extends QuorumRequest {
     long maxWaitNanos() {
         for (ReplicaCall call : calls) {
             if (!call.isOwner) {
-                return (deadlineNanos - startNanos) / OWNERS_FIRST + awaitedDistanceNanos();
+                return retryBaseNanos / OWNERS_FIRST + awaitedDistanceNanos();
             }
         }
         return 0;
@@ -320,7 +319,7 @@ final class WriteRequest extends QuorumRequest {
     @Override
     long retryNanos() {
         boolean isWaiting = quorum.isJoint() && quorum.isMetIn(quorum.firstList()) && !quorum.isMet();
-        return isWaiting && localFailure == null ? (deadlineNanos - startNanos) / JOINING_TRIES : 0;
+        return isWaiting && localFailure == null ? retryBaseNanos / JOINING_TRIES : 0;
     }
 
     @Override

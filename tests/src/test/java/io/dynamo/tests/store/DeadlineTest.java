@@ -107,4 +107,33 @@ class DeadlineTest {
             assertThat(answered).isNotEmpty().allMatch(after -> after.compareTo(Duration.ofMillis(310)) < 0);
         }
     }
+
+    @Test
+    void longTimeout_doesNotDelayFailover() {
+        for (int silent = 0; silent < 2; silent++) {
+            try (TestCluster cluster = TestCluster.of(5, "request.timeout", "10s")) {
+                String key = cluster.keyNotOn("d", 3);
+                String owner = cluster.preferenceList(key).get(silent);
+                cluster.network.lose(message -> message.touches(owner));
+                long before = cluster.time.nowNanos();
+
+                cluster.text("d").put(key, "one", Context.none(), Option.w(3));
+
+                assertThat(Duration.ofNanos(cluster.time.nowNanos() - before)).isLessThan(TestCluster.SECOND);
+            }
+        }
+    }
+
+    @Test
+    void longTimeout_resendsWithBackoff() {
+        try (TestCluster cluster = TestCluster.of(3, "request.timeout", "10s")) {
+            cluster.network.lose(message -> message.is(GetReplicaRequest.class));
+
+            assertThatThrownBy(() -> cluster.text("a").get("k")).isInstanceOf(QuorumException.class);
+
+            assertThat(cluster.network.sent(GetReplicaRequest.class))
+                    .filteredOn(sent -> sent.to().equals("b"))
+                    .hasSizeBetween(6, 12);
+        }
+    }
 }
