@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * write.
  */
 public class Operation<R> {
+    /** A write that waits for a permit keeps the remaining time divided by this for its work. */
+    private static final int WORK_DIVISOR = 2;
+
     public final Environment environment;
     public final ByteStore bytes;
     public final String store;
@@ -234,7 +237,7 @@ public class Operation<R> {
 
     /** Waits for a permit for half of the remaining time, which leaves the other half for the work. */
     protected final CompletableFuture<Boolean> acquire(WriteWindow window) {
-        return window.acquire(leftNanos() / 2);
+        return window.acquire(leftNanos() / WORK_DIVISOR);
     }
 
     private CompletableFuture<WriteResult> requestInWindow(Write write) {

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("CollectionUndefinedEquality") // requests are compared by identity
 public final class WriteWindow {
+    /** A write is rejected at once if the queueing delay exceeds its longest wait divided by this. */
+    private static final int BACKLOG_DIVISOR = 2;
 
     /** The number of writes that are always admitted, and the number of permits in a warm process. */
     public static final int WRITES_MIN = 256;
@@ -47,7 +49,8 @@ public final class WriteWindow {
             running++;
             return CompletableFuture.completedFuture(true);
         }
-        if (running + queue.size() >= WRITES_MIN && (limit.isOverHalfFull() || delayNanos() > waitNanos / 2)) {
+        if (running + queue.size() >= WRITES_MIN
+                && (limit.isOverHalfFull() || delayNanos() > waitNanos / BACKLOG_DIVISOR)) {
             return CompletableFuture.completedFuture(false);
         }
         CompletableFuture<Boolean> permit = new CompletableFuture<>();

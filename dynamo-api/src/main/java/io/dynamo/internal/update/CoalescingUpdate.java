@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Lets the waiting updates of a key share one read and one {@link SharedWrite}, as its leader or followers (ADR 0061). */
 final class CoalescingUpdate<V> extends Update<V> {
+    /** A leader waits for its followers for at most the remaining time divided by this. */
+    private static final int CLOSING_DIVISOR = 2;
+
     /** A shared write invites further updates for at most the timeout divided by this. */
     private static final int INVITING_DIVISOR = 8;
     /** A follower resends its leader's write only if it still has the timeout divided by this. */
@@ -109,7 +112,7 @@ final class CoalescingUpdate<V> extends Update<V> {
         }
         if (before.write() == null) {
             led = shared;
-            unlessDone(shared.closed, leftNanos() / 2, () -> shared.closed.complete(null));
+            unlessDone(shared.closed, leftNanos() / CLOSING_DIVISOR, () -> shared.closed.complete(null));
             return Step.await(shared.closed, closed -> commit(shared.state()));
         }
         if (!isAdded) {

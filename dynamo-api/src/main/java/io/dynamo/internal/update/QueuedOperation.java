@@ -18,6 +18,12 @@ import org.jspecify.annotations.Nullable;
 
 /** An operation that reads a key and then writes it. A store runs those of a key in order of arrival (ADR 0010). */
 class QueuedOperation<R> extends Operation<R> {
+    /** An operation stops waiting for its turn when the timeout divided by this is left. */
+    private static final int RESERVE_DIVISOR = 4;
+
+    /** No request is sent with less than the timeout divided by this. */
+    private static final int LAST_REQUEST_DIVISOR = 32;
+
     private final UpdateQueue queue;
     private @Nullable Turn turn;
     private boolean isWaiting;
@@ -49,7 +55,7 @@ class QueuedOperation<R> extends Operation<R> {
         isWaiting = true;
         unlessDone(
                 mine,
-                leftNanos() - timeoutNanos / 4,
+                leftNanos() - timeoutNanos / RESERVE_DIVISOR,
                 () -> mine.completeExceptionally(overloaded(
                         "it spent most of its timeout queued behind other updates of this key: retry later")));
         return Step.await(mine, shared -> begin(shared, then));
@@ -106,7 +112,7 @@ class QueuedOperation<R> extends Operation<R> {
     }
 
     final boolean hasTime() {
-        return leftNanos() > timeoutNanos / 32;
+        return leftNanos() > timeoutNanos / LAST_REQUEST_DIVISOR;
     }
 
     @Override

@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Prepares the puts, deletes and updates of one store, and holds the state that they share. Thread-safe. */
 public final class StoreWriter<V> {
+    /** The read and the write of a renewal share the remaining time equally. */
+    private static final int RENEWAL_REQUESTS = 2;
+
     final StoreHandle<V> store;
     final UpdateQueue queue;
     final DocumentWriter documents;
@@ -79,11 +82,11 @@ public final class StoreWriter<V> {
                     if (!mayRenew(operation, failure)) {
                         throw failure;
                     }
-                    long halfNanos = operation.leftNanos() / 2;
+                    long shareNanos = operation.leftNanos() / RENEWAL_REQUESTS;
                     return Step.await(
-                            store.bytes().get(operation.key, operation.options, halfNanos),
+                            store.bytes().get(operation.key, operation.options, shareNanos),
                             now -> Operation.sendOnce(
-                                    operation, clearing(operation, named.get(), read, now.floorMillis()), halfNanos));
+                                    operation, clearing(operation, named.get(), read, now.floorMillis()), shareNanos));
                 });
     }
 

@@ -45,6 +45,8 @@ import org.jspecify.annotations.Nullable;
  * Coordinates the client requests of one lane (Dynamo §4.5). Each is one state machine, see the package.
  */
 public final class Coordinator {
+    /** Pacing delays a put by at most its timeout divided by this. */
+    private static final int PACING_DIVISOR = 2;
 
     private final LaneServices services;
     private final Supplier<RoutingTable> routing;
@@ -122,8 +124,9 @@ public final class Coordinator {
             CompletableFuture<CoordinatedWrite> result) {
         int owners = PreferenceList.of(routing(), store.name(), key.partition()).owners();
         long nowNanos = runtime().nanoTime();
-        long waitNanos =
-                command.value() == null || isClosed ? 0 : pace.waitNanos(owners, nowNanos, plan.timeoutNanos() / 2);
+        long waitNanos = command.value() == null || isClosed
+                ? 0
+                : pace.waitNanos(owners, nowNanos, plan.timeoutNanos() / PACING_DIVISOR);
         if (waitNanos == 0) {
             route(store, key, command, plan, result);
         } else {
@@ -321,7 +324,8 @@ public final class Coordinator {
             CompletableFuture<CoordinatedWrite> result) {
         CompletableFuture<CoordinatedRead> read = new CompletableFuture<>();
         long startNanos = services.runtime().nanoTime();
-        ReadRequest.beforeMint(this, store, key, command.id(), plan.timeoutNanos() / 2, read);
+        ReadRequest.beforeMint(
+                this, store, key, command.id(), plan.timeoutNanos() / ReadRequest.BEFORE_MINT_DIVISOR, read);
         var unused = read.whenComplete((found, failure) -> {
             if (isClosed) {
                 result.completeExceptionally(new UnavailableException(

@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * comes late. If the owners have changed when the {@link Quorum} is met, the new ones are asked too.
  */
 abstract class QuorumRequest extends CoordinatedRequest {
+    /** The timeout has room for this many sends, however distant the replicas are. */
+    private static final int SENDS_MIN = 2;
 
     /**
      * The number of intervals in the retry base. An unanswered request is resent once per interval, as frames may be lost.
@@ -61,7 +63,9 @@ abstract class QuorumRequest extends CoordinatedRequest {
         this.calls = quorum.calls();
         this.resendNanos = Math.max(
                 retryBaseNanos / RESENDS,
-                Math.min(timeoutNanos / 2, withMargin(coordinator.routing().distanceNanos())));
+                Math.min(
+                        timeoutNanos / SENDS_MIN,
+                        withMargin(coordinator.routing().distanceNanos())));
         PreferenceList list = quorum.firstList();
         ReplicaPlan ordered = replicaPlan(list);
         this.replicaPlan = ordered.peers();

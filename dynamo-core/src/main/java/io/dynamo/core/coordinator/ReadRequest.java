@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 final class ReadRequest extends QuorumRequest {
 
     private static final int FALLBACKS_ASKED = 2;
+    /** The read before a retried write takes at most the timeout of the write divided by this. */
+    static final int BEFORE_MINT_DIVISOR = 2;
 
     /** A read that misses writes of its session asks the replicas again this many times within the retry base. */
     private static final int SESSION_RETRIES = 8;
@@ -181,7 +183,7 @@ final class ReadRequest extends QuorumRequest {
         if (repeated == null) {
             return 0;
         }
-        long writeNanos = 2 * (deadlineNanos - startNanos);
+        long writeNanos = BEFORE_MINT_DIVISOR * (deadlineNanos - startNanos);
         long baseNanos = coordinator.retryBaseNanos(writeNanos);
         long failoverNanos = baseNanos / RESENDS;
         // The wait must end before a forwarding node fails over again. A short timeout has already shrunk by then.

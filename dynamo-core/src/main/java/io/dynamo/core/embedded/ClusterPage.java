@@ -24,6 +24,12 @@ import java.util.concurrent.CompletableFuture;
  * <p>A position between pages is {@code [partition, 4 bytes][the last key visited in it]}. Thread: one at a time.
  */
 final class ClusterPage {
+    /** A page reads further partitions for the timeout divided by this. */
+    private static final int FILLING_DIVISOR = 8;
+
+    /** A page makes a second round trip if the first took less than the timeout divided by this. */
+    private static final int SECOND_TRIP_DIVISOR = 3;
+
     private static final byte[] NONE = {};
 
     /** Fits the highest {@code limits.key}: stored keys may be longer than the current limit. */
@@ -109,8 +115,8 @@ final class ClusterPage {
         if (following <= last) {
             boolean hasRoom = entries.size() < LocalPage.RECORDS_MAX && bytes < LocalPage.BYTES_MAX;
             long spentNanos = node.runtime().nanoTime() - startNanos;
-            boolean hasTime = spentNanos < plan.timeoutNanos() / 8;
-            boolean fitsASecondTrip = isFirstPart && spentNanos < plan.timeoutNanos() / 3;
+            boolean hasTime = spentNanos < plan.timeoutNanos() / FILLING_DIVISOR;
+            boolean fitsASecondTrip = isFirstPart && spentNanos < plan.timeoutNanos() / SECOND_TRIP_DIVISOR;
             if (ahead.isEmpty() && following > partition && (hasTime || fitsASecondTrip)) {
                 readAhead(partition, part.entries().size(), bytes - bytesBefore);
             }
