@@ -20,7 +20,7 @@ class ClientSettingsTest {
     void settings_notGiven_haveTheirDefaults() {
         ClientSettings settings = ClientSettings.read(DynamoConfig.of(Map.of("client.seeds", "one:1, two:65535")));
         assertThat(settings.seeds()).containsExactly(new Address("one", 1), new Address("two", 65_535));
-        assertThat(settings.timeout()).isEqualTo(Duration.ofSeconds(2));
+        assertThat(settings.timeout()).isEqualTo(Duration.ofSeconds(4));
         assertThat(settings.refresh()).isEqualTo(Duration.ofSeconds(10));
         assertThat(settings.tls().enabled()).isFalse();
     }

@@ -15,6 +15,7 @@ import io.dynamo.spi.ByteStore.Attempt;
 import io.dynamo.spi.ByteStore.Write;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -29,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 public class Operation<R> {
     /** A write that waits for a permit keeps the remaining time divided by this for its work. */
     private static final int WORK_DIVISOR = 2;
+    /** It keeps no more than this, so that a burst can use most of a long timeout. */
+    private static final long WORK_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
     public final Environment environment;
     public final ByteStore bytes;
@@ -235,9 +238,10 @@ public class Operation<R> {
         });
     }
 
-    /** Waits for a permit for half of the remaining time, which leaves the other half for the work. */
+    /** Waits for a permit as long as enough time remains for the work. */
     protected final CompletableFuture<Boolean> acquire(WriteWindow window) {
-        return window.acquire(leftNanos() / WORK_DIVISOR);
+        long leftNanos = leftNanos();
+        return window.acquire(leftNanos - Math.min(leftNanos / WORK_DIVISOR, WORK_NANOS_MAX));
     }
 
     private CompletableFuture<WriteResult> requestInWindow(Write write) {

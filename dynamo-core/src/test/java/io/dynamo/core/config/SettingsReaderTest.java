@@ -348,7 +348,7 @@ final class SettingsReaderTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                new RequestDefaults(r, w, pr, pw, durable, Duration.ofSeconds(1), false));
+                new RequestDefaults(r, w, pr, pw, durable, Duration.ofSeconds(3), false));
     }
 
     private LoadedConfig parse(String dynamo) throws IOException {

@@ -97,7 +97,9 @@ class SilentLinkIT {
                         "" + port,
                         "node.address",
                         "127.0.0.1:" + between.port())));
-                DynamoClient client = DynamoClient.connect("127.0.0.1:" + between.port())) {
+                DynamoClient client = DynamoClient.connect(DynamoConfig.empty()
+                        .with("client.seeds", "127.0.0.1:" + between.port())
+                        .with("client.timeout", "2s"))) {
             assertThat(node.health().ready()).isTrue();
             Store<String> store = client.store("s", Codec.utf8(), Reconciler.siblings());
             store.put("k", "v", Context.none());

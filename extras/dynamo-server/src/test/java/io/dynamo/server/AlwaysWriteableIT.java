@@ -63,6 +63,7 @@ class AlwaysWriteableIT {
                         directory,
                         "quorum.n=" + N,
                         "quorum.r=1",
+                        "request.timeout=1s",
                         "quorum.w=" + w,
                         "anti-entropy.interval=5s",
                         "cluster.partitions=32");

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 
 /**
  * Opens real nodes as {@link DynamoNode} does, but with a longer default for {@code request.timeout}. In a cold JVM on
- * a busy machine, the first request can take more than the usual second.
+ * a busy machine, the first request can take several seconds.
  */
 public final class PatientNodes {
     private static final String TIMEOUT = "request.timeout";

@@ -79,6 +79,19 @@ class WriteWindowTest {
     }
 
     @Test
+    void longTimeout_letsWritesQueueUntilTheLastSecond() {
+        try (TestCluster cluster = TestCluster.of(3, "request.timeout", "3s")) {
+            cluster.network.lose(message -> true);
+            var last = puts(cluster, false, 0, 100).get(99);
+
+            cluster.time.run(Duration.ofMillis(1_990));
+            assertThat(last).isNotDone();
+            cluster.time.run(Duration.ofMillis(20));
+            assertRefused(last);
+        }
+    }
+
+    @Test
     void newProcess_sendsFewWritesAtOnce() {
         try (TestCluster cluster = TestCluster.of(3)) {
             cluster.network.lose(message -> message.is(PutReplicaResponse.class));

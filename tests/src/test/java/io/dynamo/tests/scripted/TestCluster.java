@@ -89,6 +89,7 @@ public final class TestCluster implements AutoCloseable {
                 nodes,
                 with(
                         DynamoConfig.empty()
+                                .with("request.timeout", SECOND)
                                 .with("advanced.read.repair-sample", 0)
                                 .with("anti-entropy.interval", "off"),
                         settings));

@@ -14,7 +14,7 @@ final class CartStore {
 
     static final String NAME = "carts";
 
-    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(3);
 
     private CartStore() {}
 

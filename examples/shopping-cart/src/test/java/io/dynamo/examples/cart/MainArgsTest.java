@@ -80,8 +80,8 @@ class MainArgsTest {
     @Test
     void timeout_isTheStoresElseTheRequests() {
         DynamoConfig config = DynamoConfig.empty();
-        assertThat(CartStore.timeout(config)).hasMillis(1000);
-        assertThat(CartStore.timeout(config.with("request.timeout", "3s"))).hasMillis(3000);
+        assertThat(CartStore.timeout(config)).hasMillis(3000);
+        assertThat(CartStore.timeout(config.with("request.timeout", "5s"))).hasMillis(5000);
         assertThat(CartStore.timeout(config.with("request.timeout", "3s").with("stores.carts.timeout", "250ms")))
                 .hasMillis(250);
     }
