@@ -15,10 +15,12 @@ import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
+import io.grpc.netty.shaded.io.netty.util.NetUtil;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.grpc.util.AdvancedTlsX509KeyManager;
 import java.io.File;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -65,6 +67,9 @@ final class Channels {
 
     /** Channels that are connecting, with the time when that was noticed. */
     private final ConcurrentHashMap<ManagedChannel, Long> connecting = new ConcurrentHashMap<>();
+
+    /** The IP addresses at which nodes were last reached by other nodes. */
+    private final ConcurrentHashMap<Address, InetAddress> reportedIps = new ConcurrentHashMap<>();
 
     private volatile boolean closed;
 
@@ -141,8 +146,10 @@ final class Channels {
         return channel;
     }
 
+    @SuppressWarnings("deprecation") // Its replacement is a registry that all channels of the JVM share.
     private ManagedChannel dial(Address node) {
         return NettyChannelBuilder.forAddress(node.host(), node.port(), credentials)
+                .nameResolverFactory(NodeResolver.factory(node, reportedIps))
                 .eventLoopGroup(loop)
                 .channelFactory(
                         () -> trust == null ? new NioSocketChannel() : trust.watch(new NioSocketChannel()),
@@ -157,6 +164,23 @@ final class Channels {
                 .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
                 .keepAliveTimeout(KEEPALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .build();
+    }
+
+    /** Records the IP address at which another node reaches this one. It is used from the next reconnect on. */
+    void reportIp(Address node, String ip) {
+        InetAddress parsed = NetUtil.createInetAddressFromIpAddressString(ip);
+        if (parsed != null) {
+            reportedIps.put(node, parsed);
+        }
+    }
+
+    /** Returns whether a node is down and may return at another IP address. */
+    boolean mayHaveMoved(Address node) {
+        return hasHostName(node) && isDown(node);
+    }
+
+    private static boolean hasHostName(Address node) {
+        return NetUtil.createByteArrayFromIpAddressString(node.host()) == null;
     }
 
     /** Marks a node that did not answer in time, so that it is asked last until it answers a call or a probe. */
@@ -207,6 +231,7 @@ final class Channels {
             }
         });
         slow.keepOnly(nodes);
+        reportedIps.keySet().retainAll(nodes);
         suspects.keySet().retainAll(nodes);
         answeredNanos.keySet().retainAll(nodes);
     }
@@ -218,7 +243,8 @@ final class Channels {
     void retry() {
         connecting.keySet().retainAll(channels.values());
         channels.forEach((node, channel) -> {
-            if (isUnreachable(node)) {
+            // An idle channel connects too, or a client without requests would not notice that its node has moved.
+            if (channel.getState(hasHostName(node)) == ConnectivityState.TRANSIENT_FAILURE) {
                 channel.resetConnectBackoff();
             }
             if (isStuck(channel) && channels.remove(node, channel)) {

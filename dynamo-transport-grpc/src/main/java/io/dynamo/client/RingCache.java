@@ -49,6 +49,9 @@ final class RingCache {
      */
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
+    /** The time between two fetches while a member may have a new IP address. */
+    private static final long MOVED_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** A random offset, so that clients that share a clock do not all prefer the same owner at once. */
@@ -210,9 +213,13 @@ final class RingCache {
         return timeAnswered.copy();
     }
 
-    /** Checks whether silent nodes answer again, so that no request has to wait to find out. */
+    /** Checks whether silent nodes answer again or have moved, so that no request has to wait to find out. */
     void probe() {
         ClientRing known = known();
+        if (System.nanoTime() - askedNanos > MOVED_NANOS
+                && known.members().stream().anyMatch(channels::mayHaveMoved)) {
+            refresh();
+        }
         known.members().stream().filter(channels::claimProbe).forEach(node -> {
             var unused = fetchLater(node, known);
         });
@@ -290,6 +297,12 @@ final class RingCache {
             channels.keepOnly(needed);
             clock.keepOnly(needed);
         }
+        response.getMemberIpsMap().forEach((id, ip) -> {
+            Address member = addressOf(id);
+            if (member != null) {
+                channels.reportIp(member, ip);
+            }
+        });
     }
 
     /** Returns the cluster's name and id, as its nodes reported them. */

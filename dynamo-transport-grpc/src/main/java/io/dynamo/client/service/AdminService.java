@@ -22,10 +22,12 @@ import io.dynamo.proto.ChangeRequest;
 import io.dynamo.proto.ClusterStatus;
 import io.dynamo.proto.Membership;
 import io.dynamo.proto.StoreSettings;
+import io.dynamo.spi.Address;
 import io.dynamo.spi.ClientService;
 import io.dynamo.spi.ClientService.Location;
 import io.dynamo.spi.ClientService.RingView;
 import io.grpc.stub.StreamObserver;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -37,9 +39,11 @@ import java.util.function.Function;
 final class AdminService extends AdminGrpc.AdminImplBase {
 
     private final RemoteServices services;
+    private final Function<Address, Optional<String>> connectedIp;
 
-    AdminService(RemoteServices services) {
+    AdminService(RemoteServices services, Function<Address, Optional<String>> connectedIp) {
         this.services = services;
+        this.connectedIp = connectedIp;
     }
 
     @Override
@@ -71,6 +75,9 @@ final class AdminService extends AdminGrpc.AdminImplBase {
                     .setDigest(ring.digest())
                     .setStoreDefaults(StoreSettings.newBuilder().setN(ring.defaultN()));
             node.admin().stores().forEach(store -> response.addStores(MembershipMapper.message(store)));
+            for (ClientService.Member member : ring.members()) {
+                connectedIp.apply(member.address()).ifPresent(ip -> response.putMemberIps(member.id(), ip));
+            }
             if (!request.hasKnownDigest() || request.getKnownDigest() != ring.digest()) {
                 ring.members().forEach(member -> response.addMembers(member(member)));
                 ring.preferenceLists()

@@ -35,6 +35,7 @@ final class Destination {
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final Runnable drain = this::drain;
     private volatile String problem = "";
+    private volatile @Nullable String ip;
     private volatile boolean isRefused;
     private volatile boolean down;
     private volatile boolean closed;
@@ -71,6 +72,12 @@ final class Destination {
     /** Returns whether the peer refused the headers of the last stream: its cluster name, protocol or certificate. */
     boolean isRefused() {
         return isRefused;
+    }
+
+    /** Returns the IP address at which the peer has accepted the stream; null while there is no connection. */
+    @Nullable
+    String ip() {
+        return ip;
     }
 
     void close() {
@@ -181,6 +188,7 @@ final class Destination {
         if (from == stream && !closed) {
             isRefused = false;
             problem = "";
+            ip = from.ip();
             long millis = dialer.settings().reconnectMax().toMillis();
             var unused = loop.schedule(() -> lasted(from), millis, TimeUnit.MILLISECONDS);
         }
@@ -216,6 +224,7 @@ final class Destination {
 
     private void fail(Status status) {
         down = true;
+        ip = null;
         discard();
         if (closed) {
             return;

@@ -22,6 +22,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -206,7 +207,8 @@ final class GrpcEndpoint {
                 ProtoReflectionServiceV1.newInstance().bindService()));
         if (settings.clients()) {
             updateHealth();
-            services.addAll(clients.services());
+            services.addAll(
+                    clients.services(to -> Optional.ofNullable(peers.get(to)).map(Destination::ip)));
             builder.addService(clients.streams(access));
         }
         services.forEach(service ->

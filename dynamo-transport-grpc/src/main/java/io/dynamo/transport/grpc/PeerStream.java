@@ -4,12 +4,15 @@ import io.dynamo.spi.Address;
 import io.dynamo.transport.frames.FrameBatch;
 import io.dynamo.transport.grpc.proto.Accepted;
 import io.grpc.ClientCall;
+import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
+import java.net.InetSocketAddress;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Wraps one connection to a peer and the single gRPC call on it.
@@ -61,6 +64,14 @@ final class PeerStream extends ClientCall.Listener<Accepted> {
     /** Returns the id of the node that has accepted the stream. With TLS, its certificate names it. */
     String node() {
         return node;
+    }
+
+    /** Returns the IP address of the node that has accepted the stream. */
+    @Nullable
+    String ip() {
+        return call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress remote
+                ? remote.getAddress().getHostAddress()
+                : null;
     }
 
     void send(FrameBatch batch) {

@@ -19,6 +19,7 @@ import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -36,7 +37,7 @@ class ClockSetBackIT {
         ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor();
         RemoteServices services = new RemoteServices(loop, loop, (connection, isPaused) -> {});
         Server server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
-                .addServices(services.services())
+                .addServices(services.services(member -> Optional.empty()))
                 .build()
                 .start();
         ManagedChannel channel = Grpc.newChannelBuilderForAddress(
