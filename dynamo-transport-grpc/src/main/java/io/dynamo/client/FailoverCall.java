@@ -9,6 +9,7 @@ import io.dynamo.client.mapping.ErrorMapper;
 import io.dynamo.client.proto.AdminGrpc;
 import io.dynamo.client.proto.Failure;
 import io.dynamo.client.proto.Failure.Kind;
+import io.dynamo.client.tls.ConnectionErrors;
 import io.dynamo.internal.Library;
 import io.dynamo.internal.operation.Failures;
 import io.dynamo.spi.Address;
@@ -305,7 +306,7 @@ final class FailoverCall<Q, A> {
 
     private ReplicaAnswer answer(Address node, Throwable thrown) {
         Status status = Status.fromThrowable(thrown);
-        String detail = status.getCode() + (status.getDescription() == null ? "" : ": " + status.getDescription());
+        String detail = ConnectionErrors.text(status);
         if (status.getCode() == Status.Code.UNIMPLEMENTED) {
             detail += " (this client has version " + Library.VERSION + ")";
         }

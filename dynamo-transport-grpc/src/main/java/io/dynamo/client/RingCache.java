@@ -6,15 +6,12 @@ import io.dynamo.client.proto.AdminGrpc;
 import io.dynamo.client.proto.Member;
 import io.dynamo.client.proto.RingRequest;
 import io.dynamo.client.proto.RingResponse;
+import io.dynamo.client.tls.ConnectionErrors;
 import io.dynamo.proto.StoreSettings;
 import io.dynamo.spi.Address;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
-import java.io.IOException;
-import java.net.ConnectException;
-import java.net.NoRouteToHostException;
-import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -133,22 +130,8 @@ final class RingCache {
     }
 
     private String reason(Status status) {
-        Throwable cause = status.getCause();
-        String reason = status.getCode() + ": " + status.getDescription()
-                + (cause == null || cause.getMessage() == null ? "" : ": " + cause.getMessage());
-        return settings.tls().enabled() || !hasHungUp(status)
-                ? reason
-                : reason + "; if the nodes use TLS, set client.tls.cert, client.tls.key and client.tls.trust";
-    }
-
-    /** Returns whether the seed closed or reset a connection, as a node with TLS does if it gets plain text. */
-    private static boolean hasHungUp(Status status) {
-        Throwable cause = status.getCause();
-        boolean neverConnected = cause instanceof ConnectException
-                || cause instanceof NoRouteToHostException
-                || cause instanceof UnknownHostException;
-        return (cause instanceof IOException && !neverConnected)
-                || "Network closed for unknown reason".equals(status.getDescription());
+        return ConnectionErrors.text(status)
+                + ConnectionErrors.advice(status, settings.tls().enabled(), "client.tls");
     }
 
     private RingResponse fetch(Address node, long timeoutNanos) {

@@ -151,7 +151,7 @@ public final class TrustFile extends X509ExtendedTrustManager {
         try {
             check(chain, check);
         } catch (CertificateException e) {
-            onRefusal.accept(chain[0].getSubjectX500Principal().getName(), String.valueOf(e.getMessage()));
+            onRefusal.accept(chain[0].getSubjectX500Principal().getName(), ConnectionErrors.text(e));
             throw e;
         }
     }

@@ -1,5 +1,6 @@
 /**
- * Decides which certificates are trusted, in the same way for nodes and clients. Not part of the API.
+ * Decides which certificates are trusted and explains failed handshakes, in the same way for nodes and clients.
+ * Not part of the API.
  *
  * <p>Thread-safe.
  */

@@ -1,5 +1,6 @@
 package io.dynamo.transport.grpc;
 
+import io.dynamo.client.tls.ConnectionErrors;
 import io.dynamo.client.tls.TrustFile;
 import io.grpc.Attributes;
 import io.grpc.ChannelCredentials;
@@ -11,6 +12,7 @@ import io.grpc.ServerTransportFilter;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.TlsServerCredentials;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.grpc.util.AdvancedTlsX509KeyManager;
 import java.io.File;
 import java.io.IOException;
@@ -33,6 +35,7 @@ final class Credentials {
     private final @Nullable AdvancedTlsX509KeyManager key;
     private final @Nullable TrustFile trust;
     private final LogOnce log;
+    private final LogOnce callers;
 
     /**
      * Reads the files.
@@ -42,6 +45,7 @@ final class Credentials {
     Credentials(GrpcSettings.Tls files, LogOnce log, LogOnce callers) {
         this.files = files;
         this.log = log;
+        this.callers = callers;
 
         if (!files.enabled()) {
             key = null;
@@ -85,7 +89,21 @@ final class Credentials {
 
     /** Returns the connection, which ends when the certificate at its other end is no longer trusted. */
     Channel watch(Channel connection) {
-        return trust == null ? connection : trust.watch(connection);
+        if (trust == null) {
+            return connection;
+        }
+        var unused = connection.closeFuture().addListener(closed -> logMissingCertificate(connection));
+        return trust.watch(connection);
+    }
+
+    /** Logs the callers that the trust file never sees, with at most one line a minute for each reason. */
+    private void logMissingCertificate(Channel connection) {
+        SslHandler tls = connection.pipeline().get(SslHandler.class);
+        if (tls != null && !tls.engine().getUseClientMode()) {
+            ConnectionErrors.missingCertificate(tls.handshakeFuture().cause())
+                    .ifPresent(why -> callers.once(
+                            Level.WARN, why, "refused the caller at " + connection.remoteAddress() + ": " + why));
+        }
     }
 
     ChannelCredentials client() {

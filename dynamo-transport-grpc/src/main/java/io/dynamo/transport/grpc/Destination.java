@@ -1,5 +1,6 @@
 package io.dynamo.transport.grpc;
 
+import io.dynamo.client.tls.ConnectionErrors;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.Frame;
 import io.dynamo.transport.frames.FrameBatch;
@@ -22,6 +23,8 @@ import org.slf4j.event.Level;
  * <p>Thread: {@link #offer} is called by many threads. Everything else runs on the event loop of the peer's connection.
  */
 final class Destination {
+
+    private static final int REASON_CHARS_MAX = 500;
 
     private final Address address;
     private final EventLoops loops;
@@ -137,9 +140,11 @@ final class Destination {
         try {
             opened = new PeerStream(this, address, loop, dialer, frameStreamService);
         } catch (IllegalArgumentException e) {
-            fail(Status.INVALID_ARGUMENT
-                    .withDescription("not a valid host and port")
-                    .withCause(e));
+            fail(
+                    Status.INVALID_ARGUMENT
+                            .withDescription("not a valid host and port")
+                            .withCause(e),
+                    "");
             return;
         }
         stream = opened;
@@ -217,20 +222,25 @@ final class Destination {
     void broken(PeerStream from, Status status) {
         if (from == stream) {
             stream = null;
-            fail(status);
+            boolean usesTls = dialer.settings().tls().enabled();
+            fail(status, from.isAccepted() ? "" : ConnectionErrors.advice(status, usesTls, "transport.grpc.tls"));
             isRefused = !from.isAccepted() && status.getCode() == Status.Code.FAILED_PRECONDITION;
         }
     }
 
-    private void fail(Status status) {
+    private void fail(Status status, String advice) {
         down = true;
         ip = null;
         discard();
         if (closed) {
             return;
         }
-        problem = "no connection to " + address + ": " + StreamErrors.text(status);
-        report(status);
+        String reason = FrameStreamService.sanitize(ConnectionErrors.text(status), REASON_CHARS_MAX) + advice;
+        problem = "no connection to " + address + ": " + reason;
+        log.once(
+                ConnectionErrors.isOutage(status) ? Level.INFO : Level.WARN,
+                address.toString(),
+                "node " + dialer.identity().node() + " has no stream to " + address + ": " + reason);
         var unused = loop.schedule(() -> down = false, pauseMillis(), TimeUnit.MILLISECONDS);
         failures++;
     }
@@ -238,13 +248,6 @@ final class Destination {
     private long pauseMillis() {
         long longest = dialer.settings().reconnectMax().toMillis();
         return Math.min(longest, dialer.settings().reconnectMin().toMillis() << Math.min(failures, 20));
-    }
-
-    private void report(Status status) {
-        log.once(
-                StreamErrors.isOutage(status) ? Level.INFO : Level.WARN,
-                address.toString(),
-                "node " + dialer.identity().node() + " has no stream to " + address + ": " + StreamErrors.text(status));
     }
 
     private void discard() {

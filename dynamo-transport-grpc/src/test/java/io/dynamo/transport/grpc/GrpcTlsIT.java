@@ -100,7 +100,7 @@ class GrpcTlsIT {
             assertThat(log.warnings())
                     .anySatisfy(line -> assertThat(line)
                             .startsWith("node b has no stream to " + to)
-                            .contains("certification path"));
+                            .contains("from a CA that is not in tls.trust", "certification path"));
         }
     }
 
