@@ -76,11 +76,12 @@
     <caffeine.version>3.3.1</caffeine.version>
     <grpc.version>1.85.1</grpc.version>
     <!-- That of Spring Boot 4. Its packages differ from those of Jackson 2, which the shopping cart uses; both share the annotations. -->
-    <jackson3.version>3.1.8</jackson3.version>
+    <jackson3.version>3.1.10</jackson3.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <micrometer.version>1.17.2</micrometer.version>
-    <!-- Generated code runs on no older runtime. So this is the oldest that applications may pin, and all tests run on it. -->
-    <protobuf.version>4.33.2</protobuf.version>
+    <micrometer.version>1.17.4</micrometer.version>
+    <protobuf.version>4.33.6</protobuf.version>
+    <!-- Generated code runs on no older runtime, so this is the oldest protobuf-java that applications may pin. -->
+    <protoc.version>4.33.2</protoc.version>
     <!-- Its executables stop at an earlier version than the runtime. -->
     <protoc-gen-grpc-java.version>1.83.1</protoc-gen-grpc-java.version>
     <rocksdb.version>11.8.1</rocksdb.version>
@@ -425,7 +426,7 @@
           <artifactId>protobuf-maven-plugin</artifactId>
           <version>${protobuf-maven-plugin.version}</version>
           <configuration>
-            <protocVersion>${protobuf.version}</protocVersion>
+            <protocVersion>${protoc.version}</protocVersion>
           </configuration>
           <executions>
             <execution>
