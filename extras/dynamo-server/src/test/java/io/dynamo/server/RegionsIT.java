@@ -116,7 +116,7 @@ class RegionsIT implements Machines {
 
     private void found(Path temporary) throws IOException {
         directory = temporary;
-        cluster = new Processes(directory, this, "quorum.n=6", "quorum.r=2", "quorum.w=2", "request.timeout=1s");
+        cluster = new Processes(directory, this, "quorum.n=6", "quorum.r=2", "quorum.w=2");
         Files.write(
                 directory.resolve("eu.hosts"), List.of(DelayedLink.NEAR + " eu.test", DelayedLink.FAR + " us.test"));
         Files.write(
