@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.convert.ConversionException;
 import org.springframework.session.PrincipalNameIndexResolver;
 import org.springframework.session.Session;
 import org.springframework.session.SessionIdGenerator;
@@ -30,6 +31,7 @@ final class DynamoSession implements Session {
     private @Nullable String savedId;
 
     private SessionState saved;
+    private @Nullable ConversionException decodingFailure;
 
     DynamoSession(
             @Nullable String savedId,
@@ -45,7 +47,21 @@ final class DynamoSession implements Session {
         id = savedId == null ? ids.generate() : savedId;
         accessed = saved.accessed();
         timeout = saved.timeout();
-        saved.attributes().forEach((name, text) -> attributes.put(name, codec.decode(text)));
+        saved.attributes().forEach(this::decode);
+    }
+
+    private void decode(String name, String text) {
+        try {
+            attributes.put(name, codec.decode(text));
+        } catch (ConversionException e) {
+            decodingFailure = e;
+        }
+    }
+
+    /** Returns why an attribute is missing from this copy; null if none is. Saving preserves such attributes. */
+    @Nullable
+    ConversionException decodingFailure() {
+        return decodingFailure;
     }
 
     @Nullable
@@ -64,13 +80,15 @@ final class DynamoSession implements Session {
             Object value = attributes.get(name);
             encoded.compute(name, (same, old) -> value == null ? null : codec.encode(value));
         }
-        String user =
-                touched.isEmpty() ? saved.user() : user().map(SessionIds::hash).orElse("");
+        String user = touched.isEmpty() ? saved.user() : userHash();
         return new SessionState(saved.created(), accessed, timeout, user, encoded);
     }
 
-    Optional<String> user() {
-        return Optional.ofNullable(USERS.resolveIndexValueFor(this));
+    /** Falls back to the stored hash if the attribute that names the user may be unreadable. */
+    String userHash() {
+        return Optional.ofNullable(USERS.resolveIndexValueFor(this))
+                .map(SessionIds::hash)
+                .orElse(decodingFailure == null ? "" : saved.user());
     }
 
     void markSaved(SessionState state) {

@@ -1,5 +1,6 @@
 package io.dynamo.spring;
 
+import io.dynamo.api.BulkReadResult;
 import io.dynamo.api.Entry;
 import io.dynamo.api.Option;
 import io.dynamo.api.RequestOptions;
@@ -10,14 +11,16 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.core.convert.ConversionException;
 import org.springframework.session.FindByIndexNameSessionRepository;
 import org.springframework.session.SessionIdGenerator;
 import org.springframework.web.context.request.RequestContextHolder;
@@ -41,6 +44,9 @@ final class DynamoSessionRepository implements FindByIndexNameSessionRepository<
 
     /** The longest lifetime that stores allow. Applications express "forever" as {@code Integer.MAX_VALUE} seconds. */
     private static final int LIFETIME_DAYS_MAX = 3_600;
+
+    /** Limits the concurrent deletes that one lookup starts. */
+    private static final int PRUNED_ENTRIES_MAX = 32;
 
     private final Store<Document> store;
     private final AttributeCodec codec;
@@ -69,7 +75,14 @@ final class DynamoSessionRepository implements FindByIndexNameSessionRepository<
 
     @Override
     public @Nullable DynamoSession findById(String id) {
-        return session(id, store.get(SessionIds.key(id)).value());
+        DynamoSession session = session(id, store.get(SessionIds.key(id)).value());
+        // A handle never serves a request, and Spring Security's registry needs it to expire the session.
+        if (session == null || session.decodingFailure() == null || SessionIds.isHandle(id)) {
+            return session;
+        }
+        // An error would lock the user out until the session ends, for example after a class has changed.
+        LOG.warn("An HTTP session attribute cannot be read, so its user must log in again", session.decodingFailure());
+        return null;
     }
 
     /** Only the session of the current request has its id. The others have handles, because no id is stored. */
@@ -79,20 +92,39 @@ final class DynamoSessionRepository implements FindByIndexNameSessionRepository<
         if (!PRINCIPAL_NAME_INDEX_NAME.equals(indexName)) {
             return sessions;
         }
-        String group = "{" + SessionIds.hash(user) + "}";
-        for (String entry : store.scan(group).map(Entry::key).toList()) {
-            String key = entry.substring(group.length(), entry.indexOf('/'));
-            String id =
-                    currentId().filter(own -> SessionIds.key(own).equals(key)).orElse(SessionIds.handle(key));
-            Optional<Document> document = store.get(key).value();
-            DynamoSession session = session(id, document);
-            if (session != null && session.user().equals(Optional.of(user))) {
-                sessions.put(id, session);
-            } else if (document.filter(DynamoSessionRepository::isMarked).isPresent()) {
-                store.delete(entry);
-            }
+        String userHash = SessionIds.hash(user);
+        List<String> entries = store.scan("{" + userHash + "}").map(Entry::key).toList();
+        BulkReadResult<Document> found = store.getAll(
+                entries.stream().map(DynamoSessionRepository::sessionKey).toList());
+        if (!found.failures().isEmpty()) {
+            // A partial result would let a session survive "log out everywhere".
+            throw found.failures().values().iterator().next();
         }
+        Set<String> ended = new LinkedHashSet<>();
+        Optional<String> currentId = currentId();
+        found.reads().forEach((key, read) -> {
+            String id = currentId.filter(own -> SessionIds.key(own).equals(key)).orElse(SessionIds.handle(key));
+            DynamoSession session = session(id, read.value());
+            if (session != null && session.userHash().equals(userHash)) {
+                sessions.put(id, session);
+            } else if (read.value().filter(DynamoSessionRepository::isMarked).isPresent()) {
+                ended.add(key);
+            }
+        });
+        entries.stream()
+                .filter(entry -> ended.contains(sessionKey(entry)))
+                .limit(PRUNED_ENTRIES_MAX)
+                .forEach(this::prune);
         return sessions;
+    }
+
+    private static String sessionKey(String indexEntry) {
+        return indexEntry.substring(indexEntry.indexOf('}') + 1, indexEntry.indexOf('/'));
+    }
+
+    /** Deletes an index entry in the background. If that fails, the next lookup tries again. */
+    private void prune(String indexEntry) {
+        var unused = store.async().delete(indexEntry);
     }
 
     private static Optional<String> currentId() {
@@ -102,16 +134,10 @@ final class DynamoSessionRepository implements FindByIndexNameSessionRepository<
     }
 
     private @Nullable DynamoSession session(String id, Optional<Document> document) {
-        try {
-            return document.flatMap(DynamoSessionRepository::unmarked)
-                    .map(state -> new DynamoSession(id, state.revealing(id), codec, ids, clock))
-                    .filter(session -> !session.isExpired())
-                    .orElse(null);
-        } catch (ConversionException e) {
-            // An error would lock the user out until the session ends, for example after a class has changed.
-            LOG.warn("An HTTP session attribute cannot be read, so its user must log in again", e);
-            return null;
-        }
+        return document.flatMap(DynamoSessionRepository::unmarked)
+                .map(state -> new DynamoSession(id, state.revealing(id), codec, ids, clock))
+                .filter(session -> !session.isExpired())
+                .orElse(null);
     }
 
     @Override

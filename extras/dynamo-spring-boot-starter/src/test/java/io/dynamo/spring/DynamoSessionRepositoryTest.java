@@ -21,7 +21,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.security.authentication.UsernamePasswordAuthenticationToken;
+import org.springframework.security.core.context.SecurityContextImpl;
+import org.springframework.security.core.session.SessionInformation;
 import org.springframework.session.UuidSessionIdGenerator;
+import org.springframework.session.security.SpringSessionBackedSessionRegistry;
 
 /** Two instances, a and b, serve one session. A race lets b act between a's read and a's write. */
 class DynamoSessionRepositoryTest {
@@ -246,7 +250,39 @@ class DynamoSessionRepositoryTest {
 
         assertThat(b.findById(id)).isNull();
         assertThat(b.findByPrincipalName("{bob}/")).isEmpty();
-        assertThat(store.scan("{" + SessionIds.hash("{bob}/") + "}")).isEmpty();
+    }
+
+    @Test
+    void unreadableSession_isListed_andCanBeEnded() {
+        DynamoSessionRepository newer = logInWithANewClass();
+        assertThat(a.findById(id)).isNull();
+
+        a.findByPrincipalName("alice").keySet().forEach(a::deleteById);
+
+        assertThat(newer.findById(id)).isNull();
+    }
+
+    @Test
+    void unreadableSession_expiredByTheRegistry_keepsItsUserAndAttributes() {
+        DynamoSessionRepository newer = logInWithANewClass();
+        var registry = new SpringSessionBackedSessionRegistry<>(a);
+
+        registry.getAllSessions("alice", false).forEach(SessionInformation::expireNow);
+
+        assertThat(new SpringSessionBackedSessionRegistry<>(newer).getSessionInformation(id))
+                .returns(true, SessionInformation::isExpired)
+                .returns("alice", SessionInformation::getPrincipal);
+        assertThat(registry.getAllSessions("alice", true)).hasSize(1);
+        assertThat(registry.getAllSessions("alice", false)).isEmpty();
+    }
+
+    @Test
+    void unreadableSession_isNotListedUnderItsFormerUser() {
+        request(a, session -> session.setAttribute(PRINCIPAL, "bob"));
+        request(a, session -> session.removeAttribute(PRINCIPAL));
+        logInWithANewClass();
+
+        assertThat(a.findByPrincipalName("bob")).isEmpty();
     }
 
     @Test
@@ -265,6 +301,14 @@ class DynamoSessionRepositoryTest {
         session.setAttribute("user", "alice");
         b.save(session);
         return session.getId();
+    }
+
+    /** Returns the only instance that can read the attribute that names the user. */
+    private DynamoSessionRepository logInWithANewClass() {
+        DynamoSessionRepository newer = repository(store, "io.dynamo.spring.*");
+        var login = UsernamePasswordAuthenticationToken.authenticated("alice", new Secret("x"), List.of());
+        request(newer, session -> session.setAttribute("SPRING_SECURITY_CONTEXT", new SecurityContextImpl(login)));
+        return newer;
     }
 
     private void request(DynamoSessionRepository instance, Consumer<DynamoSession> work) {
