@@ -83,6 +83,7 @@ public interface DynamoNode extends Dynamo {
      *
      * @param zones maps a node id to its {@code node.zone}, including for nodes that are added later; an empty string
      *     keeps the configured zone
+     * @throws IllegalArgumentException if only some of the nodes have a zone, or two zones differ only in case
      */
     static LocalCluster local(int nodes, DynamoConfig config, UnaryOperator<String> zones) {
         Objects.requireNonNull(config, "config");

@@ -106,6 +106,16 @@ public interface ClusterAdmin {
                     .findFirst()
                     .orElseGet(() -> new StoreQuorum(store, others.n(), others.r(), others.w()));
         }
+
+        /**
+         * Warns of each zone that is much smaller than the largest: it has at most half as many members, or too few for
+         * its share of the N replicas. Leaving members do not count. A warning does not prevent a change.
+         *
+         * @return one sentence per zone
+         */
+        public List<String> zoneWarnings() {
+            return SmallZones.warnings(this);
+        }
     }
 
     /** The steps of a change. */

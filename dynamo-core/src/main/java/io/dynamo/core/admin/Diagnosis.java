@@ -43,6 +43,9 @@ final class Diagnosis {
         change();
         versions();
         size();
+        for (String warning : membership.zoneWarnings()) {
+            note(warning, "Add members to it. If node.zone is wrong on a member, let it leave and join again.");
+        }
     }
 
     /** Returns a status with these reports, and the conclusions drawn from them. */

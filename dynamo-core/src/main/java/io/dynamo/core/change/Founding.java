@@ -5,6 +5,7 @@ import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.link.SharedSettings;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.ClusterState.Member;
+import io.dynamo.core.ring.Zones;
 import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.core.wire.MembershipProtocol.SeedProbe;
 import io.dynamo.spi.Address;
@@ -91,6 +92,6 @@ final class Founding {
                 return "different configuration on node " + answer.id() + ": " + String.join("; ", differences);
             }
         }
-        return "";
+        return Zones.bootstrapRefusal(founders()).map(ForeignText::sanitize).orElse("");
     }
 }

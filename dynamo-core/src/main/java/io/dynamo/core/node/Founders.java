@@ -7,6 +7,7 @@ import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.ClusterState.Member;
 import io.dynamo.core.ring.ClusterState.Standing;
 import io.dynamo.core.ring.Origin;
+import io.dynamo.core.ring.Zones;
 import io.dynamo.core.versioning.Incarnation;
 import io.dynamo.spi.WriteBatch;
 import java.util.ArrayList;
@@ -34,6 +35,9 @@ public final class Founders {
             members.add(new Member(
                     one.id(), one.address(), one.weight(), one.zone(), Standing.JOINED, Incarnation.tagOf(directory)));
         }
+        Zones.bootstrapRefusal(members).ifPresent(reason -> {
+            throw new IllegalArgumentException(reason);
+        });
     }
 
     /** Returns the first content of a founder's directory. Write it only once: after a disk loss, a node asks its seeds. */

@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
@@ -261,11 +262,30 @@ public final class ClusterState {
             throw new IllegalArgumentException("the cluster has a member for each of its " + owners.partitions()
                     + " partitions (cluster.partitions): no more nodes can join");
         }
+        Member admitted = new Member(
+                member.id(), member.address(), member.weight(), zoneFor(member), Standing.JOINED, member.directory());
         return change(all -> {
             all.removeIf(one -> one.id().equals(member.id()));
-            all.add(member.as(Standing.JOINED));
+            all.add(admitted);
             return all;
         });
+    }
+
+    /** Refuses a new node with a mistaken zone. A replacement gets the zone of the member that it replaces instead. */
+    private String zoneFor(Member joining) {
+        List<Member> placed = members.stream()
+                .filter(one -> one.standing() != Standing.REMOVED || isOwner(one))
+                .toList();
+        Optional<String> refusal = Zones.joinRefusal(
+                joining.id(), joining.zone(), placed.stream().map(Member::zone).toList());
+        if (refusal.isEmpty()) {
+            return joining.zone();
+        }
+        Member known = member(joining.id());
+        if (known == null || !placed.contains(known)) {
+            throw new IllegalArgumentException(refusal.get());
+        }
+        return known.zone();
     }
 
     /**

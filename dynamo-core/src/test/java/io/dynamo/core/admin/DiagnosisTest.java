@@ -12,9 +12,12 @@ import io.dynamo.proto.Finding;
 import io.dynamo.proto.NodeStatus;
 import io.dynamo.proto.NodeStatus.Hints;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks the sentences for states that are hard to bring about; {@code StatusTest} runs a cluster for the others. */
 class DiagnosisTest {
@@ -101,6 +104,29 @@ class DiagnosisTest {
         assertThat(problemsWithBAndCIn("", cutOff))
                 .extracting(Finding::getWhat)
                 .containsExactly("b is down or unreachable.", "c is down or unreachable.");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "eu eu eu us us us ue, 6, Zone ue has only 1 member",
+        "eu eu eu us us, 6, Zone us has only 2 members",
+        "eu eu eu eu us us, 3, Zone us has only 2 members",
+        "' eu eu', 3, The unnamed zone has only 1 member",
+        "eu eu eu us us, 3, ",
+        "eu eu eu eu us us us, 6, ",
+        "eu eu eu, 6, "
+    })
+    void smallZone_getsANote(String zones, int n, String expected) {
+        List<Member> members = new ArrayList<>(List.of(new Member("leaving", "host:1", "old", true, true, 0)));
+        Stream.of(zones.split(" ", -1))
+                .forEach(zone -> members.add(new Member("n" + members.size(), "host:1", zone, true, false, 0)));
+        Membership membership = new Membership(
+                1, Phase.STABLE, members, List.of(), List.of(new StoreQuorum("", n, 2, 2)), List.of(), List.of());
+
+        assertThat(Diagnosis.of(membership, List.of(), List.of()).getNotesList())
+                .filteredOn(note -> note.getAdvice().contains("node.zone"))
+                .map(note -> note.getWhat().replaceFirst(",.*", ""))
+                .containsExactlyElementsOf(Stream.ofNullable(expected).toList());
     }
 
     private static List<Finding> problemsWithBAndCIn(String zone, NodeStatus... nodes) {

@@ -30,6 +30,7 @@ final class MembershipText {
             out.println(membership.phase() + ":" + waitsFor(membership));
             byRoute(membership.moves()).forEach((route, moves) -> out.println("  " + route + ": " + size(moves)));
         }
+        membership.zoneWarnings().forEach(warning -> out.println("Warning: " + warning));
         if (!membership.consequences().isEmpty()) {
             out.println("Needs --force:");
             membership.consequences().forEach(consequence -> out.println("  " + consequence));

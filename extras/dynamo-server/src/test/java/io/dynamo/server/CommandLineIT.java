@@ -176,6 +176,16 @@ class CommandLineIT {
         }
     }
 
+    @Test
+    @Tag("deep")
+    void plan_warnsOfASmallZone_andRefusesAMissingOne() {
+        try (CommandLineCluster two = CommandLineCluster.open(2, DEFAULTS.with("node.zone", "eu"))) {
+            assertThat(succeeded(two.run("plan add c --zone eu"))).doesNotContain("Warning");
+            assertThat(succeeded(two.run("plan add c --zone ue"))).contains("Warning: Zone ue has only 1 member");
+            assertThat(two.run("plan add c").err()).contains("node c has no zone");
+        }
+    }
+
     /** The client must not mistake this for a node failure and restart the change through another node. */
     @Test
     @Tag("deep")

@@ -53,6 +53,7 @@ class ApplicationTest {
         assertThatThrownBy(() -> cluster.distance("eu", "us", Duration.ofSeconds(-1)))
                 .hasMessageContaining("roundTrip = PT-1S");
         assertThatThrownBy(cluster::join).hasMessageContaining("join(zone)");
+        assertThatThrownBy(() -> cluster.join("EU")).hasMessageContaining("only in case");
         assertThatThrownBy(() -> SimulatedCluster.start(1, Map.of("eu", 0), ON_DISK))
                 .hasMessage("nodes in zone eu = 0; allowed: 1 to 26");
     }

@@ -10,6 +10,7 @@ import io.dynamo.core.embedded.Readiness;
 import io.dynamo.core.node.Founders;
 import io.dynamo.core.node.NodeCore;
 import io.dynamo.core.recovery.StaleDiskDetector;
+import io.dynamo.core.ring.Zones;
 import io.dynamo.spi.Frame;
 import io.dynamo.spi.WriteBatch;
 import java.time.Duration;
@@ -233,6 +234,10 @@ public final class VirtualCluster {
 
     public String join(String zone) {
         NodeSettings.Member member = SimulatedSettings.member(machines.size() + 1, zone);
+        // The seeds would refuse the node, and its machine would restart it for ever.
+        Zones.joinRefusal(member.id(), zone, zones()).ifPresent(reason -> {
+            throw new IllegalArgumentException(reason);
+        });
         VirtualDisk disk = new VirtualDisk(scheduler, member.id(), profile.disk());
         SimulatedMachine machine = new SimulatedMachine(member, disk, new VirtualClock(0, 0));
         machines.put(member.id(), machine);
