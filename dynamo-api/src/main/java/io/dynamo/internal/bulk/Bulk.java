@@ -52,6 +52,7 @@ final class Bulk<I, R> {
     private static final double GROWTH = 1.0 / 8;
     // More than the two attempts of one key, so that a single unreachable key does not end the call.
     private static final int STALL_TIMEOUTS = 3;
+    private static final long COLLECT_NANOS = Duration.ofMillis(100).toNanos();
 
     final NodeRuntime runtime;
     final long stallNanos;
@@ -204,6 +205,7 @@ final class Bulk<I, R> {
     }
 
     private void fill(BooleanSupplier isAbandoned) {
+        long collectedNanos = runtime.nanoTime();
         while (!isAbandoned.getAsBoolean() && mayBegin()) {
             long startNanos = runtime.nanoTime();
             if (needsEntry()) {
@@ -215,6 +217,10 @@ final class Bulk<I, R> {
                 return;
             }
             begin(attempt);
+            if (!ended.isEmpty() && runtime.nanoTime() - collectedNanos > COLLECT_NANOS) {
+                // Failures must not go unnoticed until a slow source has filled the window.
+                return;
+            }
         }
     }
 
@@ -223,8 +229,8 @@ final class Bulk<I, R> {
     }
 
     private synchronized @Nullable Attempt<I> take(long sourceNanos) {
-        // A slow source says nothing about the cluster.
-        progressNanos += sourceNanos;
+        // A pause of the source says nothing about the cluster, so it counts as half a timeout at most.
+        progressNanos += Math.max(0, sourceNanos - stallNanos / STALL_TIMEOUTS / 2);
         if (isStopped) {
             return null;
         }

@@ -338,4 +338,19 @@ class BulkTest {
             assertThat(cluster.text("a").putAll(entries(200))).isEqualTo(new BulkWriteResult(200, Map.of()));
         }
     }
+
+    @Test
+    void putAll_ofASlowStream_onASilentNetwork_endsAfterAFewTimeouts() {
+        try (TestCluster cluster = TestCluster.of(3, "request.timeout", "1s")) {
+            var store = cluster.text("a");
+            store.put("first", "value");
+            cluster.network.lose(sent -> true);
+            var slow = entries(500).peek(entry -> cluster.time.run(Duration.ofMillis(300)));
+
+            assertThatThrownBy(() -> store.putAll(slow))
+                    .isInstanceOfSatisfying(
+                            BulkWriteException.class,
+                            e -> assertThat(e.attempted()).isLessThanOrEqualTo(14));
+        }
+    }
 }
