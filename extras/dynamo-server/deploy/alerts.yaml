@@ -3,7 +3,8 @@ groups:
   - name: dynamo
     rules:
       - alert: DynamoNotServing
-        expr: dynamo_serving == 0 or absent(dynamo_serving)
+        # A node that is not live has either left the cluster, or fires DynamoStorageFailed.
+        expr: (dynamo_serving == 0 unless dynamo_live == 0) or absent(dynamo_serving)
         for: 2m
         labels: { severity: critical }
         annotations:
@@ -57,7 +58,7 @@ groups:
           runbook: docs/operations.md#dynamorequestsshed
 
       - alert: DynamoStorageFailed
-        expr: dynamo_live == 0 or dynamo_storage_damaged == 1
+        expr: dynamo_failed == 1 or dynamo_storage_damaged == 1
         labels: { severity: critical }
         annotations:
           summary: "The storage of node {{ $labels.node }} has failed or is damaged, or the node has stopped itself."

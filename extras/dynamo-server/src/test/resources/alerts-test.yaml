@@ -10,6 +10,15 @@ tests:
       - { expr: *firing, eval_time: 3m, exp_samples: [{ labels: '{alertname="DynamoNotServing", node="a"}', value: 1 }] }
       - { expr: *firing, eval_time: 20m, exp_samples: [{ labels: '{alertname="DynamoNotServing"}', value: 1 }] }
 
+  # A node that has left, and still runs, passes.
+  - interval: 1m
+    input_series:
+      - { series: 'dynamo_serving{node="a"}', values: 1 0x9 }
+      - { series: 'dynamo_live{node="a"}', values: 1 0x9 }
+      - { series: 'dynamo_failed{node="a"}', values: 0x10 }
+    promql_expr_test:
+      - { expr: *firing, eval_time: 9m }
+
   # A restart of three minutes passes.
   - interval: 1m
     input_series:
@@ -71,7 +80,7 @@ tests:
   - interval: 1m
     input_series:
       - *serving
-      - { series: 'dynamo_live{node="a"}', values: 1 0 1 }
+      - { series: 'dynamo_failed{node="a"}', values: 0 1 0 }
       - { series: 'dynamo_storage_damaged{node="c"}', values: 0 0 1 }
     promql_expr_test:
       - { expr: *firing, eval_time: 0m }

@@ -59,6 +59,8 @@ public final class NodeMetrics implements MeterBinder {
                 "1 if storage and transport work",
                 () -> node.health().live());
         meters.flag(
+                "dynamo.failed", "1 if the node is not live, unless it was closed or has left", node.core()::hasFailed);
+        meters.flag(
                 "dynamo.serving",
                 "1 if the node can serve requests",
                 () -> node.health().serving());

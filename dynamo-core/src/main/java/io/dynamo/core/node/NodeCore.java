@@ -451,6 +451,12 @@ public final class NodeCore {
         return health.now(!problem.isEmpty() ? problem.get() : isClosed ? "closed" : storage);
     }
 
+    /** Returns whether the node is not live, although it was neither closed nor removed from its cluster. */
+    public boolean hasFailed() {
+        Health now = health();
+        return !now.live() && !isClosed && !now.problem().startsWith(ClusterState.REMOVED);
+    }
+
     /** Returns the state of each member as this node sees it, and the writes that wait for it here. */
     public List<MemberStatus> memberStatuses() {
         return health.members();

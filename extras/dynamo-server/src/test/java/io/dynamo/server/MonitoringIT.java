@@ -36,7 +36,7 @@ class MonitoringIT {
     private static final DeployFile DASHBOARD = DeployFile.read("grafana.json");
 
     /** The parts of a query that name no metric: matchers, groupings, ranges, functions and operators. */
-    private static final String NO_METRIC = "\\{[^}]*}|by \\([^)]*\\)|\\[[^]]*]|\\b(sum|max|or)\\b|\\w+\\(";
+    private static final String NO_METRIC = "\\{[^}]*}|by \\([^)]*\\)|\\[[^]]*]|\\b(sum|max|or|unless)\\b|\\w+\\(";
 
     /** Labels in matchers, groupings, legends and summaries. */
     private static final String LABEL =

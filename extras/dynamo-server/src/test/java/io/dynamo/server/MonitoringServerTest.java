@@ -13,6 +13,8 @@ import io.dynamo.api.Option;
 import io.dynamo.api.QuorumException;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
+import io.dynamo.api.admin.MemberChange;
+import io.dynamo.core.embedded.EmbeddedNode;
 import io.dynamo.testkit.FreePorts;
 import java.io.IOException;
 import java.net.Socket;
@@ -55,6 +57,32 @@ class MonitoringServerTest {
 
             cluster.node("a").close();
             assertThat(passed()).as("closed").isEmpty();
+            assertThat(get("/metrics").body()).contains("dynamo_failed{node=\"a\"} 0.0");
+        }
+    }
+
+    @Test
+    void metrics_ofANodeThatHasLeft_reportNoFailure() {
+        try (LocalCluster cluster = DynamoNode.local(2, CONFIG.with("quorum.n", 1))) {
+            server.watch(cluster.node("b"));
+            cluster.node("a")
+                    .admin()
+                    .change(MemberChange.leave("b"))
+                    .toCompletableFuture()
+                    .join();
+            patiently("b to stop").until(() -> passed().isEmpty());
+
+            assertThat(get("/metrics").body()).contains("dynamo_failed{node=\"b\"} 0.0");
+        }
+    }
+
+    @Test
+    void metrics_ofANodeThatStoppedItself_reportAFailure() {
+        try (LocalCluster cluster = DynamoNode.local(1, CONFIG)) {
+            server.watch(cluster.node("a"));
+            ((EmbeddedNode) cluster.node("a")).core().broken(new IllegalStateException("a bug"));
+
+            assertThat(get("/metrics").body()).contains("dynamo_failed{node=\"a\"} 1.0");
         }
     }
 
