@@ -63,3 +63,21 @@ groups:
         annotations:
           summary: "The storage of node {{ $labels.node }} has failed or is damaged, or the node has stopped itself."
           runbook: docs/operations.md#dynamostoragefailed
+
+      # These two need "dynamo monitor-backups".
+      - alert: DynamoBackupFailed
+        expr: dynamo_backup_failed == 1
+        # Kubernetes retries a job within six minutes.
+        for: 10m
+        labels: { severity: critical }
+        annotations:
+          summary: "The last backup has failed."
+          runbook: docs/operations.md#dynamobackupfailed
+
+      - alert: DynamoBackupOverdue
+        # The range makes this fire even if the monitor is down as well.
+        expr: time() - max by (job) (last_over_time(dynamo_backup_timestamp_seconds[7d])) > 26 * 3600
+        labels: { severity: critical }
+        annotations:
+          summary: "No backup has been completed for {{ $value | humanizeDuration }}."
+          runbook: docs/operations.md#dynamobackupoverdue

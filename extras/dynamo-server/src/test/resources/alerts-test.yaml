@@ -86,3 +86,23 @@ tests:
       - { expr: *firing, eval_time: 0m }
       - { expr: *firing, eval_time: 1m, exp_samples: [{ labels: '{alertname="DynamoStorageFailed", node="a"}', value: 1 }] }
       - { expr: *firing, eval_time: 2m, exp_samples: [{ labels: '{alertname="DynamoStorageFailed", node="c"}', value: 1 }] }
+
+  # An attempt that is retried passes.
+  - interval: 1m
+    input_series:
+      - *serving
+      - { series: dynamo_backup_failed, values: 1x6 0 1x12 }
+    promql_expr_test:
+      - { expr: *firing, eval_time: 17m }
+      - { expr: *firing, eval_time: 18m, exp_samples: [{ labels: '{alertname="DynamoBackupFailed"}', value: 1 }] }
+
+  # The backup is 25 hours old at the start. Its monitor disappears, and a new one later reports a new backup.
+  - interval: 1m
+    input_series:
+      - *serving
+      - { series: 'dynamo_backup_timestamp_seconds{instance="old"}', values: -90000x5 }
+      - { series: 'dynamo_backup_timestamp_seconds{instance="new"}', values: _x70 4200 }
+    promql_expr_test:
+      - { expr: *firing, eval_time: 60m }
+      - { expr: *firing, eval_time: 61m, exp_samples: [{ labels: '{alertname="DynamoBackupOverdue"}', value: 1 }] }
+      - { expr: *firing, eval_time: 71m }

@@ -48,6 +48,7 @@ public final class Main {
             WaitReadyCommand.class,
             BackupCommand.class,
             RestoreCommand.class,
+            MonitorBackupsCommand.class,
             PlanCommand.class);
 
     private Main() {}

@@ -5,6 +5,7 @@ import io.dynamo.api.admin.Health;
 import io.dynamo.dashboard.http.HttpCall;
 import io.dynamo.dashboard.http.WebServer;
 import io.dynamo.metrics.NodeMetrics;
+import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.system.UptimeMetrics;
@@ -36,12 +37,17 @@ final class MonitoringServer implements AutoCloseable {
             IOException why = Objects.requireNonNull(e.getCause());
             throw new UncheckedIOException("--http-port " + port + " on " + host + ": " + why.getMessage(), why);
         }
-        List.of(new JvmMemoryMetrics(), collections, new UptimeMetrics()).forEach(meters -> meters.bindTo(registry));
+        List.of(new JvmMemoryMetrics(), collections, new UptimeMetrics()).forEach(this::export);
+    }
+
+    /** Adds meters to {@code /metrics}. */
+    void export(MeterBinder meters) {
+        meters.bindTo(registry);
     }
 
     /** Reports on a node from now on. */
     void watch(DynamoNode opened) {
-        new NodeMetrics(opened).bindTo(registry);
+        export(new NodeMetrics(opened));
         node = Optional.of(opened);
     }
 

@@ -21,6 +21,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -175,6 +176,21 @@ class MonitoringServerTest {
                 socket.close();
             }
         }
+    }
+
+    @Test
+    void metrics_ofBackups_followTheNewestCompleteFile_andTheFailureMarker(@TempDir Path backups) throws IOException {
+        server.export(MonitorBackupsCommand.meters(backups.toFile(), 8_000));
+        assertThat(get("/metrics").body())
+                .containsPattern("backup_timestamp.*} 8.0")
+                .containsPattern("backup_failed.*} 0.0");
+
+        Files.setLastModifiedTime(Files.createFile(backups.resolve("a.jsonl.gz")), FileTime.fromMillis(4_000));
+        Files.setLastModifiedTime(Files.createFile(backups.resolve("b.jsonl.gz")), FileTime.fromMillis(2_000));
+        Files.createFile(backups.resolve("failed"));
+        assertThat(get("/metrics").body())
+                .containsPattern("backup_timestamp.*} 4.0")
+                .containsPattern("backup_failed.*} 1.0");
     }
 
     @Test

@@ -1,0 +1,65 @@
+package io.dynamo.server;
+
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import java.io.File;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Exports the state of a backup directory as metrics. A backup job ends too soon for Prometheus to scrape it. */
+@Command(
+        name = "monitor-backups",
+        description = {
+            "Serves metrics about a directory of backups, until it is stopped.",
+            "Reports the time of the newest *.jsonl.gz, and whether a file named 'failed' exists."
+        },
+        footer = {"%nExamples:", "  dynamo monitor-backups /backups --http-port 7180"})
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+final class MonitorBackupsCommand implements Callable<Integer> {
+
+    @Parameters(paramLabel = "DIRECTORY", description = "The directory to which the backup job writes.")
+    private File directory;
+
+    @Option(
+            names = "--http-port",
+            paramLabel = "PORT",
+            required = true,
+            description = "Serves /metrics on all addresses.")
+    private int httpPort;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        try (MonitoringServer server = new MonitoringServer("0.0.0.0", httpPort)) {
+            server.export(meters(directory, System.currentTimeMillis()));
+            new CountDownLatch(1).await();
+        }
+        return ExitCode.OK;
+    }
+
+    /** Without any backup, the start time is reported, so that a new installation is not overdue at once. */
+    static MeterBinder meters(File directory, long startMillis) {
+        return registry -> {
+            Gauge.builder("dynamo.backup.timestamp.seconds", () -> newestMillis(directory, startMillis) / 1_000)
+                    .description("when the newest backup was completed")
+                    .tag("directory", directory.getPath())
+                    .register(registry);
+            Gauge.builder("dynamo.backup.failed", () -> new File(directory, "failed").exists() ? 1 : 0)
+                    .description("1 if the last attempt to take a backup failed")
+                    .tag("directory", directory.getPath())
+                    .register(registry);
+        };
+    }
+
+    private static long newestMillis(File directory, long defaultMillis) {
+        File[] backups = directory.listFiles((parent, name) -> name.endsWith(".jsonl.gz"));
+        // A directory that cannot be read is overdue.
+        return backups == null
+                ? 0
+                : Stream.of(backups).mapToLong(File::lastModified).max().orElse(defaultMillis);
+    }
+}
