@@ -45,6 +45,26 @@ jobs:
           name: coverage
           path: target/coverage/report
 
+  kubernetes:
+    if: github.event_name == 'schedule'
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
+    env:
+      KUBECONFIG: /tmp/kubeconfig
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: sudo apt-get update -q && sudo apt-get install -q -y --no-install-recommends prometheus
+      - run: mvn -B -ntp -DskipTests -DskipITs -pl extras/dynamo-server -am package
+      - run: docker build -t dynamo:0.1.0 extras/dynamo-server
+      # The runner comes with kind and kubectl.
+      - run: kind create cluster --wait 5m && kind load docker-image dynamo:0.1.0
+      - run: .ci/nightly kubernetes
+
   # The README's test command on the platforms of our users.
   platforms:
     strategy:

@@ -2,7 +2,7 @@
 FROM eclipse-temurin:17-jre
 RUN useradd --uid 10001 --no-create-home dynamo && install -d -o dynamo /data /backups
 COPY target/lib /opt/dynamo/lib
-COPY target/dynamo.jar deploy/container.conf /opt/dynamo/
+COPY target/dynamo.jar deploy/container.conf deploy/pre-stop /opt/dynamo/
 COPY deploy/dynamo /usr/local/bin/
 # A number, so that Kubernetes can tell that it is not root.
 USER 10001

@@ -32,12 +32,12 @@ import org.testcontainers.containers.Network;
 import org.testcontainers.containers.wait.strategy.Wait;
 import org.testcontainers.images.builder.ImageFromDockerfile;
 
-/** Runs the pods of {@code deploy/kubernetes.yaml} as containers on a private network. A volume outlives its container. */
+/** Runs the pods of {@code deploy/kubernetes/base} as containers on a private network. A volume outlives its container. */
 final class Containers implements Cluster, AutoCloseable {
 
-    private static final DeployFile NODE = manifest("StatefulSet");
-    private static final DeployFile JOB = manifest("CronJob");
-    private static final String SERVICE = manifest("Service").text("name");
+    private static final DeployFile NODE = manifest("nodes.yaml", "StatefulSet");
+    private static final DeployFile JOB = manifest("backup.yaml", "CronJob");
+    private static final String SERVICE = manifest("nodes.yaml", "Service").text("name");
     private static final Pattern REFERENCE = Pattern.compile("\\$\\((\\w+)\\)");
     private static final String BACKUP = "backup";
     private static final int PORT = 7101;
@@ -113,8 +113,8 @@ final class Containers implements Cluster, AutoCloseable {
         return variables;
     }
 
-    private static DeployFile manifest(String kind) {
-        return DeployFile.read("kubernetes.yaml")
+    private static DeployFile manifest(String file, String kind) {
+        return DeployFile.read("kubernetes/base/" + file)
                 .having("kind")
                 .filter(object -> object.text("kind").equals(kind))
                 .findFirst()

@@ -94,7 +94,11 @@ class ContainersIT {
 
         List.copyOf(cluster.running()).forEach(cluster::kill);
         assertThat(job.run("DYNAMO_CLIENT_CONNECT_TIMEOUT=100ms")).doesNotReturn(0, ExecResult::getExitCode);
-        assertThat(job.shell("ls -A")).as("after a job that failed").isEqualTo(kept);
+        assertThat(job.shell("ls -A"))
+                .as("after a job that failed")
+                .hasSize(8)
+                .containsAll(kept)
+                .contains("failed");
 
         cluster.startAlone("dynamo-6");
         job.shell("dynamo restore " + kept.get(6));

@@ -105,9 +105,33 @@ class DeployScriptsTest {
                 .doesNotContain("dynamo-10.jsonl.gz", "dynamo-11.jsonl.gz");
     }
 
+    /** The stubs replay the answers of the local node and one other. "-" is no answer, and "sleep" expects a pause. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "no", // has left
+                "yes yes yes",
+                "yes no sleep - - sleep yes yes yes", // is not ready, and then slow
+                "yes yes no yes sleep yes yes yes", // the other is not ready
+                "yes yes no no", // the other has left
+                "yes yes -" // the address is outdated
+            })
+    void preStop_waits_whileALiveNodeIsNotReady(String answers) throws IOException {
+        Files.writeString(directory.resolve("answers"), answers.replace(' ', '\n') + "\n");
+        Files.writeString(directory.resolve("stubs"), """
+                timeout() { read -r answer || kill $$; echo "${answer#-}"; }
+                sleep() { [ "$(timeout)" = sleep ] || exit 1; }
+                getent() { echo '10.0.0.2 dynamo'; }
+                """);
+
+        new Shell(directory)
+                .run("exec < answers; BASH_ENV=./stubs bash '"
+                        + Path.of("deploy", "pre-stop").toAbsolutePath() + "' dynamo 7180; ! read -r unused");
+    }
+
     /** A file has a line for each key, a header and a trailer. */
     private void backUp(int firstNight, int lastNight, int keys, int keysOfAnotherStore) {
-        String job = DeployFile.read("kubernetes.yaml")
+        String job = DeployFile.read("kubernetes/base/backup.yaml")
                 .get("jobTemplate")
                 .texts("command")
                 .get(2);

@@ -1,4 +1,3 @@
-# Three nodes and a nightly backup. README.md says what to adapt, and how far this file has been tested.
 apiVersion: v1
 kind: Service
 metadata:
@@ -18,9 +17,8 @@ metadata:
   name: dynamo
 spec:
   serviceName: dynamo
-  # To scale down, let the node with the highest number leave first.
   replicas: 3
-  # The seeds found the cluster together, so none may wait for another to be ready.
+  # The seeds bootstrap the cluster together, so none may wait for another to be ready.
   podManagementPolicy: Parallel
   selector:
     matchLabels: { app: dynamo }
@@ -64,6 +62,9 @@ spec:
             # Without TLS, every pod that reaches the port can read and change all data.
             - name: DYNAMO_TRANSPORT_GRPC_INSECURE
               value: "true"
+            # On few cores, the optimizing compilers of three new JVMs would delay requests.
+            - name: JAVA_OPTS
+              value: -XX:TieredStopAtLevel=1
           ports:
             - { name: grpc, containerPort: 7101 }
             - { name: http, containerPort: 7180 }
@@ -80,10 +81,10 @@ spec:
             # Lets the pod that was replaced before this one catch up. After the timeout, this one stops all the same.
             preStop:
               exec:
-                command: [dynamo, wait-ready, --timeout, 2m]
+                command: [timeout, "120", /opt/dynamo/pre-stop, dynamo, "7180"]
           resources:
-            requests: { cpu: "1", memory: 2Gi }
-            limits: { memory: 2Gi }
+            requests: { cpu: 200m, memory: 512Mi }
+            limits: { memory: 1Gi }
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -109,71 +110,3 @@ spec:
   maxUnavailable: 1
   selector:
     matchLabels: { app: dynamo }
----
-apiVersion: v1
-kind: PersistentVolumeClaim
-metadata:
-  name: dynamo-backups
-spec:
-  accessModes: [ReadWriteOnce]
-  resources:
-    requests: { storage: 50Gi }
----
-apiVersion: batch/v1
-kind: CronJob
-metadata:
-  name: dynamo-backup
-spec:
-  schedule: "0 3 * * *"
-  concurrencyPolicy: Forbid
-  jobTemplate:
-    spec:
-      # A job that hangs would forbid all later ones.
-      activeDeadlineSeconds: 43200
-      template:
-        spec:
-          restartPolicy: Never
-          automountServiceAccountToken: false
-          securityContext:
-            runAsNonRoot: true
-            runAsUser: 10001
-            fsGroup: 10001
-            seccompProfile: { type: RuntimeDefault }
-          containers:
-            - name: backup
-              image: dynamo:0.1.0
-              env:
-                - name: DYNAMO_CLIENT_SEEDS
-                  value: dynamo:7101
-              # Only a complete backup gets its name, and only then do all but the newest seven go.
-              # An old file stays if any store has lost more than a quarter of its keys since.
-              command:
-                - sh
-                - -ec
-                - |
-                  cd /backups
-                  new="dynamo-$(date -u +%Y%m%dT%H%M%SZ).jsonl.gz"
-                  dynamo backup --output "$new"
-                  count() { zcat -f "$1" | cut -d '"' -f 2,4 | sed -n "s/^store./$2 /p" | uniq -c; }
-                  now=$(count "$new" new)
-                  for old in $(ls dynamo-*.jsonl.gz | head -n -7); do
-                    shrunk=$( (echo "$now"; count "$old" old) | awk '$2 == "new" { n[$3] = $1 } $2 == "old" && 3 * $1 > 4 * n[$3] { printf " %s", $3 }')
-                    if [ -z "$shrunk" ]; then
-                      rm "$old"
-                    else
-                      echo "keeping $old: it has far more keys than $new in:$shrunk. Restore it, or delete it by hand" >&2
-                    fi
-                  done
-              resources:
-                requests: { cpu: 500m, memory: 512Mi }
-                limits: { memory: 512Mi }
-              securityContext:
-                allowPrivilegeEscalation: false
-                readOnlyRootFilesystem: true
-                capabilities: { drop: [ALL] }
-              volumeMounts:
-                - { name: backups, mountPath: /backups }
-                - { name: tmp, mountPath: /tmp }
-          volumes:
-            - { name: backups, persistentVolumeClaim: { claimName: dynamo-backups } }
-            - { name: tmp, emptyDir: {} }
