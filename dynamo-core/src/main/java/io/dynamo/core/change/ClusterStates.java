@@ -15,6 +15,7 @@ import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.ClusterState.Member;
 import io.dynamo.core.ring.ClusterState.Phase;
 import io.dynamo.core.ring.ClusterStateCodec;
+import io.dynamo.core.ring.Zones;
 import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.wire.MembershipProtocol.Ballot;
 import io.dynamo.core.wire.MembershipProtocol.BallotResponse;
@@ -188,7 +189,9 @@ public final class ClusterStates {
     private void warnOfIgnoredSettings() {
         NodeSettings.Member wanted = services.settings().self();
         Member known = current.member(services.id());
-        if (known != null && (known.weight() != wanted.weight() || !known.zone().equals(wanted.zone()))) {
+        if (known != null
+                && (known.weight() != wanted.weight()
+                        || !known.zone().equals(Zones.resolve(wanted.zone(), List.of(known.zone()))))) {
             LOG.warn(
                     "node {}: ignores node.weight = {} and node.zone = \"{}\", as it joined with {} and \"{}\": to change"
                             + " them, let it leave and join again",

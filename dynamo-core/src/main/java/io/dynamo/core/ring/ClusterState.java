@@ -276,10 +276,10 @@ public final class ClusterState {
         List<Member> placed = members.stream()
                 .filter(one -> one.standing() != Standing.REMOVED || isOwner(one))
                 .toList();
-        Optional<String> refusal = Zones.joinRefusal(
-                joining.id(), joining.zone(), placed.stream().map(Member::zone).toList());
+        List<String> zones = placed.stream().map(Member::zone).toList();
+        Optional<String> refusal = Zones.joinRefusal(joining.id(), joining.zone(), zones);
         if (refusal.isEmpty()) {
-            return joining.zone();
+            return Zones.resolve(joining.zone(), zones);
         }
         Member known = member(joining.id());
         if (known == null || !placed.contains(known)) {

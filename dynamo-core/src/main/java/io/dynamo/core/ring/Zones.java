@@ -10,29 +10,46 @@ import java.util.Optional;
  */
 public final class Zones {
 
+    /** The {@code node.zone} with which a node deliberately joins the members that have no zone. */
+    public static final String UNNAMED = "unnamed";
+
     private Zones() {}
 
-    /** Returns why a new node cannot join members in the given zones. It may always join an existing zone. */
+    /** Returns the zone that a node gets among members in the given zones. */
+    public static String resolve(String zone, List<String> existing) {
+        return zone.equals(UNNAMED) && existing.contains("") ? "" : zone;
+    }
+
+    /** Returns why a new node cannot join members in the given zones. */
     public static Optional<String> joinRefusal(String id, String zone, List<String> existing) {
-        return existing.contains(zone) ? Optional.empty() : conflict(id, zone, existing);
+        return !zone.isEmpty() && existing.contains(zone)
+                ? Optional.empty()
+                : conflict(
+                        id,
+                        zone,
+                        existing,
+                        existing.contains("")
+                                ? ", to '" + UNNAMED + "' if it belongs with the members that have none"
+                                : "");
     }
 
     /** Returns why the given nodes cannot bootstrap a cluster together. */
     public static Optional<String> bootstrapRefusal(List<Member> members) {
         List<String> zones = members.stream().map(Member::zone).toList();
         return members.stream()
-                .flatMap(member -> conflict(member.id(), member.zone(), zones).stream())
+                .flatMap(member -> conflict(member.id(), member.zone(), zones, "").stream())
                 .findFirst();
     }
 
-    private static Optional<String> conflict(String id, String zone, List<String> zones) {
+    private static Optional<String> conflict(String id, String zone, List<String> zones, String hint) {
         List<String> others = zones.stream()
                 .filter(other -> !other.equals(zone))
                 .distinct()
                 .sorted()
                 .toList();
         if (zone.isEmpty() && !others.isEmpty()) {
-            return Optional.of("node " + id + " has no zone, but other nodes are in " + others + ": set its node.zone");
+            return Optional.of(
+                    "node " + id + " has no zone, but other nodes are in " + others + ": set its node.zone" + hint);
         }
         return others.stream()
                 .filter(zone::equalsIgnoreCase)

@@ -122,7 +122,7 @@ public final class SimulatedCluster {
      * Starts a new node in a zone, which may be new as well. The node joins the cluster.
      *
      * @return its id: the next letter
-     * @throws IllegalArgumentException if the zone is new, and is empty or differs from another only in case
+     * @throws IllegalArgumentException if the zone is empty although other nodes have one, or differs from another only in case
      */
     public String join(String zone) {
         return cluster.join(zone);

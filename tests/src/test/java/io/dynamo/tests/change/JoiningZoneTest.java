@@ -68,13 +68,15 @@ class JoiningZoneTest {
         assertThat(zonesWhenReady()).containsExactly("eu", "us", "eu");
     }
 
-    /** Any name would put the node in a third zone. */
     @Test
-    void nodeWithoutAZone_joinsMembersThatHaveNone() {
+    void unnamedZone_besideANamedOne_isJoinedOnlyOnPurpose() {
         startThree("", "", "us");
 
         start("d", "");
+        assertThatThrownBy(() -> nodes.node("d")).hasMessageContainingAll("node d has no zone", "'unnamed'");
 
+        nodes.kill("d");
+        start("d", "unnamed");
         assertThat(zonesWhenReady()).containsExactly("", "", "us", "");
     }
 

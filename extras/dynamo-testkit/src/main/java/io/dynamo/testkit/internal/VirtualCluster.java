@@ -226,7 +226,7 @@ public final class VirtualCluster {
     }
 
     public String join() {
-        if (!zones().contains("")) {
+        if (!zones().equals(List.of(""))) {
             throw new IllegalStateException("the nodes are in the zones " + zones() + ": use join(zone)");
         }
         return join("");
