@@ -4,7 +4,10 @@ groups:
     rules:
       - alert: DynamoNotServing
         # A node that is not live has either left the cluster, or fires DynamoStorageFailed.
-        expr: (dynamo_serving == 0 unless dynamo_live == 0) or absent(dynamo_serving)
+        # The last line finds a cluster that is down while another one reports metrics.
+        expr: >
+          (dynamo_serving == 0 unless dynamo_live == 0) or absent(dynamo_serving)
+          or ((count by (job) (last_over_time(dynamo_serving[1d])) unless count by (job) (dynamo_serving)) and on () dynamo_serving)
         for: 2m
         labels: { severity: critical }
         annotations:

@@ -50,8 +50,10 @@ spec:
                 - |
                   cd /backups
                   new="dynamo-$(date -u +%Y%m%dT%H%M%SZ).jsonl.gz"
-                  rm -f failed
-                  dynamo backup --output "$new" || { touch failed; exit 1; }
+                  [ ! -e running ] || touch failed # the last attempt was killed
+                  touch running
+                  dynamo backup --output "$new" || { mv running failed; exit 1; }
+                  rm -f running failed
                   count() { zcat -f "$1" | cut -d '"' -f 2,4 | sed -n "s/^store./$2 /p" | uniq -c; }
                   now=$(count "$new" new)
                   for old in $(ls dynamo-*.jsonl.gz | head -n -7); do

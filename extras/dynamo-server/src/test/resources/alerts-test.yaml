@@ -106,3 +106,12 @@ tests:
       - { expr: *firing, eval_time: 60m }
       - { expr: *firing, eval_time: 61m, exp_samples: [{ labels: '{alertname="DynamoBackupOverdue"}', value: 1 }] }
       - { expr: *firing, eval_time: 71m }
+
+  # One of two clusters disappears.
+  - interval: 1m
+    input_series:
+      - *serving
+      - { series: 'dynamo_serving{job="second"}', values: 1x3 stale }
+    promql_expr_test:
+      - { expr: *firing, eval_time: 5m }
+      - { expr: *firing, eval_time: 7m, exp_samples: [{ labels: '{alertname="DynamoNotServing"}', value: 1 }] }

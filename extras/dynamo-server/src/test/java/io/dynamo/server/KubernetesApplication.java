@@ -49,7 +49,9 @@ final class KubernetesApplication {
         try {
             carts.put(key, "cart " + key, Context.none());
             System.out.println("acknowledged " + key);
-            carts.get(key);
+            if (carts.get(key).value().isEmpty()) {
+                System.out.println("failed " + key + " at " + Instant.now() + ": a read missed the write");
+            }
         } catch (RuntimeException e) {
             System.out.println("failed " + key + " at " + Instant.now() + ": " + e);
         }

@@ -36,7 +36,8 @@ class MonitoringIT {
     private static final DeployFile DASHBOARD = DeployFile.read("grafana.json");
 
     /** The parts of a query that name no metric: matchers, groupings, ranges, functions and operators. */
-    private static final String NO_METRIC = "\\{[^}]*}|by \\([^)]*\\)|\\[[^]]*]|\\b(sum|max|or|unless)\\b|\\w+\\(";
+    private static final String NO_METRIC =
+            "\\{[^}]*}|by \\([^)]*\\)|\\[[^]]*]|\\b(sum|max|or|unless|and|on|count)\\b|\\w+\\(";
 
     /** Labels in matchers, groupings, legends and summaries. */
     private static final String LABEL =
