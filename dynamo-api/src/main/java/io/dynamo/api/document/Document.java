@@ -136,9 +136,18 @@ public final class Document implements DocumentValue<Document> {
      */
     public List<String> children(String path) {
         return read(draft -> draft.tree.children(path.isEmpty() ? path : checked(path))).stream()
-                .map(name -> name.replace("~1", "/").replace("~0", "~"))
+                .map(Tree::unescape)
                 .sorted()
                 .toList();
+    }
+
+    /**
+     * Reads everything at and below a path in one pass, which is faster than looking up each path.
+     *
+     * @param path a path; empty for the root
+     */
+    public Node node(String path) {
+        return read(draft -> draft.tree.node(path.isEmpty() ? path : checked(path)));
     }
 
     /** Sets a value, replacing everything at and below the path. */

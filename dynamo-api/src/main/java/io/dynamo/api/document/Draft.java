@@ -4,6 +4,7 @@ import io.dynamo.api.document.Document.Dot;
 import io.dynamo.api.document.Slot.Cell;
 import io.dynamo.api.document.Slot.Share;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -26,7 +27,7 @@ final class Draft {
         this.before = before;
         this.dot = dot;
         this.wallMillis = wallMillis;
-        List<String> orphans = before.orphans();
+        List<String> orphans = before.finalOrphans();
         orphans.stream().filter(this::missedADelete).forEach(path -> setDefault(Tree.parent(path), Document.BRANCH));
         if (!orphans.isEmpty()) {
             tree.orphans().forEach(this::remove);
@@ -111,7 +112,10 @@ final class Draft {
     }
 
     boolean isChanged() {
-        return !tree.slots.equals(before.slots);
+        // Map.equals would look up each path.
+        return tree.slots.size() != before.slots.size()
+                || !Arrays.equals(
+                        tree.slots.entrySet().toArray(), before.slots.entrySet().toArray());
     }
 
     /** Adds the update's dot to the context, and drops entries that only this actor knows are obsolete. */

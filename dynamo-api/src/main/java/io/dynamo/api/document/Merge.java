@@ -7,12 +7,15 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.BinaryOperator;
 
 /** Joins two trees. An entry stays if both have it, or if the tree that lacks it has not seen its dot. */
 final class Merge {
+    private static final Comparator<Map.Entry<String, Slot>> BY_PATH = Map.Entry.comparingByKey();
+
     private final Tree a;
     private final Tree b;
     private final Tree merged;
@@ -35,9 +38,8 @@ final class Merge {
 
         Set<Long> removedFromA = removedBases(a);
         Set<Long> removedFromB = removedBases(b);
-        List<String> paths = new ArrayList<>(a.slots.keySet());
-        b.slots.keySet().stream().filter(path -> !a.slots.containsKey(path)).forEach(paths::add);
-        for (String path : paths) {
+        merged.slots.putAll(a.slots);
+        for (String path : pathsToJoin()) {
             Slot ofA = a.slot(path);
             Slot ofB = b.slot(path);
             long baseA = ofA.base() != 0 && keepsBase(a, path, removedFromA) ? ofA.base() : 0;
@@ -46,10 +48,27 @@ final class Merge {
             List<Share> shares = join(ofA.shares(), ofB.shares(), Share.ORDER, this::hasSeen);
             // Unsigned, so that any base wins over none.
             Slot slot = new Slot(cells, Long.compareUnsigned(baseA, baseB) >= 0 ? baseA : baseB, shares);
-            // Most slots are unchanged, and sharing them saves memory.
+            // Sharing an unchanged slot saves memory.
             merged.put(path, slot.equals(ofA) ? ofA : slot.equals(ofB) ? ofB : slot);
         }
         return merged;
+    }
+
+    /** Leaves out the slots that are equal in both trees, unless they have a base, which a deduction may remove. */
+    private List<String> pathsToJoin() {
+        List<String> paths = new ArrayList<>();
+        var ofA = new ArrayList<>(a.slots.entrySet());
+        var ofB = new ArrayList<>(b.slots.entrySet());
+        for (int i = 0, j = 0; i < ofA.size() || j < ofB.size(); ) {
+            int side = i == ofA.size() ? 1 : j == ofB.size() ? -1 : BY_PATH.compare(ofA.get(i), ofB.get(j));
+            var entry = side <= 0 ? ofA.get(i) : ofB.get(j);
+            if (side != 0 || entry.getValue().base() != 0 || !entry.equals(ofB.get(j))) {
+                paths.add(entry.getKey());
+            }
+            i += side <= 0 ? 1 : 0;
+            j += side >= 0 ? 1 : 0;
+        }
+        return paths;
     }
 
     private boolean hasSeen(Tree tree, Share share) {

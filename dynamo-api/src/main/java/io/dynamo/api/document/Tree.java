@@ -4,6 +4,7 @@ import io.dynamo.api.document.Document.Dot;
 import io.dynamo.api.document.Slot.Cell;
 import io.dynamo.api.document.Slot.Share;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** The state of a document: a dot store and its causal context (ADR 0045). Changed only while it is built. */
 final class Tree {
@@ -31,6 +33,8 @@ final class Tree {
 
     /** Rises with each delete. */
     long generation;
+
+    private volatile @Nullable List<String> finalOrphans;
 
     Tree(long settledMillis, long generation) {
         this.settledMillis = settledMillis;
@@ -59,6 +63,10 @@ final class Tree {
         return path.substring(0, path.lastIndexOf('/'));
     }
 
+    static String unescape(String name) {
+        return name.indexOf('~') < 0 ? name : name.replace("~1", "/").replace("~0", "~");
+    }
+
     /** Returns a view of the slots below a path. '0' is the character after '/'. */
     NavigableMap<String, Slot> below(String path) {
         return slots.subMap(path + '/', true, path + '0', false);
@@ -76,6 +84,16 @@ final class Tree {
     /** Returns whether a path is the root, or has a value. */
     boolean isPresent(String path) {
         return path.isEmpty() || slot(path).value() != null;
+    }
+
+    /** Returns the {@link #orphans} of a tree that no longer changes, and remembers them. */
+    List<String> finalOrphans() {
+        List<String> known = finalOrphans;
+        if (known == null) {
+            known = List.copyOf(orphans());
+            finalOrphans = known;
+        }
+        return known;
     }
 
     /** Returns the paths whose parent a concurrent update has removed. */
@@ -100,7 +118,7 @@ final class Tree {
 
     private long sum(String path, List<Share> shares) {
         long sum = 0;
-        long hash = deductions.isEmpty() ? 0 : Deduction.hash(path);
+        long hash = deductions.isEmpty() || shares.isEmpty() ? 0 : Deduction.hash(path);
         for (Share share : shares) {
             SortedSet<Deduction> taken = deductions(share.actor(), hash, share.first());
             sum += share.total() - (taken.isEmpty() ? 0 : taken.last().total());
@@ -142,6 +160,29 @@ final class Tree {
             }
         }
         return names;
+    }
+
+    /** Goes backwards, so that children come before their parent. Others may lie between: "/a/b", "/a-b", "/a". */
+    Node node(String top) {
+        Map<String, List<Node>> byParent = new HashMap<>();
+        below(top).descendingMap().forEach((path, slot) -> {
+            Node node = node(path, slot, byParent);
+            if (node.value() != null || node.sum() != 0) {
+                byParent.computeIfAbsent(parent(path), none -> new ArrayList<>())
+                        .add(node);
+            }
+        });
+        return node(top, slot(top), byParent);
+    }
+
+    private Node node(String path, Slot slot, Map<String, List<Node>> byParent) {
+        List<Node> children = Objects.requireNonNullElse(byParent.remove(path), List.of());
+        if (children.size() > 1) {
+            children.sort(Node.ORDER); // takes linear time, unless escapes change the order
+        }
+        String name = unescape(path.substring(path.lastIndexOf('/') + 1));
+        String value = path.isEmpty() ? Document.BRANCH : slot.value();
+        return new Node(path, name, value, slot.base() + sum(path, slot.shares()), children);
     }
 
     boolean hasSeen(Dot dot) {

@@ -3,7 +3,6 @@ package io.dynamo.api.document;
 import io.dynamo.api.document.Document.Dot;
 import io.dynamo.api.document.Slot.Cell;
 import io.dynamo.api.document.Slot.Share;
-import java.io.ByteArrayOutputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -42,7 +41,8 @@ final class TreeCodec {
 
     private final Tree tree;
     private final Map<Dot, Integer> indexes = new HashMap<>();
-    private final ByteArrayOutputStream out = new ByteArrayOutputStream(128);
+    // A ByteArrayOutputStream would take a lock for each byte.
+    private ByteBuffer out = ByteBuffer.allocate(128);
     private long rank;
 
     private TreeCodec(Tree tree) {
@@ -58,13 +58,14 @@ final class TreeCodec {
     }
 
     private byte[] bytes() {
-        out.writeBytes(new byte[] {MAGIC >> Byte.SIZE, (byte) MAGIC, FORMAT});
+        out.putShort(MAGIC).put((byte) FORMAT);
         write(tree.settledMillis);
         write(tree.generation);
         write(tree.context.size());
         tree.context.values().forEach(this::write);
-        Map<String, Slot> slots = new TreeMap<>(tree.slots);
-        for (String orphan : tree.orphans()) {
+        List<String> orphans = tree.finalOrphans();
+        Map<String, Slot> slots = orphans.isEmpty() ? tree.slots : new TreeMap<>(tree.slots);
+        for (String orphan : orphans) {
             String ancestor = Tree.parent(orphan);
             while (!ancestor.isEmpty() && slots.putIfAbsent(ancestor, Slot.EMPTY) == null) {
                 ancestor = Tree.parent(ancestor);
@@ -80,7 +81,15 @@ final class TreeCodec {
             write(deduction.total());
             refer(deduction.dot());
         }
-        return out.toByteArray();
+        return Arrays.copyOf(out.array(), out.position());
+    }
+
+    private ByteBuffer reserve(int bytes) {
+        if (out.remaining() < bytes) {
+            out = ByteBuffer.allocate(out.capacity() + Math.max(out.capacity(), bytes))
+                    .put(out.flip());
+        }
+        return out;
     }
 
     private void write(String path, Slot slot) {
@@ -120,21 +129,21 @@ final class TreeCodec {
     }
 
     private void writeFixed(long number) {
-        out.writeBytes(ByteBuffer.allocate(Long.BYTES).putLong(number).array());
+        reserve(Long.BYTES).putLong(number);
     }
 
     private void write(String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         write(bytes.length);
-        out.writeBytes(bytes);
+        reserve(bytes.length).put(bytes);
     }
 
     private void write(long number) {
         long rest = number << 1 ^ number >> 63;
         for (; (rest & ~0x7fL) != 0; rest >>>= 7) {
-            out.write((int) rest | 0x80);
+            reserve(1).put((byte) (rest | 0x80));
         }
-        out.write((int) rest);
+        reserve(1).put((byte) rest);
     }
 
     static Tree decode(byte[] bytes) {
@@ -154,6 +163,7 @@ final class TreeCodec {
         private final Tree tree;
         private final List<Dot> dots = new ArrayList<>();
         private long rank;
+        private String lastParent = "";
 
         Decoder(ByteBuffer in) {
             this.in = in;
@@ -194,7 +204,9 @@ final class TreeCodec {
             String path = text(in);
             require(Tree.isPath(path), in, "a path is not a JSON Pointer");
             String parent = Tree.parent(path);
-            require(parent.isEmpty() || tree.slots.containsKey(parent), in, "the parent of a path is missing");
+            boolean hasParent = parent.isEmpty() || parent.equals(lastParent) || tree.slots.containsKey(parent);
+            require(hasParent, in, "the parent of a path is missing");
+            lastParent = parent;
             return path;
         }
 

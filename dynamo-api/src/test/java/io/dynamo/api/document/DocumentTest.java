@@ -146,6 +146,25 @@ final class DocumentTest {
     }
 
     @Test
+    void node_namesThatSortBetweenAParentAndItsChildren_keepTheirPlaces() {
+        List<String> names = List.of("", "a", "a-b", "a/b", "a0", "~1");
+        Document document = Document.EMPTY.add("/zero", 1).add("/zero", -1);
+        for (String name : names) {
+            String path = Document.path("", name) + "/x";
+            document = document.set(path, name).add(path, 2);
+        }
+        Node root = document.node("");
+
+        assertThat(root.children()).map(Node::name).isEqualTo(names);
+        for (String name : names) {
+            String path = Document.path("", name);
+            assertThat(root.child(name).children()).containsExactly(new Node(path + "/x", "x", name, 2, List.of()));
+            assertThat(document.node(path)).isEqualTo(root.child(name));
+        }
+        assertThat(root.child("b/")).isEqualTo(new Node("/b~1", "b/", null, 0, List.of()));
+    }
+
+    @Test
     void children_namesWithEscapes_comeBackAsGiven() {
         List<String> names = List.of("", "a/b", "a0", "~", "~1");
         Document document = Document.EMPTY;

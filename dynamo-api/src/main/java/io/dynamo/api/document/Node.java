@@ -1,0 +1,28 @@
+package io.dynamo.api.document;
+
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An immutable copy of one path of a document, and of everything below it; see {@link Document#node}.
+ *
+ * @param name the last part of the path, without escapes
+ * @param value null if the path has no value; {@link Document#BRANCH} for the root
+ * @param children those that have a value, or a sum other than 0, sorted by name
+ */
+public record Node(String path, String name, @Nullable String value, long sum, List<Node> children) {
+    static final Comparator<Node> ORDER = (a, b) -> a.name.compareTo(b.name);
+
+    /** Copies the list of children. */
+    public Node {
+        children = List.copyOf(children);
+    }
+
+    /** {@return the child with this name; a node without a value, a sum or children if there is none} */
+    public Node child(String name) {
+        int index = Collections.binarySearch(children, new Node("", name, null, 0, List.of()), ORDER);
+        return index >= 0 ? children.get(index) : new Node(Document.path(path, name), name, null, 0, List.of());
+    }
+}
