@@ -36,14 +36,16 @@ public final class AsyncRecords<R extends Record> {
 
     /** Changes a record; see {@link Records#update}. */
     public CompletionStage<R> update(String key, UnaryOperator<R> change, Option... options) {
-        return store.update(key, mapper.update(key, change), options)
-                .thenApply(changed -> mapper.read(key, changed.orElseThrow()));
+        var update = mapper.update(key, change);
+        return store.update(key, update::applyOrCreate, options)
+                .thenApply(changed -> update.result(changed.orElseThrow()));
     }
 
     /** Changes a record that exists; see {@link Records#updateIfPresent}. */
     public CompletionStage<Optional<R>> updateIfPresent(String key, UnaryOperator<R> change, Option... options) {
-        return store.update(key, mapper.updateIfPresent(key, change), RequestOptions.needingOwner(options))
-                .thenApply(changed -> changed.map(document -> mapper.read(key, document)));
+        var update = mapper.update(key, change);
+        return store.update(key, stored -> stored.map(update::apply), RequestOptions.needingOwner(options))
+                .thenApply(changed -> changed.map(update::result));
     }
 
     /** Stores a record; see {@link Records#put}. */

@@ -63,9 +63,15 @@ final class Inventory {
 
     private void visit(String path, @Nullable JavaType declared, @Nullable Object value, boolean isCustom) {
         JavaType type = Objects.requireNonNullElse(declared, TypeFactory.unknownType());
-        if (value instanceof Map<?, ?> map) {
+        if (value instanceof String) {
+            // Most parts of a large value are strings, and the tests for interfaces below are slow when they fail.
+            add(path, isCustom ? null : String.class);
+        } else if (value instanceof Map<?, ?> map) {
             addCollection(path, type, map, map instanceof SortedMap<?, ?> sorted ? sorted.comparator() : null);
-            map.entrySet().forEach(entry -> visit(path, type, entry, isCustom));
+            map.forEach((key, content) -> {
+                visit(path, type.getKeyType(), key, isCustom);
+                visit(path, type.getContentType(), content, isCustom);
+            });
         } else if (value instanceof Map.Entry<?, ?> entry) {
             visit(path, type.getKeyType(), entry.getKey(), isCustom);
             visit(path, type.getContentType(), entry.getValue(), isCustom);

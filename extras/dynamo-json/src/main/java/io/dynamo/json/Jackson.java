@@ -74,10 +74,25 @@ final class Jackson {
 
     static String text(JsonNode node) {
         // A generator for each element would be most of the cost of a large set.
-        if (node.isString() && node.asString().chars().allMatch(c -> c >= ' ' && c != '"' && c != '\\')) {
-            return '"' + node.asString() + '"';
+        if (node.isString()) {
+            return quote(node.asString());
         }
-        return node.isIntegralNumber() ? node.asString() : MAPPER.writeValueAsString(node);
+        return node.isIntegralNumber() || node.isBoolean() ? node.asString() : MAPPER.writeValueAsString(node);
+    }
+
+    static String quote(String text) {
+        return isPlain(text, 0, text.length()) ? '"' + text + '"' : MAPPER.writeValueAsString(text);
+    }
+
+    /** Returns whether a range of a text needs no escapes in a JSON string. */
+    static boolean isPlain(String text, int from, int to) {
+        for (int i = from; i < to; i++) {
+            char c = text.charAt(i);
+            if (c < ' ' || c == '"' || c == '\\') {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Refuses a value that would be read back differently, such as a subclass with more fields. */

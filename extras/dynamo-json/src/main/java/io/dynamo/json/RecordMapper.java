@@ -6,6 +6,7 @@ import io.dynamo.api.ReadResult;
 import io.dynamo.api.Store;
 import io.dynamo.api.ValueException;
 import io.dynamo.api.document.Document;
+import io.dynamo.api.document.Node;
 import java.util.AbstractMap;
 import java.util.Collection;
 import java.util.Collections;
@@ -36,18 +37,27 @@ final class RecordMapper<R extends Record> {
         this.shape = Shapes.of(type);
         this.initial = toCheckedJson(initial);
         shape.checkInitial(type.getSimpleName(), this.initial);
-        readable("(the initial record)", Document.EMPTY);
+        readBack("(the initial record)", Document.EMPTY);
     }
 
     /** Returns a new record, which shares nothing with others. */
     R read(String key, Document document) {
+        return read(key, document.node(""));
+    }
+
+    private R read(String key, Node root) {
         // Other classes skip the fields that they lack. A counter among records means that the store name is wrong.
-        if (type == Counters.Counter.class && !List.of("count").containsAll(document.children(""))) {
-            throw new IllegalStateException(store + "/" + key + " is a record with the fields " + document.children("")
-                    + ", not a counter: give the counters a store of their own");
+        if (type == Counters.Counter.class) {
+            List<String> fields = root.children().stream().map(Node::name).toList();
+            if (!List.of("count").containsAll(fields)) {
+                throw new IllegalStateException(store + "/" + key + " is a record with the fields " + fields
+                        + ", not a counter: give the counters a store of their own");
+            }
         }
         try {
-            return Jackson.MAPPER.readValue(Jackson.text(shape.read(document, "", initial)), type);
+            StringBuilder json = new StringBuilder();
+            shape.read(root, initial, json);
+            return Jackson.MAPPER.readValue(json.toString(), type);
         } catch (JacksonException | IllegalArgumentException e) {
             throw new IllegalStateException(
                     store + "/" + key + " cannot be read as " + type.getSimpleName() + ": " + e.getMessage(), e);
@@ -115,15 +125,49 @@ final class RecordMapper<R extends Record> {
         };
     }
 
-    /** Returns the function for {@link Store#update}. */
-    UnaryOperator<Optional<Document>> update(String key, UnaryOperator<R> change) {
-        Objects.requireNonNull(change, "change");
-        return stored -> Optional.of(change(key, stored.orElse(Document.EMPTY), change));
+    Update update(String key, UnaryOperator<R> change) {
+        return new Update(key, Objects.requireNonNull(change, "change"));
     }
 
-    UnaryOperator<Optional<Document>> updateIfPresent(String key, UnaryOperator<R> change) {
-        Objects.requireNonNull(change, "change");
-        return stored -> stored.map(document -> change(key, document, change));
+    /** Provides the function for one call of {@link Store#update}, and the record that the call returns. */
+    final class Update {
+        private final String key;
+        private final UnaryOperator<R> change;
+        private volatile @Nullable R last;
+
+        private Update(String key, UnaryOperator<R> change) {
+            this.key = key;
+            this.change = change;
+        }
+
+        Optional<Document> applyOrCreate(Optional<Document> stored) {
+            return Optional.of(apply(stored.orElse(Document.EMPTY)));
+        }
+
+        Document apply(Document stored) {
+            Shape.Edit edit = new Shape.Edit(stored, false);
+            R old = read(key, edit.root);
+            // Do this before calling the function, which may change the record's collections in place.
+            JsonNode before = toJson(old);
+            R next =
+                    Objects.requireNonNull(change.apply(old), "the function must not return null; call delete instead");
+            JsonNode after = toJson(next);
+            R written = write(key, edit, before, after);
+            try {
+                Inventory.check(Jackson.MAPPER, type, next, written);
+            } catch (IllegalArgumentException incomplete) {
+                // A map omits its sums of 0 on purpose, so only an exact copy can prove a loss.
+                checkCopy(next, after);
+            }
+            last = written;
+            return edit.changed;
+        }
+
+        /** Reuses the record that was read back last. A retry that only repeats a write has none. */
+        R result(Document written) {
+            R known = last;
+            return known != null ? known : read(key, written);
+        }
     }
 
     UnaryOperator<Optional<Document>> put(String key, R record) {
@@ -132,26 +176,20 @@ final class RecordMapper<R extends Record> {
             Shape.Edit edit = new Shape.Edit(stored.orElse(Document.EMPTY), true);
             JsonNode before = MissingNode.getInstance();
             try {
-                before = toJson(read(key, edit.stored));
+                before = toJson(read(key, edit.root));
             } catch (IllegalStateException | IllegalArgumentException unreadable) {
-                edit.stored.children("").forEach(name -> edit.remove("", name));
+                edit.root.children().forEach(edit::remove);
             }
-            return Optional.of(write(key, edit, before, after));
+            write(key, edit, before, after);
+            return Optional.of(edit.changed);
         };
     }
 
-    Document change(String key, Document stored, UnaryOperator<R> change) {
-        R old = read(key, stored);
-        // Do this before calling the function, which may change the record's collections in place.
-        JsonNode before = toJson(old);
-        R next = Objects.requireNonNull(change.apply(old), "the function must not return null; call delete instead");
-        return write(key, new Shape.Edit(stored, false), before, toCheckedJson(next));
-    }
-
-    private Document write(String key, Shape.Edit edit, JsonNode before, JsonNode after) {
+    /** Completes the edit, and returns the record that its document holds. */
+    private R write(String key, Shape.Edit edit, JsonNode before, JsonNode after) {
         boolean replacesAll = Shapes.isWhole(type) && !Jackson.text(before).equals(Jackson.text(after));
-        shape.write(edit, "", replacesAll ? MissingNode.getInstance() : before, after);
-        return readable(key, edit.finish());
+        shape.write(edit, edit.root, replacesAll ? MissingNode.getInstance() : before, after);
+        return readBack(key, edit.finish());
     }
 
     private JsonNode toJson(R record) {
@@ -164,21 +202,24 @@ final class RecordMapper<R extends Record> {
 
     private JsonNode toCheckedJson(R record) {
         JsonNode json = toJson(record);
+        checkCopy(record, json);
+        return json;
+    }
+
+    private void checkCopy(R record, JsonNode json) {
         R copy;
         try {
             copy = Jackson.MAPPER.readValue(Jackson.text(json), type);
         } catch (JacksonException unreadable) {
-            return json; // The write refuses it, and can name the path.
+            return; // The write refuses it, and can name the path.
         }
         Inventory.check(Jackson.MAPPER, type, record, copy);
-        return json;
     }
 
-    /** Reads what is about to be written. */
-    private Document readable(String key, Document changed) {
+    /** Reads what is about to be written. This runs the constructor on collections that were changed in place. */
+    private R readBack(String key, Document changed) {
         try {
-            read(key, changed);
-            return changed;
+            return read(key, changed);
         } catch (IllegalStateException e) {
             throw new IllegalArgumentException("nothing is stored, because the new value of " + e.getMessage(), e);
         }

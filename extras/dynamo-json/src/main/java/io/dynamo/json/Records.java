@@ -104,8 +104,8 @@ public final class Records<R extends Record> {
      *     thread is interrupted
      */
     public R update(String key, UnaryOperator<R> change, Option... options) {
-        return mapper.read(
-                key, store.update(key, mapper.update(key, change), options).orElseThrow());
+        var update = mapper.update(key, change);
+        return update.result(store.update(key, update::applyOrCreate, options).orElseThrow());
     }
 
     /**
@@ -123,8 +123,9 @@ public final class Records<R extends Record> {
      *     thread is interrupted
      */
     public Optional<R> updateIfPresent(String key, UnaryOperator<R> change, Option... options) {
-        return store.update(key, mapper.updateIfPresent(key, change), RequestOptions.needingOwner(options))
-                .map(changed -> mapper.read(key, changed));
+        var update = mapper.update(key, change);
+        return store.update(key, stored -> stored.map(update::apply), RequestOptions.needingOwner(options))
+                .map(update::result);
     }
 
     /**

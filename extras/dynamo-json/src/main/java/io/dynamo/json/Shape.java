@@ -1,38 +1,43 @@
 package io.dynamo.json;
 
 import io.dynamo.api.document.Document;
+import io.dynamo.api.document.Node;
 import java.math.BigInteger;
+import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.function.Consumer;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.NullNode;
-import tools.jackson.databind.node.ObjectNode;
-import tools.jackson.databind.util.RawValue;
 
 /** Says how one part of a record merges: it reads that part from a document as JSON, and writes what has changed. */
 sealed interface Shape {
 
-    /** Reads the part at a path; {@code initial} stands in for what was never set. */
-    default JsonNode read(Document stored, String path, JsonNode initial) {
-        return StoredForm.read(stored, path, initial);
+    /**
+     * Appends the part as one JSON value, with {@code initial} in place of what was never set. Appends nothing if that
+     * is a missing node.
+     */
+    default void read(Node stored, JsonNode initial, StringBuilder out) {
+        out.append(StoredForm.text(stored, initial));
     }
 
     /** Writes the difference between two states of the part; {@code before} is a missing node if the part is new. */
-    void write(Edit edit, String path, JsonNode before, JsonNode after);
+    void write(Edit edit, Node stored, JsonNode before, JsonNode after);
 
     /** Refuses an initial state with entries or sums: they are not stored, so no update could remove them. */
     default void checkInitial(String field, JsonNode initial) {}
 
     /** The changes of one update. */
     final class Edit {
-        final Document stored;
+        final Node root;
         Document changed;
         private final Map<String, String> defaults = new LinkedHashMap<>();
         /** Whether the new record was made without looking at the old one. */
@@ -40,53 +45,53 @@ sealed interface Shape {
 
         Edit(Document stored, boolean isPut) {
             this.isPut = isPut;
-            this.stored = stored;
+            this.root = stored.node("");
             this.changed = stored;
         }
 
-        void set(String path, String value) {
-            changed = changed.set(path, value);
+        void set(Node stored, String value) {
+            changed = changed.set(stored.path(), value);
         }
 
-        void remove(String parent, String name) {
-            changed = changed.remove(Document.path(parent, name));
+        void remove(Node stored) {
+            changed = changed.remove(stored.path());
         }
 
         /**
          * Stores an unchanged value that is not stored yet, so that a different initial record cannot change it later.
          */
-        void keep(String path, String value) {
-            if (stored.get(path).isEmpty() && stored.sum(path) == 0) {
-                defaults.put(path, value);
+        void keep(Node stored, String value) {
+            if (stored.value() == null && stored.sum() == 0) {
+                defaults.put(stored.path(), value);
             }
         }
 
         /** Replaces a part by a value. Returns whether that changes it. */
-        boolean replace(String path, JsonNode before, String value) {
+        boolean replace(Node stored, JsonNode before, String value) {
             if (!before.isMissingNode() && value.equals(Jackson.text(before))) {
-                keep(path, value);
+                keep(stored, value);
                 if (before.isNull()) {
                     // A concurrent change inside the part lies hidden below the null.
-                    stored.children(path).forEach(name -> remove(path, name));
+                    stored.children().forEach(this::remove);
                 }
                 return false;
             }
-            set(path, value);
+            set(stored, value);
             return true;
         }
 
         /** Creates an object or replaces it by null, as needed. Passes on the state that its members are compared with. */
-        void enter(String path, JsonNode before, JsonNode after, Consumer<JsonNode> members) {
+        void enter(Node stored, JsonNode before, JsonNode after, Consumer<JsonNode> members) {
             if (after.isNull()) {
-                replace(path, before, "null");
-            } else if (path.isEmpty() || (before.isObject() && StoredForm.isObject(stored, path))) {
+                replace(stored, before, "null");
+            } else if (stored.path().isEmpty() || (before.isObject() && StoredForm.isObject(stored))) {
                 members.accept(before);
-            } else if (before.isObject() && stored.get(path).isEmpty()) {
-                keep(path, Document.BRANCH);
+            } else if (before.isObject() && stored.value() == null) {
+                keep(stored, Document.BRANCH);
                 members.accept(before);
             } else if (!before.isObject() || !Jackson.text(before).equals(Jackson.text(after))) {
                 // The object is new, or another class has stored it whole.
-                set(path, Document.BRANCH);
+                set(stored, Document.BRANCH);
                 members.accept(MissingNode.getInstance());
             }
         }
@@ -101,10 +106,14 @@ sealed interface Shape {
     /** A value that is replaced whole; the later change wins. */
     record Value(JavaType type) implements Shape {
         @Override
-        public void write(Edit edit, String path, JsonNode before, JsonNode after) {
+        public void write(Edit edit, Node stored, JsonNode before, JsonNode after) {
+            // Other equal nodes may differ in their text, as 1.0 and 1.00 do, or may be a null that hides a change.
+            if (stored.value() != null && (after.isString() || after.isIntegralNumber()) && after.equals(before)) {
+                return;
+            }
             String text = Jackson.text(after);
-            if (edit.replace(path, before, text)) {
-                check(path, text);
+            if (edit.replace(stored, before, text)) {
+                check(stored.path(), text);
             }
         }
 
@@ -129,20 +138,28 @@ sealed interface Shape {
     /** A number with {@link Sum}. */
     record Count(boolean isInt) implements Shape {
         @Override
-        public JsonNode read(Document stored, String path, JsonNode initial) {
-            JsonNode value = StoredForm.read(stored, path);
-            if (!StoredForm.isCount(value)) {
-                throw new IllegalArgumentException(path + " = " + value + "; allowed for a sum: a whole number");
-            }
-            BigInteger total = StoredForm.count(value);
+        public void read(Node stored, JsonNode initial, StringBuilder out) {
+            BigInteger total = total(stored);
             // A merge cannot refuse concurrent adds that overflow an int.
-            return isInt && total.bitLength() >= Integer.SIZE
-                    ? Jackson.NODES.numberNode(total.signum() > 0 ? Integer.MAX_VALUE : Integer.MIN_VALUE)
-                    : Jackson.NODES.numberNode(total);
+            if (isInt && total.bitLength() >= Integer.SIZE) {
+                out.append(total.signum() > 0 ? Integer.MAX_VALUE : Integer.MIN_VALUE);
+            } else {
+                out.append(total);
+            }
+        }
+
+        static BigInteger total(Node stored) {
+            JsonNode value = StoredForm.read(stored, MissingNode.getInstance());
+            if (!StoredForm.isCount(value)) {
+                throw new IllegalArgumentException(
+                        stored.path() + " = " + value + "; allowed for a sum: a whole number");
+            }
+            return StoredForm.count(value);
         }
 
         @Override
-        public void write(Edit edit, String path, JsonNode before, JsonNode after) {
+        public void write(Edit edit, Node stored, JsonNode before, JsonNode after) {
+            String path = stored.path();
             BigInteger from = StoredForm.count(before);
             BigInteger to = StoredForm.count(after);
             if (edit.isPut && !to.equals(from)) {
@@ -168,25 +185,26 @@ sealed interface Shape {
     /** A record. It neither reads nor writes the paths of fields that its class does not have. */
     record Fields(List<Field> fields) implements Shape {
         @Override
-        public JsonNode read(Document stored, String path, JsonNode initial) {
-            if (!StoredForm.isObject(stored, path)) {
-                return StoredForm.read(stored, path, initial);
+        public void read(Node stored, JsonNode initial, StringBuilder out) {
+            if (!StoredForm.isObject(stored)) {
+                Shape.super.read(stored, initial, out);
+                return;
             }
-            ObjectNode object = Jackson.NODES.objectNode();
+            out.append('{');
             for (Field field : fields) {
-                JsonNode absent = path.isEmpty() ? initial.path(field.name) : MissingNode.getInstance();
-                object.set(field.name, field.shape.read(stored, Document.path(path, field.name), absent));
+                // AddedFields supplies what a nested record lacks, so that it reads the same here as in a collection.
+                JsonNode absent = stored.path().isEmpty() ? initial.path(field.name) : MissingNode.getInstance();
+                readMember(field.shape, stored.child(field.name), absent, out);
             }
-            // AddedFields supplies what a nested record lacks, so that it reads the same here as in a collection.
-            return object.removeIf(JsonNode::isMissingNode);
+            out.append('}');
         }
 
         @Override
-        public void write(Edit edit, String path, JsonNode before, JsonNode after) {
-            edit.enter(path, before, after, old -> {
+        public void write(Edit edit, Node stored, JsonNode before, JsonNode after) {
+            edit.enter(stored, before, after, old -> {
                 for (Field field : fields) {
                     String name = field.name;
-                    field.shape.write(edit, Document.path(path, name), old.path(name), after.path(name));
+                    field.shape.write(edit, stored.child(name), old.path(name), after.path(name));
                 }
             });
         }
@@ -202,25 +220,33 @@ sealed interface Shape {
     /** A map. */
     record Entries(Shape values) implements Shape {
         @Override
-        public JsonNode read(Document stored, String path, JsonNode initial) {
-            if (!StoredForm.isObject(stored, path)) {
-                return StoredForm.read(stored, path, initial);
+        public void read(Node stored, JsonNode initial, StringBuilder out) {
+            if (!StoredForm.isObject(stored)) {
+                Shape.super.read(stored, initial, out);
+                return;
             }
-            ObjectNode object = Jackson.NODES.objectNode();
-            for (String key : stored.children(path)) {
-                JsonNode value = values.read(stored, Document.path(path, key), NullNode.getInstance());
-                if (!(values instanceof Count) || StoredForm.count(value).signum() != 0) {
-                    object.set(key, value);
+            out.append('{');
+            for (Node entry : stored.children()) {
+                if (!(values instanceof Count) || Count.total(entry).signum() != 0) {
+                    readMember(values, entry, NullNode.getInstance(), out);
                 }
             }
-            return object;
+            out.append('}');
         }
 
         @Override
-        public void write(Edit edit, String path, JsonNode before, JsonNode after) {
-            edit.enter(path, before, after, old -> {
-                old.propertyNames().stream().filter(key -> !after.has(key)).forEach(key -> edit.remove(path, key));
-                after.forEachEntry((key, value) -> values.write(edit, Document.path(path, key), old.path(key), value));
+        public void write(Edit edit, Node stored, JsonNode before, JsonNode after) {
+            edit.enter(stored, before, after, old -> {
+                old.propertyNames().stream()
+                        .filter(key -> !after.has(key))
+                        .forEach(key -> edit.remove(stored.child(key)));
+                // Most maps keep the order in which they were read, so the next child is usually the right one.
+                Queue<Node> expected = new ArrayDeque<>(stored.children());
+                after.forEachEntry((key, value) -> {
+                    boolean isNext =
+                            !expected.isEmpty() && expected.element().name().equals(key);
+                    values.write(edit, isNext ? expected.remove() : stored.child(key), old.path(key), value);
+                });
             });
         }
 
@@ -234,35 +260,40 @@ sealed interface Shape {
     record Elements(Value element) implements Shape {
         /** A set has lost its marker if a delete was concurrent with an update of it. */
         @Override
-        public JsonNode read(Document stored, String path, JsonNode initial) {
-            return StoredForm.isSet(stored, path) || StoredForm.isObject(stored, path)
-                    ? Jackson.NODES.rawValueNode(new RawValue("[" + String.join(",", stored.children(path)) + "]"))
-                    : StoredForm.read(stored, path, initial);
+        public void read(Node stored, JsonNode initial, StringBuilder out) {
+            if (StoredForm.isSet(stored) || StoredForm.isObject(stored)) {
+                StringJoiner elements = new StringJoiner(",", "[", "]");
+                stored.children().forEach(child -> elements.add(StoredForm.json(child.name())));
+                out.append(elements);
+            } else {
+                Shape.super.read(stored, initial, out);
+            }
         }
 
         @Override
-        public void write(Edit edit, String path, JsonNode before, JsonNode after) {
+        public void write(Edit edit, Node stored, JsonNode before, JsonNode after) {
             if (after.isNull()) {
-                edit.replace(path, before, "null");
+                edit.replace(stored, before, "null");
                 return;
             }
             Set<String> old = texts(before);
             Set<String> wanted = texts(after);
             if (before.isArray() && old.equals(wanted)) {
-                edit.keep(path, StoredForm.SET);
+                edit.keep(stored, StoredForm.SET);
                 return;
             }
-            if (StoredForm.isAbsent(before) || !StoredForm.isSet(edit.stored, path)) {
-                edit.set(path, StoredForm.SET);
+            if (StoredForm.isAbsent(before) || !StoredForm.isSet(stored)) {
+                edit.set(stored, StoredForm.SET);
             } else {
-                edit.stored.children(path).stream()
-                        .filter(name -> !wanted.contains(name) && !wanted.contains(element.asThisClassWrites(name)))
-                        .forEach(name -> edit.remove(path, name));
+                stored.children().stream()
+                        .filter(child -> !wanted.contains(child.name()))
+                        .filter(child -> !wanted.contains(element.asThisClassWrites(StoredForm.json(child.name()))))
+                        .forEach(edit::remove);
                 wanted.removeAll(old);
             }
             for (String text : wanted) {
-                element.check(path, text);
-                edit.changed = StoredForm.addElement(edit.changed, path, text);
+                element.check(stored.path(), text);
+                edit.changed = StoredForm.addElement(edit.changed, stored.path(), text);
             }
         }
 
@@ -275,6 +306,17 @@ sealed interface Shape {
         @Override
         public void checkInitial(String field, JsonNode initial) {
             require(initial.isEmpty(), field, initial, "an empty set");
+        }
+    }
+
+    /** Appends a member to the object that is open, unless it has no value. */
+    private static void readMember(Shape shape, Node stored, JsonNode initial, StringBuilder out) {
+        int start = out.length();
+        out.append(out.charAt(start - 1) == '{' ? "" : ",");
+        int valueStart = out.append(Jackson.quote(stored.name())).append(':').length();
+        shape.read(stored, initial, out);
+        if (out.length() == valueStart) {
+            out.setLength(start);
         }
     }
 

@@ -1,9 +1,13 @@
 package io.dynamo.json;
 
 import io.dynamo.api.document.Document;
+import io.dynamo.api.document.Node;
 import java.math.BigInteger;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.MissingNode;
@@ -29,27 +33,60 @@ final class StoredForm {
     /** JavaScript reads such numbers exactly, and 500 concurrent changes across the whole range still fit a long. */
     private static final long SUM_MAX = (1L << 53) - 1;
 
+    private static final Pattern LITERAL = Pattern.compile("-?[1-9]\\d{0,18}|0|true|false|null");
+
     private StoredForm() {}
 
     /** Returns what a document has at a path; a missing node if it has nothing. */
     static JsonNode read(Document document, String path) {
-        return read(document, path, MissingNode.getInstance());
+        String text = path.isEmpty() ? Document.BRANCH : document.get(path).orElse(null);
+        // A patch may read a number many times, so do not copy the paths that may lie hidden below it.
+        return Document.BRANCH.equals(text) || SET.equals(text)
+                ? read(document.node(path), MissingNode.getInstance())
+                : value(text, document.sum(path), MissingNode.getInstance());
     }
 
-    /** Returns what a document has at a path, with {@code initial} in place of a value that was never set. */
-    static JsonNode read(Document document, String path, JsonNode initial) {
-        if (isObject(document, path) && !isSet(document, path)) {
-            ObjectNode object = Jackson.NODES.objectNode();
-            document.children(path).forEach(name -> object.set(name, read(document, Document.path(path, name))));
-            return object;
-        }
-        if (isSet(document, path)) {
+    /** Returns the content of a node, with {@code initial} in place of a value that was never set. */
+    static JsonNode read(Node node, JsonNode initial) {
+        if (isSet(node)) {
             ArrayNode elements = Jackson.NODES.arrayNode();
-            document.children(path).forEach(name -> elements.add(whole(name)));
+            node.children().forEach(child -> elements.add(whole(child.name())));
             return elements;
         }
-        JsonNode value = document.get(path).map(StoredForm::whole).orElse(initial);
-        long sum = document.sum(path);
+        if (isObject(node)) {
+            ObjectNode object = Jackson.NODES.objectNode();
+            node.children().forEach(child -> object.set(child.name(), read(child, MissingNode.getInstance())));
+            return object;
+        }
+        return value(node.value(), node.sum(), initial);
+    }
+
+    /** Returns the content of a node as JSON text, which is empty in place of a missing node. */
+    static String text(Node node, JsonNode initial) {
+        String text = node.value();
+        if (text != null && node.sum() == 0 && !isObject(node) && !isSet(node)) {
+            return json(text);
+        }
+        JsonNode value = read(node, initial);
+        return value.isMissingNode() ? "" : Jackson.text(value);
+    }
+
+    /** Quotes a stored text unless it is exactly one JSON value: any writer may store {@code 1,"admin":true}. */
+    static String json(String text) {
+        int last = text.length() - 1;
+        boolean isQuoted = last > 0 && text.charAt(0) == '"' && text.charAt(last) == '"';
+        if (isQuoted ? Jackson.isPlain(text, 1, last) : LITERAL.matcher(text).matches()) {
+            return text;
+        }
+        try (JsonParser parser = Jackson.MAPPER.createParser(text)) {
+            return parser.nextToken() != null && parser.skipChildren().nextToken() == null ? text : Jackson.quote(text);
+        } catch (JacksonException e) {
+            return Jackson.quote(text);
+        }
+    }
+
+    private static JsonNode value(@Nullable String text, long sum, JsonNode initial) {
+        JsonNode value = text == null ? initial : whole(text);
         return sum != 0 && isCount(value)
                 ? Jackson.NODES.numberNode(count(value).add(BigInteger.valueOf(sum)))
                 : value;
@@ -74,15 +111,20 @@ final class StoredForm {
         return path.isEmpty() || document.get(path).equals(Optional.of(Document.BRANCH));
     }
 
+    static boolean isObject(Node node) {
+        return Document.BRANCH.equals(node.value());
+    }
+
     static boolean isSet(Document document, String path) {
-        if (isObject(document, path)) {
-            return !path.isEmpty()
-                    && document.children(path).stream()
-                            .findFirst()
-                            .flatMap(name -> document.get(Document.path(path, name)))
-                            .equals(Optional.of(ELEMENT));
-        }
-        return document.get(path).equals(Optional.of(SET));
+        return isObject(document, path)
+                ? isSet(document.node(path))
+                : document.get(path).equals(Optional.of(SET));
+    }
+
+    static boolean isSet(Node node) {
+        return (isObject(node) && !node.path().isEmpty() && !node.children().isEmpty())
+                ? ELEMENT.equals(node.children().get(0).value())
+                : SET.equals(node.value());
     }
 
     static boolean isAbsent(JsonNode value) {

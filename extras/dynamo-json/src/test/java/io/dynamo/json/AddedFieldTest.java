@@ -96,10 +96,8 @@ class AddedFieldTest {
 
     private final RecordMapper<Order> newer = new RecordMapper<>("s", new Order(null, null));
     private final Document stored = new RecordMapper<>("s", new OldOrder(null, null))
-            .change(
-                    "k",
-                    Document.EMPTY,
-                    old -> new OldOrder(Places.of(new OldLine[] {new OldLine("tea", null)}), new OldCard("1")))
+            .update("k", old -> new OldOrder(Places.of(new OldLine[] {new OldLine("tea", null)}), new OldCard("1")))
+            .apply(Document.EMPTY)
             .stamp(new WriteId(1, 1));
 
     @Test
@@ -117,7 +115,8 @@ class AddedFieldTest {
         record Newer(Home main, Optional<Home> second, List<Home> past, Home added) {}
         OldHome old = new OldHome("Rome");
         Document document = new RecordMapper<>("s", new Older(old, Optional.of(old), List.of(old)))
-                .change("k", Document.EMPTY, same -> same);
+                .update("k", same -> same)
+                .apply(Document.EMPTY);
         Home initial = new Home("", 7);
         Home rome = new Home("Rome", 0);
 
@@ -128,11 +127,12 @@ class AddedFieldTest {
 
     @Test
     void addedCollection_changedInPlace_isStored() {
-        Document changed = newer.change("k", stored, order -> {
-            order.lines.list.get(0).notes.add("hot");
-            order.lines.set.iterator().next().notes.add("iced");
-            return order;
-        });
+        Document changed = newer.update("k", order -> {
+                    order.lines.list.get(0).notes.add("hot");
+                    order.lines.set.iterator().next().notes.add("iced");
+                    return order;
+                })
+                .apply(stored);
 
         Places<Line> lines = newer.read("k", changed).lines;
         assertThat(lines.list).extracting(Line::notes).containsExactly(List.of("hot"));

@@ -150,8 +150,9 @@ class CutTest {
                 DynamoException.class, () -> cluster.await(likes.add("k", 10, Option.r(1)), LIMIT));
         assertThat(failure.outcome()).isEqualTo(Outcome.UNKNOWN);
         repair();
-        cluster.await(likes.add("k", 10, Option.retryOf(failure.writeId().orElseThrow())), LIMIT);
+        Option retry = Option.retryOf(failure.writeId().orElseThrow());
 
+        assertThat(cluster.await(likes.add("k", 10, retry), LIMIT)).isEqualTo(11);
         assertThat(cluster.await(likes.get("k", Option.r(3)), LIMIT)).isEqualTo(11);
     }
 

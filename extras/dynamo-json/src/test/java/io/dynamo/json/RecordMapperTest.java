@@ -168,10 +168,11 @@ class RecordMapperTest {
         record Raw(byte[] bytes, List<String> lines) {}
         RecordMapper<Raw> mapper = new RecordMapper<>("s", new Raw(new byte[] {1}, List.of("a")));
 
-        Document changed = mapper.change("k", Document.EMPTY, inPlace(raw -> {
-            raw.bytes[0] = 2;
-            raw.lines.add("b");
-        }));
+        Document changed = mapper.update("k", inPlace(raw -> {
+                    raw.bytes[0] = 2;
+                    raw.lines.add("b");
+                }))
+                .apply(Document.EMPTY);
 
         assertThat(Json.of(changed)).isEqualTo("{\"bytes\":\"Ag==\",\"lines\":[\"a\",\"b\"]}");
         assertThat(mapper.read("k", changed).bytes).containsExactly(2);
@@ -343,7 +344,10 @@ class RecordMapperTest {
 
     private <R extends Record> Document change(Document stored, R initial, UnaryOperator<R> change) {
         millis++;
-        return new RecordMapper<>("s", initial).change("k", stored, change).stamp(new WriteId(millis, millis));
+        return new RecordMapper<>("s", initial)
+                .update("k", change)
+                .apply(stored)
+                .stamp(new WriteId(millis, millis));
     }
 
     private static <R extends Record> R read(Document stored, R initial) {

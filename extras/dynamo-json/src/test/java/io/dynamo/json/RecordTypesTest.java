@@ -164,7 +164,7 @@ class RecordTypesTest {
                         new Ranks(null),
                         new Ranks(new TreeMap<>(String.CASE_INSENSITIVE_ORDER)),
                         "Ranks.ranks.comparator"),
-                Arguments.of(new User(null), new User(new MoreSettings()), "User.settings"));
+                Arguments.of(new User(null), new User(new MoreSettings()), "settings = "));
     }
 
     @ParameterizedTest(name = "{2}")
@@ -257,7 +257,10 @@ class RecordTypesTest {
 
     private <R extends Record> Document change(Document stored, R initial, UnaryOperator<R> change) {
         millis += 60_000;
-        return new RecordMapper<>("s", initial).change("k", stored, change).stamp(new WriteId(millis, millis));
+        return new RecordMapper<>("s", initial)
+                .update("k", change)
+                .apply(stored)
+                .stamp(new WriteId(millis, millis));
     }
 
     private static <R extends Record> R read(Document stored, R initial) {
@@ -271,7 +274,7 @@ class RecordTypesTest {
         Fallbacks all = new Fallbacks(Map.of(taiwan, Locale.US, Locale.US, Locale.ROOT, Locale.ROOT, taiwan));
         RecordMapper<Fallbacks> mapper = new RecordMapper<>("s", new Fallbacks(Map.of()));
 
-        assertThat(mapper.read("k", mapper.change("k", Document.EMPTY, old -> all)))
+        assertThat(mapper.read("k", mapper.update("k", old -> all).apply(Document.EMPTY)))
                 .isEqualTo(all);
     }
 }

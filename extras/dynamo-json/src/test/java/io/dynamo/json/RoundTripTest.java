@@ -270,7 +270,8 @@ class RoundTripTest {
         RecordMapper<History> mapper = new RecordMapper<>("s", new History(Map.of()));
 
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> mapper.change("k", Document.EMPTY, old -> History.of(new Date(1), PRECISE)))
+                .isThrownBy(() -> mapper.update("k", old -> History.of(new Date(1), PRECISE))
+                        .apply(Document.EMPTY))
                 .withMessageContaining("History.times");
     }
 
@@ -295,7 +296,7 @@ class RoundTripTest {
         Account account = new Account(new User("bob", true), new Wallet().pay(5));
         RecordMapper<Account> mapper = new RecordMapper<>("s", new Account(null, null));
 
-        assertThat(mapper.read("k", mapper.change("k", Document.EMPTY, old -> account)))
+        assertThat(mapper.read("k", mapper.update("k", old -> account).apply(Document.EMPTY)))
                 .usingRecursiveComparison()
                 .isEqualTo(account);
     }
@@ -306,7 +307,8 @@ class RoundTripTest {
         RecordMapper<Event> mapper = new RecordMapper<>("s", new Event(null));
 
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> mapper.change("k", Document.EMPTY, old -> new Event(Map.of("at", Instant.EPOCH))))
+                .isThrownBy(() -> mapper.update("k", old -> new Event(Map.of("at", Instant.EPOCH)))
+                        .apply(Document.EMPTY))
                 .withMessageContainingAll("details", "would be read as");
     }
 }
