@@ -19,6 +19,9 @@ final class Pace {
     private static final int REST_PER_WORK = 9;
     private static final long WORK_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long REST_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final int FULL_SPEED_FACTOR = 4;
+    private static final int WIDTH_MAX = 128;
+    private static final int HEAP_BYTES_PER_WIDTH = 8 << 20;
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final Dynamo dynamo;
@@ -43,6 +46,13 @@ final class Pace {
             throw new IllegalArgumentException("maxWait = " + maxWait + "; must not be negative");
         }
         return maxWait;
+    }
+
+    /** Returns the factor for the work in flight: the number of nodes, or a multiple at full speed, if the heap allows. */
+    static int width(ClusterStatus status, boolean isFullSpeed) {
+        long max = Math.min(WIDTH_MAX, Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_WIDTH);
+        int wanted = status.getNodesCount() * (isFullSpeed ? FULL_SPEED_FACTOR : 1);
+        return (int) Math.max(1, Math.min(max, wanted));
     }
 
     static boolean isRetryable(DynamoException failure) {
