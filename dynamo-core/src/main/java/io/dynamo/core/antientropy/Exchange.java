@@ -72,6 +72,8 @@ final class Exchange {
     enum Mode {
         /** Nothing. */
         COMPARE,
+        /** Ends after the roots if a recovering owner lacks most of the partition, as it will copy ranges. */
+        YIELD_TO_COPY,
         /** The other owner rebuilds its trees before it compares them. */
         REBUILD,
         /** If this node lacks most of a store, it copies the store in ranges instead. */
@@ -133,6 +135,8 @@ final class Exchange {
             end(response.state() == CompareTreesResponse.State.BUILDING ? State.BUSY : State.GIVEN_UP, 0);
         } else if (response.differing().isEmpty()) {
             end(State.EQUAL, 0);
+        } else if (mode == Mode.YIELD_TO_COPY && isCopyDue()) {
+            end(State.BUSY, 0);
         } else if (!lacking.isEmpty()) {
             copy = new RangeCopy(antiEntropy, calls, partition, lacking, this::endCopy);
             copy.resume();
@@ -140,6 +144,13 @@ final class Exchange {
             response.differing().forEach(this::take);
             next();
         }
+    }
+
+    /** A recovering node yields only to its own copy, so that it never waits for the recovery of another node. */
+    private boolean isCopyDue() {
+        return antiEntropy.services.recovery().isIncomplete(partition)
+                ? RangeCopy.isWorthwhile(here, there)
+                : isPeerRecovering && RangeCopy.isWorthwhile(there, here);
     }
 
     /** Returns the stores for which this node lacks most of the partition's records. */

@@ -181,7 +181,7 @@ final class ExchangeScheduler {
                         pair.partition(),
                         peer,
                         Exchange.IN_FLIGHT_NANOS,
-                        Mode.COMPARE,
+                        Mode.YIELD_TO_COPY,
                         result -> timetable.put(pair, runtime.nanoTime() + pause(result.state()))));
             }
             startNextLater();

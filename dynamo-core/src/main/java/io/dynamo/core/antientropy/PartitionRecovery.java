@@ -22,7 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Recovers the partitions of one lane after the node has lost data: compares each with all its other owners until every
- * exchange has succeeded. An owner that cannot be reached delays only its own partitions.
+ * exchange has succeeded. An owner that cannot be reached delays only its own partitions. If an owner turns out to
+ * have far more records, the partition is first copied from it in ranges.
  *
  * <p>A partition that moves is first copied in ranges from one current owner. Then it is compared in the same way, and
  * every owner must confirm it to every other (Dynamo §4.9). The change waits for that, so no former owner deletes data
@@ -52,6 +53,10 @@ final class PartitionRecovery {
     private final Map<Integer, Map<String, Unconfirmed>> unconfirmed = new TreeMap<>();
     // Moving partitions of which this node may lack whole stores, until it has asked a current owner for them.
     private final SortedSet<Integer> uncopied = new TreeSet<>();
+    // Partitions that do not move, and for which the one attempt to copy ranges has been planned.
+    private final SortedSet<Integer> copied = new TreeSet<>();
+    // The owners from which these partitions are about to be copied.
+    private final Map<Integer, Peer> sources = new TreeMap<>();
     // Counts restarts of the recovery. Earlier exchanges do not count then: records may have been deleted since.
     private int restarts;
     // Partitions for which another owner still had its data.
@@ -106,6 +111,8 @@ final class PartitionRecovery {
         openByOwner.clear();
         unconfirmed.clear();
         uncopied.clear();
+        copied.clear();
+        sources.clear();
         doubted.clear();
         hasWarned = false;
         for (int partition : partitions) {
@@ -154,7 +161,7 @@ final class PartitionRecovery {
         while (running == 0 && !round.isEmpty() && !isClosed) {
             int count = Math.min(round.size(), routing().windowFactor());
             for (int partition : Stream.generate(round::remove).limit(count).toList()) {
-                Peer source = source(partition);
+                Peer source = sources.containsKey(partition) ? sources.remove(partition) : source(partition);
                 if (source == null) {
                     compare(partition);
                 } else {
@@ -206,10 +213,11 @@ final class PartitionRecovery {
     private void compare(int partition) {
         List<Peer> reachable = others(partition).stream().filter(Peer::isLinked).toList();
         running += reachable.size();
+        Mode mode = mayCopy(partition) ? Mode.YIELD_TO_COPY : Mode.COMPARE;
         reachable.forEach(peer -> {
             Compared with = new Compared(peer, peer.dataGeneration(), restarts);
             boolean rebuild = unconfirmed(partition, peer).takeRebuild();
-            scheduler.compareAtOnce(partition, peer, rebuild ? Mode.REBUILD : Mode.COMPARE, result -> {
+            scheduler.compareAtOnce(partition, peer, rebuild ? Mode.REBUILD : mode, result -> {
                 running--;
                 if (rebuild) {
                     // Not earlier: without trees of its own, this node sends no request.
@@ -220,6 +228,10 @@ final class PartitionRecovery {
             });
         });
         endIfCompared(partition);
+    }
+
+    private boolean mayCopy(int partition) {
+        return routing().movingList(partition) == null && !copied.contains(partition);
     }
 
     private List<Peer> others(int partition) {
@@ -241,7 +253,13 @@ final class PartitionRecovery {
         if (with.isLost() || with.restart() != restarts) {
             return;
         }
-        if (!result.hasAll()) {
+        if (result.state() == ExchangeResult.State.BUSY
+                && mayCopy(partition)
+                && RangeCopy.isWorthwhile(result.here(), result.there())) {
+            copied.add(partition);
+            sources.put(partition, with.peer());
+            round.addFirst(partition);
+        } else if (!result.hasAll()) {
             warnIfStuck(partition, with.peer(), result);
         } else if (needsConfirmation(partition, result)
                 && !result.isConfirmed(unconfirmed(partition, with.peer()).last)) {

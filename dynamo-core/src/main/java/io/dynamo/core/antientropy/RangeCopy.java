@@ -2,6 +2,7 @@ package io.dynamo.core.antientropy;
 
 import io.dynamo.core.admission.BackgroundMemory;
 import io.dynamo.core.admission.BackgroundRateLimiter;
+import io.dynamo.core.merkle.PartitionSummary;
 import io.dynamo.core.replica.RecordPolicy;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.wire.TransferProtocol.RangeRequest;
@@ -40,6 +41,11 @@ final class RangeCopy {
         this.partition = partition;
         this.stores = new ArrayDeque<>(stores);
         this.done = done;
+    }
+
+    /** Returns whether an owner lacks most of the records of another one, and more than one range. */
+    static boolean isWorthwhile(PartitionSummary receiver, PartitionSummary source) {
+        return source.records() - receiver.records() > Math.max(receiver.records(), RangeSender.RECORDS_MAX);
     }
 
     /** Returns the number of records that were merged so far. */

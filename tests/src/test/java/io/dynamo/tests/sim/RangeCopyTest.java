@@ -130,6 +130,39 @@ class RangeCopyTest extends GrowingCluster {
     }
 
     @Test
+    void wipedMember_getsEachRecordOnce_inRanges() {
+        open(3, 3);
+        fill(MANY, 10, 3);
+        watch(message -> false);
+
+        wipe("a");
+
+        assertThat(singleRecords).isZero();
+        assertThat(inRanges()).isEqualTo(recordsOn("a")).isEqualTo(MANY);
+    }
+
+    @Test
+    void twoWipedMembers_whoseRangesAreLost_recoverRecordByRecord() {
+        open(3, 3);
+        for (int key = 0; key < 300; key++) {
+            cluster.await(notes("a").put("{group}" + key, "x", Context.none(), Option.w(3)), LIMIT);
+        }
+        watch(message -> message instanceof RangeResponse);
+
+        wipe("a", "b");
+
+        assertThat(allRecords()).isEqualTo(3 * 300);
+    }
+
+    private void wipe(String... ids) {
+        for (String id : ids) {
+            cluster.wipe(id);
+            cluster.restart(id);
+        }
+        awaitAllReady();
+    }
+
+    @Test
     void lostRanges_areRepairedRecordByRecord() {
         open(3, 3);
         fill(300, 10, 3);
