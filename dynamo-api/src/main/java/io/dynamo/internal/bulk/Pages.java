@@ -3,6 +3,7 @@ package io.dynamo.internal.bulk;
 import io.dynamo.api.Option;
 import io.dynamo.api.RequestOptions;
 import io.dynamo.api.RequestOptions.Verb;
+import io.dynamo.internal.operation.Call;
 import io.dynamo.internal.operation.Operation;
 import io.dynamo.internal.operation.Step;
 import io.dynamo.internal.operation.StoreHandle;
@@ -46,7 +47,7 @@ public record Pages<T>(StoreHandle<?> store, Verb verb, String prefix, RequestOp
 
     /** Returns a lazy stream. Each page is an operation of its own, as the caller may ask for it late or never. */
     public Stream<T> stream() {
-        long timeoutNanos = operation().timeoutNanos;
+        var unused = operation(); // checks the arguments before the stream is used
         Spliterator<List<T>> pages = new Spliterators.AbstractSpliterator<>(Long.MAX_VALUE, Spliterator.ORDERED) {
             private @Nullable Page<T> last;
 
@@ -55,14 +56,24 @@ public record Pages<T>(StoreHandle<?> store, Verb verb, String prefix, RequestOp
                 if (last != null && last.next().length == 0) {
                     return false;
                 }
-                byte[] start = last == null ? FIRST : last.next();
-                Operation<Page<T>> page = operation();
-                last = page.call(() -> Step.await(source.page(start, timeoutNanos), Step.Done::new));
+                last = page(last == null ? FIRST : last.next(), Function.<T>identity())
+                        .block();
                 action.accept(last.items());
                 return true;
             }
         };
         return StreamSupport.stream(pages, false).flatMap(List::stream);
+    }
+
+    /** Reads one page in an operation of its own. */
+    public <E> Call<Page<E>> page(byte[] start, Function<T, E> convert) {
+        Operation<Page<E>> read = operation();
+        return new Call<>(
+                read,
+                () -> Step.await(
+                        source.page(start, read.timeoutNanos),
+                        page -> new Step.Done<>(
+                                new Page<>(page.items().stream().map(convert).toList(), page.next()))));
     }
 
     /** Collects the first items, in the steps of one operation. */

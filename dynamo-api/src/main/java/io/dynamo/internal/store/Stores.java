@@ -2,12 +2,15 @@ package io.dynamo.internal.store;
 
 import io.dynamo.api.AsyncStore;
 import io.dynamo.api.Codec;
+import io.dynamo.api.Entry;
+import io.dynamo.api.Option;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.admin.StoreMode;
 import io.dynamo.api.document.Document;
+import io.dynamo.internal.bulk.Pages;
 import io.dynamo.internal.operation.Environment;
 import io.dynamo.internal.operation.HeapReservation;
 import io.dynamo.internal.operation.OperationLimit;
@@ -24,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
@@ -127,6 +131,15 @@ public final class Stores {
                         .apply(typed.store.name(), StoreMode.UNDECIDED)
                         .generation()
                 : 0;
+    }
+
+    /** Requests the page of a whole store that begins at a {@link ScanPosition}. */
+    public static <V> Future<ByteStore.Page<Entry<V>>> scanPage(Store<V> store, byte[] position, Option... options) {
+        TypedStore<V> typed = (TypedStore<V>) store;
+        return Pages.ofScan(typed.store, "", options)
+                .page(position, typed::entry)
+                .start()
+                .toCompletableFuture();
     }
 
     /** Returns a view of a store that reads any other bytes as an empty document, so that an update replaces them. */

@@ -135,7 +135,7 @@ final class TypedStore<V> implements Store<V> {
         return new Call<>(list, () -> pages.collect(list, limit, convert));
     }
 
-    private Entry<V> entry(Scanned found) {
+    Entry<V> entry(Scanned found) {
         return new Entry<>(found.key(), new TypedReadResult<>(store, found.key(), found.read()));
     }
 

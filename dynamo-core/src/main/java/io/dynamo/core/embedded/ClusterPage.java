@@ -7,10 +7,9 @@ import io.dynamo.core.node.NodeCore;
 import io.dynamo.core.ring.Ring;
 import io.dynamo.core.wire.ReplicaProtocol.ScanRequest;
 import io.dynamo.core.wire.ReplicaProtocol.ScanRequest.Detail;
+import io.dynamo.internal.store.ScanPosition;
 import io.dynamo.spi.KeyGroups;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
  * Gathers one page of a scan from the pages of partitions. A scan within a group reads one page of one partition. Any
  * other scan visits the partitions in turn, until its page is full or an eighth of the timeout has passed.
  *
- * <p>A position between pages is {@code [partition, 4 bytes][the last key visited in it]}. Thread: one at a time.
+ * <p>A position between pages is a {@link ScanPosition}. Thread: one at a time.
  */
 final class ClusterPage {
     /** A page reads further partitions for the timeout divided by this. */
@@ -31,9 +30,6 @@ final class ClusterPage {
     private static final int SECOND_TRIP_DIVISOR = 3;
 
     private static final byte[] NONE = {};
-
-    /** Fits the highest {@code limits.key}: stored keys may be longer than the current limit. */
-    private static final int POSITION_BYTES_MAX = Integer.BYTES + (32 << 10);
 
     final List<PartitionPage.Entry> entries = new ArrayList<>();
 
@@ -46,6 +42,7 @@ final class ClusterPage {
     private final Detail detail;
     private final ReadPlan plan;
     private final long startNanos;
+    private final ScanPosition start;
     private final int first;
     private final int last;
     private long bytes;
@@ -53,7 +50,14 @@ final class ClusterPage {
     // The first pages of the next partitions, if members are distant.
     private final Map<Integer, CompletableFuture<PartitionPage>> ahead = new TreeMap<>();
 
-    ClusterPage(NodeCore node, String store, byte[] prefix, Detail detail, ReadPlan plan) {
+    /**
+     * Prepares a page.
+     *
+     * @param position {@link #next} of the previous page, or the start of a slice; empty for the first page
+     * @param after the key after which the first page begins; empty to begin at the start
+     */
+    ClusterPage(
+            NodeCore node, String store, byte[] prefix, Detail detail, ReadPlan plan, byte[] position, byte[] after) {
         this.node = node;
         this.store = store;
         this.prefix = prefix;
@@ -61,27 +65,16 @@ final class ClusterPage {
         this.plan = plan;
         this.startNanos = node.runtime().nanoTime();
         boolean isGroup = KeyGroups.of(prefix) != null;
-        this.first = isGroup ? partitionOf(prefix) : 0;
-        this.last = isGroup ? first : node.partitions() - 1;
+        int partitions = isGroup ? 1 : node.partitions();
+        this.start = position.length > 0
+                ? ScanPosition.parse(position, partitions)
+                : new ScanPosition(0, 1, isGroup || after.length == 0 ? 0 : partitionOf(after), after);
+        this.first = isGroup ? partitionOf(prefix) : start.offset(partitions);
+        this.last = first + start.size(partitions) - 1;
     }
 
-    /**
-     * Reads the page.
-     *
-     * @param position {@link #next} of the previous page; empty for the first
-     * @param after the key after which the first page begins; empty to begin at the start
-     */
-    CompletableFuture<ClusterPage> read(byte[] position, byte[] after) {
-        if (position.length == 0) {
-            return gather(after.length == 0 ? first : partitionOf(after), after);
-        }
-        int partition =
-                position.length < Integer.BYTES ? -1 : ByteBuffer.wrap(position).getInt();
-        if (partition < first || partition > last || position.length > POSITION_BYTES_MAX) {
-            throw new IllegalArgumentException("page (" + position.length
-                    + " bytes) is not valid; allowed: empty, or next_page of the previous page");
-        }
-        return gather(partition, Arrays.copyOfRange(position, Integer.BYTES, position.length));
+    CompletableFuture<ClusterPage> read() {
+        return last < first ? CompletableFuture.completedFuture(this) : gather(first + start.finished(), start.after());
     }
 
     private CompletableFuture<ClusterPage> gather(int partition, byte[] after) {
@@ -124,10 +117,7 @@ final class ClusterPage {
             if (first < last && hasRoom && (hasTime || ahead.containsKey(following))) {
                 return gather(following, after);
             }
-            next = ByteBuffer.allocate(Integer.BYTES + after.length)
-                    .putInt(following)
-                    .put(after)
-                    .array();
+            next = new ScanPosition(start.slice(), start.slices(), following - first, after).bytes();
         }
         return CompletableFuture.completedFuture(this);
     }

@@ -248,7 +248,7 @@ final class NodeByteStore implements ByteStore {
     public CompletableFuture<Page<String>> keys(byte[] page, RequestOptions options, long leftNanos) {
         ReadPlan plan = resolver.read(options, leftNanos, SessionGuarantee.NONE);
         return converted(
-                new ClusterPage(node, store, new byte[0], Detail.KEYS, plan).read(page, new byte[0]),
+                new ClusterPage(node, store, new byte[0], Detail.KEYS, plan, page, new byte[0]).read(),
                 read -> new Page<>(read.entries.stream().map(NodeByteStore::key).toList(), read.next),
                 () -> {});
     }
@@ -259,7 +259,7 @@ final class NodeByteStore implements ByteStore {
         ReadPlan plan = resolver.read(options, leftNanos, SessionGuarantee.NONE);
         long generation = node.stores().generation(store);
         return converted(
-                new ClusterPage(node, store, bytes(prefix), Detail.VALUES, plan).read(page, bytes(options.after())),
+                new ClusterPage(node, store, bytes(prefix), Detail.VALUES, plan, page, bytes(options.after())).read(),
                 read -> new Page<>(scanned(generation, read.entries), read.next),
                 () -> {});
     }

@@ -6,7 +6,6 @@ import io.dynamo.api.Entry;
 import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.QuorumException;
-import io.dynamo.api.Store;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.admin.ClusterAdmin;
 import io.dynamo.api.admin.RestoreLimits;
@@ -92,7 +91,7 @@ public final class Backup {
         return this;
     }
 
-    /** Turns throttling off. By default a backup runs at full speed only while the cluster has no other traffic. */
+    /** Reads four times as many pages at once, even if that slows other requests. The default is one per node. */
     public Backup fullSpeed() {
         isFullSpeed = true;
         return this;
@@ -154,7 +153,7 @@ public final class Backup {
     }
 
     private final class Run {
-        private final Pace pace = new Pace(dynamo, maxWait, isFullSpeed);
+        private final Pace pace = new Pace(dynamo, maxWait);
         private Optional<Instant> completeBefore = Optional.empty();
         private long keys;
         private long total;
@@ -169,19 +168,12 @@ public final class Backup {
                 long copies = status.getNodesList().stream()
                         .mapToLong(node -> node.getKeys())
                         .sum();
-                total = copies
-                        / Math.min(
-                                status.getNodesList().size(),
-                                status.getMembership().getQuorums(0).getN());
+                total = copies / copiesPerKey(status);
             }
             for (DropCheck check : checks) {
                 // A scan would define a dropped store again.
                 check.verify("backup");
-                save(
-                        check.name(),
-                        Objects.requireNonNull(stores.get(check.name())),
-                        MembershipMapper.restoreLimits(status),
-                        writer);
+                save(check.name(), Objects.requireNonNull(stores.get(check.name())), status, writer);
                 check.verify("backup");
             }
             Summary summary = new Summary(List.copyOf(stores.keySet()), keys, completeBefore);
@@ -239,26 +231,22 @@ public final class Backup {
             return stores;
         }
 
-        /** Scans all owners of each key. After a failure it resumes after the last saved key. */
-        private void save(String name, StoreMode mode, RestoreLimits limits, BackupWriter writer) throws IOException {
-            Store<byte[]> store = SavedKey.open(dynamo, name, mode);
-            String last = null;
+        /** Scans all owners of each key. After a failure it resumes with the page that has failed. */
+        private void save(String name, StoreMode mode, ClusterStatus status, BackupWriter writer) throws IOException {
+            RestoreLimits limits = MembershipMapper.restoreLimits(status);
+            // Each page is read by N nodes.
+            int slices = Math.max(1, Pace.width(status, isFullSpeed) / copiesPerKey(status));
+            ParallelScan scan = new ParallelScan(SavedKey.open(dynamo, name, mode), slices);
             int excused = 0;
-            while (true) {
-                int replicas = 0;
+            int replicas = 0;
+            while (scan.hasNext()) {
+                List<Entry<byte[]>> page = List.of();
                 try {
-                    replicas = Math.max(1, owners(name) - excused);
-                    Option[] options = last == null
-                            ? new Option[] {Option.r(replicas)}
-                            : new Option[] {Option.r(replicas), Option.after(last)};
-                    for (Entry<byte[]> entry : (Iterable<Entry<byte[]>>) store.scan("", options)::iterator) {
-                        writer.write(SavedKey.of(name, entry, limits));
-                        last = entry.key();
-                        listener.accept(new Progress("saving " + name, ++keys, total));
-                        pace.advanceAndRest();
+                    if (replicas == 0) {
+                        replicas = Math.max(1, owners(name) - excused);
                     }
+                    page = scan.next(Option.r(replicas));
                     pace.advance();
-                    return;
                 } catch (DynamoException e) {
                     if (mayDegrade && replicas > 1 && e instanceof QuorumException) {
                         excused++;
@@ -268,8 +256,20 @@ public final class Backup {
                     } else if (!await("the cluster: " + e.getMessage())) {
                         throw failed(String.valueOf(e.getMessage()), e);
                     }
+                    // The members may have changed.
+                    replicas = 0;
+                }
+                for (Entry<byte[]> entry : page) {
+                    writer.write(SavedKey.of(name, entry, limits));
+                    listener.accept(new Progress("saving " + name, ++keys, total));
+                    pace.advance();
                 }
             }
+        }
+
+        private static int copiesPerKey(ClusterStatus status) {
+            return Math.min(
+                    status.getNodesCount(), status.getMembership().getQuorums(0).getN());
         }
 
         /**

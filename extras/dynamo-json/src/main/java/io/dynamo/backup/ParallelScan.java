@@ -1,0 +1,61 @@
+package io.dynamo.backup;
+
+import io.dynamo.api.Entry;
+import io.dynamo.api.Option;
+import io.dynamo.api.Store;
+import io.dynamo.internal.operation.Failures;
+import io.dynamo.internal.store.ScanPosition;
+import io.dynamo.internal.store.Stores;
+import io.dynamo.spi.ByteStore.Page;
+import java.io.InterruptedIOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+
+/**
+ * Scans several slices of the ring at once, with one page in flight for each. The slices take turns, so a restore that
+ * follows this order also spreads over the nodes. Not thread-safe.
+ */
+final class ParallelScan {
+    private final Store<byte[]> store;
+    // The position of each unfinished slice, in the order of their turns, and the requests for the first of them.
+    private final List<byte[]> positions = new ArrayList<>();
+    private final Deque<Future<Page<Entry<byte[]>>>> requests = new ArrayDeque<>();
+
+    ParallelScan(Store<byte[]> store, int slices) {
+        this.store = store;
+        for (int slice = 0; slice < slices; slice++) {
+            positions.add(ScanPosition.startOf(slice, slices).bytes());
+        }
+    }
+
+    boolean hasNext() {
+        return !positions.isEmpty();
+    }
+
+    /** Returns the next page, which may be empty. After a failure, the next call requests the same page again. */
+    List<Entry<byte[]>> next(Option quorum) throws InterruptedIOException {
+        while (requests.size() < positions.size()) {
+            requests.add(Stores.scanPage(store, positions.get(requests.size()), quorum));
+        }
+        try {
+            Page<Entry<byte[]>> page = requests.element().get();
+            var unused = requests.remove();
+            positions.remove(0);
+            if (page.next().length > 0) {
+                positions.add(page.next());
+            }
+            return page.items();
+        } catch (ExecutionException e) {
+            requests.clear();
+            throw Failures.unchecked(Objects.requireNonNull(e.getCause()));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted");
+        }
+    }
+}
