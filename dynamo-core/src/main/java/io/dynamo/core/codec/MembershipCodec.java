@@ -194,8 +194,7 @@ final class MembershipCodec {
                 .setRolledBack(state.rolledBack())
                 .setLinked(state.isLinked())
                 .addAllPurgeProgress(map(state.progress(), MembershipCodec::encode))
-                .setShare(handshake.background().share())
-                .setWorking(handshake.background().isWorking())
+                .setShare(handshake.backgroundShare())
                 .setCatchingUp(handshake.isCatchingUp())
                 .setCheckingRedundancy(handshake.isCheckingRedundancy())
                 .setClusterState(handshake.clusterState())
@@ -236,7 +235,7 @@ final class MembershipCodec {
                         in.getRolledBack(),
                         in.getLinked(),
                         map(in.getPurgeProgressList(), MembershipCodec::decode)),
-                new Handshake.Background(in.getShare() > 0 && in.getShare() <= 1 ? in.getShare() : 1, in.getWorking()),
+                in.getShare() > 0 && in.getShare() <= 1 ? in.getShare() : 1,
                 in.getCatchingUp(),
                 in.getCheckingRedundancy(),
                 in.getClusterState(),

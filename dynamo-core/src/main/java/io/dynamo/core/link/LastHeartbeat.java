@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  */
 record LastHeartbeat(
         long nanos,
-        Handshake.Background background,
+        double backgroundShare,
         boolean isCatchingUp,
         boolean isCheckingRedundancy,
         int copying,
@@ -22,13 +22,12 @@ record LastHeartbeat(
         long storesDigest,
         Handshake.Promise floor) {
 
-    static final LastHeartbeat NONE =
-            new LastHeartbeat(0, Handshake.Background.NONE, true, false, 0, 0, 0, 0, Handshake.Promise.NONE);
+    static final LastHeartbeat NONE = new LastHeartbeat(0, 1, true, false, 0, 0, 0, 0, Handshake.Promise.NONE);
 
     static LastHeartbeat of(Handshake heartbeat, long nanos) {
         return new LastHeartbeat(
                 nanos,
-                heartbeat.background(),
+                heartbeat.backgroundShare(),
                 heartbeat.isCatchingUp(),
                 heartbeat.isCheckingRedundancy(),
                 heartbeat.copying(),

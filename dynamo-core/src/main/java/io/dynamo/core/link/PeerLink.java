@@ -411,8 +411,8 @@ public final class PeerLink implements Peer {
     }
 
     @Override
-    public Handshake.Background background() {
-        return isLinked() ? last.background() : Handshake.Background.NONE;
+    public double backgroundShare() {
+        return isLinked() ? last.backgroundShare() : 1;
     }
 
     @Override

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
+import java.util.function.DoubleSupplier;
 
 /** Creates this node's heartbeats: numbered {@link Handshake} messages. Thread-safe. */
 final class Heartbeats {
@@ -32,7 +32,7 @@ final class Heartbeats {
     private final HeartbeatTimes times;
     // When the latest heartbeats were created, by their number.
     private final AtomicLongArray sentNanos = new AtomicLongArray(1_024);
-    private volatile Supplier<Handshake.Background> background = () -> Handshake.Background.NONE;
+    private volatile DoubleSupplier backgroundShare = () -> 1;
     private volatile BooleanSupplier isCatchingUp = () -> true;
     private volatile boolean canReadAll;
 
@@ -53,8 +53,8 @@ final class Heartbeats {
     }
 
     /** Sets the sources of this node's background load, and of whether it is catching up. */
-    void setBackground(Supplier<Handshake.Background> load, BooleanSupplier catchingUp) {
-        background = load;
+    void setBackground(DoubleSupplier load, BooleanSupplier catchingUp) {
+        backgroundShare = load;
         isCatchingUp = catchingUp;
     }
 
@@ -147,7 +147,7 @@ final class Heartbeats {
                 isLinked ? List.of() : agreed,
                 number,
                 staleDiskDetector.state(isLinked),
-                background.get(),
+                backgroundShare.getAsDouble(),
                 !isLinked || isCatchingUp.getAsBoolean(),
                 services.recovery().uncheckedLosses() > 0,
                 stateNumber,

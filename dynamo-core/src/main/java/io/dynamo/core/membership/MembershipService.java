@@ -39,7 +39,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.DoubleSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -118,7 +118,7 @@ public final class MembershipService {
      * @param load returns this node's background load, which heartbeats carry
      * @param catchingUp returns whether this node has data to recover or missed writes to hand off, which they carry too
      */
-    public void start(Consumer<PeerLink> whenLinked, Supplier<Handshake.Background> load, BooleanSupplier catchingUp) {
+    public void start(Consumer<PeerLink> whenLinked, DoubleSupplier load, BooleanSupplier catchingUp) {
         onLinked = whenLinked;
         heartbeats.setBackground(load, catchingUp);
         if (state().currentIds().size() == 1) {

@@ -56,25 +56,6 @@ public final class LatencyHistogram {
     }
 
     /**
-     * Returns how many requests of an interval took longer than a limit.
-     *
-     * @param before the counts at its beginning
-     * @param after the counts at its end
-     * @param nanos the limit, as {@link #p99} measures it
-     */
-    public static long count(long[] before, long[] after, long nanos) {
-        int bucket = 0;
-        while (bucket < after.length && end(bucket) <= nanos) {
-            bucket++;
-        }
-        long longer = 0;
-        for (; bucket < after.length; bucket++) {
-            longer += after[bucket] - before[bucket];
-        }
-        return longer;
-    }
-
-    /**
      * Returns the 99th percentile of an interval.
      *
      * @param before the counts at its beginning

@@ -162,7 +162,7 @@ public final class NodeCore {
         lanes.findHints();
         lanes.own(services.ownedIn(membership.state()));
         services.recovery().onRecoveryNeeded(lanes::startRecovery);
-        membership.start(lanes::returned, lanes::backgroundReport, health::isCatchingUp);
+        membership.start(lanes::returned, lanes::backgroundShare, health::isCatchingUp);
         lanes.startAntiEntropy();
         damage.start(() -> isClosed);
         lanes.expireWriteIds(() -> isClosed);

@@ -30,7 +30,6 @@ import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.tombstone.PurgeLane;
 import io.dynamo.core.versioning.Actor;
-import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.internal.operation.OperationLimit;
 import io.dynamo.proto.BackgroundWork;
 import io.dynamo.spi.KeySpace;
@@ -220,9 +219,9 @@ final class NodeLanes implements Lanes {
         return answer;
     }
 
-    /** Returns the report on this node's background work that heartbeats carry. */
-    Handshake.Background backgroundReport() {
-        Handshake.Background advertised = throttle.advertised();
+    /** Returns the share for background work that heartbeats carry. */
+    double backgroundShare() {
+        double advertised = throttle.ownShare();
         progressEvents.look(throttle.stats().share(), node.recovery().count(node.partitions()));
         return advertised;
     }
@@ -334,7 +333,6 @@ final class NodeLanes implements Lanes {
         return BackgroundWork.newBuilder()
                 .setRateFraction(pace.share())
                 .setP99Nanos(pace.p99Nanos())
-                .setBaselineP99Nanos(pace.baselineNanos())
                 .setHandoffsDone(done.handedOver())
                 .setHandoffsLeft(waiting.count() + waiting.missedWrites().count())
                 .setComparisonsDone(done.exchanges().count())

@@ -1,6 +1,5 @@
 package io.dynamo.core.peer;
 
-import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.core.wire.Message;
 
 /** Represents a member of the cluster as this node sees it; this node itself is a peer too. Thread-safe. */
@@ -112,10 +111,10 @@ public interface Peer {
     /**
      * Returns how much background work the peer's current request latency allows, as of its last heartbeat.
      *
-     * @return {@link Handshake.Background#NONE} without a link
+     * @return 1 without a link
      */
-    default Handshake.Background background() {
-        return Handshake.Background.NONE;
+    default double backgroundShare() {
+        return 1;
     }
 
     /**

@@ -24,7 +24,7 @@ public final class MembershipProtocol {
      * @param number the number of the heartbeat in this incarnation, so that late answers to earlier heartbeats can be
      *     recognized
      * @param state the state of the sender's data directory
-     * @param background the load of the sender, which limits background work on all nodes
+     * @param backgroundShare the share of its rate that the sender's request latency allows background work on any node
      * @param isCatchingUp whether data would be at risk if another node stopped now: the sender has data to recover, missed
      *     writes of a returned member to hand off, or no link to the receiver yet
      * @param isCheckingRedundancy whether the sender has lost data, and the owners have yet to compare all partitions
@@ -41,7 +41,7 @@ public final class MembershipProtocol {
             List<Setting> settings,
             long number,
             DirectoryState state,
-            Background background,
+            double backgroundShare,
             boolean isCatchingUp,
             boolean isCheckingRedundancy,
             long clusterState,
@@ -78,19 +78,6 @@ public final class MembershipProtocol {
             public static DirectoryState started(long millis) {
                 return new DirectoryState(millis, StartupCheckpoint.NOTHING, 0, false, false, List.of());
             }
-        }
-
-        /**
-         * The load of a node and its background work.
-         *
-         * @param share the share of its full rate that background work may have on any node, derived from the latency of
-         *     the sender's requests
-         * @param isWorking whether the sender does background work now
-         */
-        public record Background(double share, boolean isWorking) {
-
-            /** No background work, at full rate. */
-            public static final Background NONE = new Background(1, false);
         }
 
         /**

@@ -115,7 +115,7 @@ class MessageCodecTest {
             List.of(new Handshake.Setting("cluster.partitions", "256"), new Handshake.Setting("quorum.n", "3")),
             0,
             Handshake.DirectoryState.started(0),
-            Handshake.Background.NONE,
+            1,
             false,
             false,
             0,
@@ -236,7 +236,7 @@ class MessageCodecTest {
                         List.of(),
                         0,
                         Handshake.DirectoryState.started(0),
-                        Handshake.Background.NONE,
+                        1,
                         true,
                         true,
                         0,
@@ -265,7 +265,7 @@ class MessageCodecTest {
                 List.of(),
                 0,
                 state,
-                Handshake.Background.NONE,
+                1,
                 false,
                 false,
                 7,
@@ -277,10 +277,10 @@ class MessageCodecTest {
     }
 
     private static Handshake withState(Handshake.DirectoryState state) {
-        return handshake(state, Handshake.Background.NONE);
+        return handshake(state, 1);
     }
 
-    private static Handshake handshake(Handshake.DirectoryState state, Handshake.Background load) {
+    private static Handshake handshake(Handshake.DirectoryState state, double load) {
         return new Handshake(
                 "shop",
                 2,
@@ -312,7 +312,7 @@ class MessageCodecTest {
                         List.of(),
                         300,
                         Handshake.DirectoryState.started(0),
-                        Handshake.Background.NONE,
+                        1,
                         false,
                         false,
                         0,
@@ -321,9 +321,7 @@ class MessageCodecTest {
                         null,
                         Handshake.Definitions.NONE,
                         Handshake.Promise.NONE),
-                handshake(
-                        Handshake.DirectoryState.started(1_700_000_000_000L),
-                        new Handshake.Background(1.0 / 32, true)));
+                handshake(Handshake.DirectoryState.started(1_700_000_000_000L), 1.0 / 32));
     }
 
     private static List<Message> ofThoseOnAnOlderCopy() {

@@ -1,7 +1,6 @@
 package io.dynamo.core.coordinator;
 
 import io.dynamo.core.peer.Peer;
-import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
@@ -24,7 +23,7 @@ public final class FakePeer implements Peer {
     boolean isGone;
 
     int dataGeneration;
-    public Handshake.Background background = Handshake.Background.NONE;
+    public double backgroundShare = 1;
     private final String id;
     private final boolean isSelf;
 
@@ -109,8 +108,8 @@ public final class FakePeer implements Peer {
     }
 
     @Override
-    public Handshake.Background background() {
-        return background;
+    public double backgroundShare() {
+        return backgroundShare;
     }
 
     @Override

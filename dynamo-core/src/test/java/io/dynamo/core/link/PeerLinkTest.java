@@ -42,7 +42,7 @@ class PeerLinkTest {
                 List.of(),
                 second + 1,
                 Handshake.DirectoryState.started(0),
-                Handshake.Background.NONE,
+                1,
                 false,
                 false,
                 0,

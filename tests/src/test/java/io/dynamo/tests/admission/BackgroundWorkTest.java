@@ -43,8 +43,7 @@ class BackgroundWorkTest {
             assertThat(work(cluster).getHandoffsDone()).isEqualTo(20);
             assertThat(work(cluster).getHandoffsLeft()).isEqualTo(0);
             assertThat(cluster.node("a").status().getId()).isEqualTo("a");
-            assertThat(work(cluster).getRateFraction())
-                    .isBetween(BackgroundThrottle.BEGIN, 4 * BackgroundThrottle.BEGIN);
+            assertThat(work(cluster).getRateFraction()).isBetween(BackgroundThrottle.BEGIN, 1.0);
         }
     }
 
@@ -88,9 +87,7 @@ class BackgroundWorkTest {
             assertThat(work(cluster).getHandoffsLeft()).isGreaterThan(500);
             cluster.time.run(Duration.ofSeconds(40));
             assertThat(work(cluster).getHandoffsLeft()).isZero();
-            assertThat(work(cluster).getRateFraction())
-                    .as("what the next work begins with")
-                    .isEqualTo(BackgroundThrottle.BEGIN);
+            assertThat(work(cluster).getRateFraction()).isEqualTo(1);
         }
     }
 }

@@ -323,7 +323,7 @@ class RegionLatencyTest {
         shareAfter(40);
         cluster.repairLinks();
         double share = shareAfter(12);
-        assertThat(share).isGreaterThan(2.0 / 32);
+        assertThat(share).isGreaterThan(0.5);
 
         cluster.ids().forEach(id -> cluster.slowDisk(id, 60));
         assertThat(shareAfter(8)).isLessThan(share / 2);

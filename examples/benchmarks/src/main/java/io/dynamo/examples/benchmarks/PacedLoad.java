@@ -139,7 +139,7 @@ final class PacedLoad {
         BackgroundWork status = cluster.node("a").status().getBackgroundWork();
         System.err.printf(
                 Locale.ROOT,
-                "%s: gets p50 %d, p99 %d, longest %d us; puts p50 %d, p99 %d, longest %d us; share %.3f by p99 %d us (quiet %d), %d left%n",
+                "%s: gets p50 %d, p99 %d, longest %d us; puts p50 %d, p99 %d, longest %d us; share %.3f by p99 %d us, %d left%n",
                 name,
                 read.getValueAtPercentile(50),
                 read.getValueAtPercentile(99),
@@ -149,7 +149,6 @@ final class PacedLoad {
                 written.getMaxValue(),
                 status.getRateFraction(),
                 status.getP99Nanos() / 1_000,
-                status.getBaselineP99Nanos() / 1_000,
                 left());
         return status.getRateFraction();
     }

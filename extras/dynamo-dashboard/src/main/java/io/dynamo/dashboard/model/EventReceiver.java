@@ -16,8 +16,8 @@ import java.util.function.Consumer;
  */
 public final class EventReceiver implements Consumer<NodeEvent> {
 
-    /** Background work starts at this share of its full rate and then speeds up, so only a lower share is logged. */
-    private static final double USUAL_SHARE = 1.0 / 32;
+    /** A node starts with this share for background work and then raises it, so only a lower share is logged. */
+    private static final double USUAL_SHARE = 1.0 / 4;
 
     private final String store;
     private final Journal journal;
