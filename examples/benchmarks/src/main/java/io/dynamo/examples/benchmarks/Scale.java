@@ -27,6 +27,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.HdrHistogram.Recorder;
 
@@ -99,7 +100,7 @@ public final class Scale implements AutoCloseable {
     }
 
     /** Waits for the cluster, and starts the light load and the progress reports. */
-    private void begin() throws InterruptedException {
+    private void begin() {
         awaitReady();
         AsyncStore<byte[]> light = lightClient
                 .store("light", Codec.bytes(), Reconciler.lastWriteWins())
@@ -111,7 +112,7 @@ public final class Scale implements AutoCloseable {
         var unusedReports =
                 timer.scheduleWithFixedDelay(this::report, REPORT_SECONDS, REPORT_SECONDS, TimeUnit.SECONDS);
         // The first requests load classes and open connections.
-        TimeUnit.SECONDS.sleep(3);
+        LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(3));
     }
 
     private void send(AsyncStore<byte[]> light, long number, long startNanos) {
@@ -152,7 +153,7 @@ public final class Scale implements AutoCloseable {
                 servers.peakMemory());
     }
 
-    private void load() throws InterruptedException {
+    private void load() {
         BulkWriteResult result = store.putAll(IntStream.range(0, keys).mapToObj(i -> Map.entry("k" + i, value(i))));
         if (result.stored() != keys) {
             throw new IllegalStateException("the load is incomplete: " + result);
@@ -165,10 +166,10 @@ public final class Scale implements AutoCloseable {
         awaitReady();
     }
 
-    private void awaitReady() throws InterruptedException {
+    private void awaitReady() {
         while (status().stream().filter(NodeStatus::getReady).count() < servers.count()
                 || client.admin().members().phase() != ClusterAdmin.Phase.STABLE) {
-            TimeUnit.MILLISECONDS.sleep(500);
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(500));
         }
     }
 
