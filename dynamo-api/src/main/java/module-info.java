@@ -26,6 +26,8 @@ module io.dynamo.api {
             io.dynamo.dashboard,
             io.dynamo.json,
             io.dynamo.transport.grpc;
+    exports io.dynamo.internal.bulk to
+            io.dynamo.json;
     exports io.dynamo.internal.operation to
             io.dynamo.core,
             io.dynamo.dashboard,
@@ -41,7 +43,8 @@ module io.dynamo.api {
             io.dynamo.json,
             io.dynamo.transport.grpc;
     exports io.dynamo.internal.update to
-            io.dynamo.core;
+            io.dynamo.core,
+            io.dynamo.json;
     exports io.dynamo.internal.watch to
             io.dynamo.json;
 

@@ -7,7 +7,8 @@
  * threads in asynchronous ones; never on a thread of the node or of the network.
  *
  * <pre>{@code
- * store --> update, watch, bulk --> operation --> runtime
+ * store --> bulk --> update --> operation --> runtime
+ * store --> watch --> operation
  * }</pre>
  */
 @NullMarked

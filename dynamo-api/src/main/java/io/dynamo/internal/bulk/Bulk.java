@@ -23,7 +23,6 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -37,6 +36,8 @@ import org.jspecify.annotations.Nullable;
  * Runs one asynchronous operation for each of many keys, within a window. The window grows with each success, and is
  * halved when an operation has to be repeated. When no key has succeeded for a few timeouts, no more operations start,
  * and the call ends unless one of those in flight succeeds.
+ *
+ * <p>A write first tries a batch, within a window of its own. It becomes a single operation unless the batch stores it.
  *
  * <p>One thread at a time advances the call, and any thread may stop it. The source and the codec run outside the lock.
  * Operations report their end through a queue.
@@ -69,6 +70,8 @@ final class Bulk<I, R> {
     private final Set<String> open = new LinkedHashSet<>();
     private final Queue<Retry<I>> again = new ArrayDeque<>();
     private final Map<String, DynamoException> failures = new LinkedHashMap<>();
+    private final BatchWindow batched = new BatchWindow();
+    private final DynamoException notSent = new UnavailableException("the call ended before this entry was written");
     private final Queue<Runnable> ended = new ConcurrentLinkedQueue<>();
     private volatile CompletableFuture<Void> wake = new CompletableFuture<>();
     private @Nullable Attempt<I> held;
@@ -87,6 +90,18 @@ final class Bulk<I, R> {
     /** Begins the operation of one key. */
     interface Single<I, R> {
         CompletionStage<R> begin(String key, I input, Option[] options);
+
+        /** Adds the key to a batch instead; returns null if that is not possible. */
+        default @Nullable InBatch joinBatch(String key, I input) {
+            return null;
+        }
+    }
+
+    /** An entry in a batch; see {@link io.dynamo.internal.update.BatchWriter} for its future. */
+    record InBatch(CompletableFuture<Boolean> isStored, int valueBytes) {
+        static @Nullable InBatch of(@Nullable CompletableFuture<Boolean> isStored, int valueBytes) {
+            return isStored == null ? null : new InBatch(isStored, valueBytes);
+        }
     }
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -201,7 +216,13 @@ final class Bulk<I, R> {
     }
 
     private synchronized boolean mayBegin() {
-        return !isStopped && fatal == null && stall == null && inFlight() < (int) window;
+        // An entry that was taken before a fatal failure still gets its first attempt.
+        boolean isOwed = !again.isEmpty() && again.element().failure() == notSent;
+        return !isStopped
+                && (fatal == null || isOwed)
+                && stall == null
+                && inFlight() - batched.keys() < (int) window
+                && (!again.isEmpty() || batched.hasRoom((int) window));
     }
 
     private void fill(BooleanSupplier isAbandoned) {
@@ -210,18 +231,43 @@ final class Bulk<I, R> {
             long startNanos = runtime.nanoTime();
             if (needsEntry()) {
                 isExhausted = !source.hasNext();
-                held = isExhausted ? null : first(Objects.requireNonNull(source.next(), "entries"));
+                held = isExhausted ? null : first(source.next());
             }
+            Attempt<I> fresh = held;
             Attempt<I> attempt = take(runtime.nanoTime() - startNanos);
             if (attempt == null) {
                 return;
             }
-            begin(attempt);
+            InBatch joined = attempt == fresh ? single.joinBatch(attempt.key(), attempt.input()) : null;
+            if (joined == null) {
+                begin(attempt);
+            } else {
+                awaitBatch(attempt, joined);
+            }
             if (!ended.isEmpty() && runtime.nanoTime() - collectedNanos > COLLECT_NANOS) {
                 // Failures must not go unnoticed until a slow source has filled the window.
                 return;
             }
         }
+    }
+
+    private synchronized void awaitBatch(Attempt<I> attempt, InBatch joined) {
+        long startNanos = runtime.nanoTime();
+        batched.enter(joined.valueBytes());
+        var unused = joined.isStored().whenComplete((isStored, failure) -> {
+            boolean isFast = runtime.nanoTime() - startNanos < stallNanos / STALL_TIMEOUTS / 4;
+            ended.add(() -> {
+                batched.leave(joined.valueBytes(), failure == null && isStored && isFast);
+                if (failure != null) {
+                    fail(attempt, failure);
+                } else if (isStored) {
+                    countSuccess(attempt);
+                } else {
+                    again.add(new Retry<>(attempt, notSent));
+                }
+            });
+            wake.complete(null);
+        });
     }
 
     private synchronized boolean needsEntry() {
@@ -258,8 +304,12 @@ final class Bulk<I, R> {
     }
 
     private void succeed(Attempt<I> attempt, R result) {
-        open.remove(attempt.key());
         succeeded.accept(attempt.key(), result);
+        countSuccess(attempt);
+    }
+
+    private void countSuccess(Attempt<I> attempt) {
+        open.remove(attempt.key());
         failures.remove(attempt.key());
         hasProbed = false;
         successes++;
@@ -326,11 +376,7 @@ final class Bulk<I, R> {
     }
 
     private Attempt<I> first(Map.Entry<String, ? extends I> entry) {
-        return new Attempt<>(
-                Objects.requireNonNull(entry.getKey(), "key"),
-                Objects.requireNonNull(entry.getValue(), "value"),
-                options,
-                false);
+        return new Attempt<>(entry.getKey(), entry.getValue(), options, false);
     }
 
     private Attempt<I> last(Attempt<I> attempt, DynamoException failure) {

@@ -5,27 +5,35 @@ import io.dynamo.api.BulkReadResult;
 import io.dynamo.api.BulkWriteException;
 import io.dynamo.api.BulkWriteResult;
 import io.dynamo.api.DynamoException;
+import io.dynamo.api.Expiry;
 import io.dynamo.api.Option;
 import io.dynamo.api.ReadResult;
+import io.dynamo.api.RequestOptions;
 import io.dynamo.api.RequestOptions.Verb;
 import io.dynamo.api.UnavailableException;
-import io.dynamo.api.WriteResult;
+import io.dynamo.api.document.Document;
 import io.dynamo.internal.bulk.Bulk.Report;
 import io.dynamo.internal.operation.CallerTimeout;
 import io.dynamo.internal.operation.Failures;
 import io.dynamo.internal.operation.StoreHandle;
+import io.dynamo.internal.update.BatchWriter;
+import io.dynamo.internal.update.StoreWriter;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -65,12 +73,52 @@ public record BulkCall<T>(
     }
 
     public static <V> BulkCall<BulkWriteResult> putAll(
-            StoreHandle<V> store,
-            AsyncStore<V> async,
+            StoreWriter<V> writer, Stream<? extends Map.Entry<String, ? extends V>> entries, Option... options) {
+        Expiry expiry = RequestOptions.of(Verb.PUT_ALL, options).expiry();
+        return write(
+                writer.store,
+                options,
+                entries,
+                (String key, V value) -> new BulkWrites.Encoded<>(value, writer.store.encode(value)),
+                new BulkWrites.Puts<>(writer, new BatchWriter<>(writer, options), expiry));
+    }
+
+    /** Prepares a {@code putAll} that writes each entry as the update that {@code toChange} returns for it. */
+    public static <V> BulkCall<BulkWriteResult> updateAll(
+            StoreWriter<Document> writer,
             Stream<? extends Map.Entry<String, ? extends V>> entries,
+            BiFunction<String, V, UnaryOperator<Optional<Document>>> toChange,
             Option... options) {
-        Bulk<V, WriteResult> bulk =
-                new Bulk<>(store, Verb.PUT_ALL, options, entries.iterator(), async::put, (key, written) -> {});
+        return write(
+                writer.store,
+                options,
+                entries,
+                toChange,
+                new BulkWrites.Updates(writer, new BatchWriter<>(writer, options)));
+    }
+
+    private static <V, I, R> BulkCall<BulkWriteResult> write(
+            StoreHandle<?> store,
+            Option[] options,
+            Stream<? extends Map.Entry<String, ? extends V>> entries,
+            BiFunction<String, V, I> convert,
+            Bulk.Single<I, R> single) {
+        // Stream.map would convert all entries of a flatMap at once.
+        var given = entries.iterator();
+        Iterator<Map.Entry<String, I>> source = new Iterator<>() {
+            @Override
+            public boolean hasNext() {
+                return given.hasNext();
+            }
+
+            @Override
+            public Map.Entry<String, I> next() {
+                var entry = Objects.requireNonNull(given.next(), "entries");
+                String key = Objects.requireNonNull(entry.getKey(), "key");
+                return Map.entry(key, convert.apply(key, Objects.requireNonNull(entry.getValue(), "value")));
+            }
+        };
+        Bulk<I, R> bulk = new Bulk<>(store, Verb.PUT_ALL, options, source, single, (key, written) -> {});
         return new BulkCall<>(bulk, BulkCall::written, BulkCall::incomplete);
     }
 

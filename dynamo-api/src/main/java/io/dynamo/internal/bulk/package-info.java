@@ -1,4 +1,4 @@
-/** Implements the calls that cover many keys: bulk calls, scans and listings. Depends on {@code operation}. */
+/** Implements the calls that cover many keys: bulk calls, scans and listings. Depends on {@code update}. */
 @NullMarked
 package io.dynamo.internal.bulk;
 

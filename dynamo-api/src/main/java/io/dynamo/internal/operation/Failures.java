@@ -6,6 +6,7 @@ import io.dynamo.api.QuorumException;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteIdException;
+import io.dynamo.spi.ByteStore.Fate;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -64,5 +65,14 @@ public final class Failures {
         return failure instanceof WriteIdException
                 ? new WriteIdException(message, Outcome.UNKNOWN, id)
                 : new UnavailableException(message, Outcome.UNKNOWN, id, failure);
+    }
+
+    /** Returns what the failure of a whole batch means for each of its writes. */
+    public static Fate fateAfter(Throwable thrown) {
+        Throwable failure = unwrap(thrown);
+        boolean isRefusal = failure instanceof DynamoException known
+                ? known.outcome() == Outcome.NOT_APPLIED
+                : failure instanceof IllegalArgumentException || failure instanceof SecurityException;
+        return isRefusal ? Fate.NOT_APPLIED : Fate.UNKNOWN;
     }
 }

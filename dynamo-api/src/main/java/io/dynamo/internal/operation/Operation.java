@@ -73,15 +73,20 @@ public class Operation<R> {
         }
     }
 
-    private void checkKey(String key) {
+    /** Returns whether a key is text of at least one character. */
+    public static boolean isKey(String key) {
         // UTF-8 replaces half a surrogate pair by '?', so that two different keys would become one.
         boolean isText = true;
         for (int i = 0; i < key.length(); i += Character.charCount(key.codePointAt(i))) {
             isText &= Character.getType(key.codePointAt(i)) != Character.SURROGATE;
         }
-        if (key.isEmpty() || !isText) {
+        return isText && !key.isEmpty();
+    }
+
+    private void checkKey(String key) {
+        if (!isKey(key)) {
             throw new IllegalArgumentException(
-                    "a key of store " + store + " " + (isText ? "is empty" : "has an unpaired surrogate")
+                    "a key of store " + store + " " + (key.isEmpty() ? "is empty" : "has an unpaired surrogate")
                             + "; allowed: text of at least 1 byte as UTF-8");
         }
     }

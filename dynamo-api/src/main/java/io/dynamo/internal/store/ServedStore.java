@@ -14,6 +14,8 @@ import io.dynamo.spi.ByteStore.Page;
 import io.dynamo.spi.ByteStore.Scanned;
 import io.dynamo.spi.ByteStore.Siblings;
 import io.dynamo.spi.ByteStore.Write;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -54,6 +56,19 @@ record ServedStore(Environment environment, ByteStore bytes, String name, Execut
             }
         };
         return put.start(() -> Operation.sendOnce(put, write, leftNanos), answers);
+    }
+
+    @Override
+    public CompletableFuture<List<Optional<Head>>> readBatch(
+            List<String> keys, RequestOptions options, long leftNanos) {
+        return read(Verb.GET, keys.get(0), options, () -> bytes.readBatch(keys, options, leftNanos));
+    }
+
+    @Override
+    public CompletableFuture<List<Fate>> writeBatch(List<Put> puts, RequestOptions options, long leftNanos) {
+        Operation<List<Fate>> batch = new Operation<>(
+                environment, bytes, name, Verb.PUT_ALL, puts.get(0).key(), options);
+        return batch.start(() -> Step.await(bytes.writeBatch(puts, options, leftNanos), Step.Done::new), answers);
     }
 
     @Override

@@ -25,6 +25,7 @@ import io.dynamo.spi.ByteStore;
 import io.dynamo.spi.NodeRuntime;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
@@ -145,6 +146,11 @@ public final class Stores {
     /** Returns a view of a store that reads any other bytes as an empty document, so that an update replaces them. */
     public static Store<Document> lenient(Store<Document> store) {
         return store instanceof TypedStore<Document> typed ? typed.with(LENIENT_DOCUMENTS, typed.store.heap()) : store;
+    }
+
+    /** Returns the writer of a store; empty if the application has wrapped the store. */
+    public static <V> Optional<StoreWriter<V>> writer(Store<V> store) {
+        return store instanceof TypedStore<V> typed ? Optional.of(typed.writer) : Optional.empty();
     }
 
     /** Returns a view of a node's store whose operations use a reservation. */

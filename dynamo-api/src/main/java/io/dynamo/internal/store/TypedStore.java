@@ -41,7 +41,7 @@ final class TypedStore<V> implements Store<V> {
 
     final Stores stores;
     final StoreHandle<V> store;
-    private final StoreWriter<V> writer;
+    final StoreWriter<V> writer;
     private final AsyncStore<V> async = new Async();
 
     TypedStore(Stores stores, StoreHandle<V> store, StoreWriter<V> writer) {
@@ -110,7 +110,7 @@ final class TypedStore<V> implements Store<V> {
     @Override
     public BulkWriteResult putAll(Stream<? extends Map.Entry<String, ? extends V>> entries, Option... options) {
         required("", options);
-        return BulkCall.putAll(store, async, Objects.requireNonNull(entries, "entries"), options)
+        return BulkCall.putAll(writer, Objects.requireNonNull(entries, "entries"), options)
                 .block();
     }
 
@@ -221,7 +221,7 @@ final class TypedStore<V> implements Store<V> {
                 Stream<? extends Map.Entry<String, ? extends V>> entries, Option... options) {
             required("", options);
             Objects.requireNonNull(entries, "entries");
-            return BulkCall.start(() -> BulkCall.putAll(store, async, entries, options));
+            return BulkCall.start(() -> BulkCall.putAll(writer, entries, options));
         }
 
         private <R> CompletionStage<R> start(Supplier<Call<R>> prepare) {

@@ -59,8 +59,11 @@ public final class DocumentWriter {
 
     /** Returns whether a document is settled or stamped later than the cluster time that a read reported. */
     public static boolean isAhead(Document document, TypedReadResult<?> result) {
-        long floorMillis = result.read.floorMillis();
-        long soonMillis = nowMillis(result.store.environment(), floorMillis) + TimeUnit.MINUTES.toMillis(1);
+        return isAhead(document, result.store.environment(), result.read.floorMillis());
+    }
+
+    static boolean isAhead(Document document, Environment environment, long floorMillis) {
+        long soonMillis = nowMillis(environment, floorMillis) + TimeUnit.MINUTES.toMillis(1);
         return document.settledMillis() > floorMillis
                 || document.settle(soonMillis).unsettled() > 0;
     }

@@ -28,7 +28,7 @@ public final class StoreWriter<V> {
     /** The read and the write of a renewal share the remaining time equally. */
     private static final int RENEWAL_REQUESTS = 2;
 
-    final StoreHandle<V> store;
+    public final StoreHandle<V> store;
     final UpdateQueue queue;
     final DocumentWriter documents;
     final FailedUpdates failedUpdates;
@@ -115,15 +115,19 @@ public final class StoreWriter<V> {
     /** Does not decode the old value, so it also replaces a value that cannot be read. */
     public Call<WriteResult> replace(String key, @Nullable V value, Option... options) {
         if (value != null) {
-            CoalescingPut put = new CoalescingPut(this, key, RequestOptions.of(Verb.REPLACE, options));
-            byte[] encoded = store.encode(value);
-            return new Call<>(put, () -> put.first(() -> readAndSend(put, value, encoded)));
+            return put(key, value, store.encode(value), options);
         }
         // A delete removes only what its read has seen, unless it wins by its timestamp (ADR 0022).
         boolean needsOwner = store.reconciler() != Reconciler.<V>lastWriteWins();
         Option[] all = needsOwner ? new Option[] {RequestOptions.needingOwner(options)} : options;
         var delete = new QueuedOperation<WriteResult>(this, Verb.REMOVE, key, RequestOptions.of(Verb.REMOVE, all));
         return new Call<>(delete, () -> delete.inTurn(null, alone -> readAndSend(delete, null, null)));
+    }
+
+    /** Like {@link #replace}, for a value that is already encoded. */
+    public Call<WriteResult> put(String key, V value, byte[] encoded, Option... options) {
+        CoalescingPut put = new CoalescingPut(this, key, RequestOptions.of(Verb.REPLACE, options));
+        return new Call<>(put, () -> put.first(() -> readAndSend(put, value, encoded)));
     }
 
     private Step<WriteResult> readAndSend(

@@ -56,6 +56,16 @@ final class UpdateQueue {
         return turn;
     }
 
+    /** Takes the turn of a key unless another operation has it. If so, {@link #leave} must follow. */
+    synchronized @Nullable Turn enterIfIdle(String key, Operation<?> operation) {
+        if (queues.containsKey(key)) {
+            return null;
+        }
+        Turn turn = new Turn(operation, arrivals++, new Wait(null, CompletableFuture.completedFuture(null)));
+        queues.computeIfAbsent(key, idle -> new ArrayDeque<>(1)).add(turn);
+        return turn;
+    }
+
     synchronized long arrivals() {
         return arrivals;
     }

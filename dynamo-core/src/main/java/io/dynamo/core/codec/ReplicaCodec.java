@@ -16,6 +16,8 @@ import io.dynamo.core.codec.proto.Wire.Envelope.MessageCase;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.Dot;
 import io.dynamo.core.versioning.WriteCommand;
+import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaRequest;
+import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaResponse;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
@@ -90,6 +92,27 @@ final class ReplicaCodec {
                             Wire.PutReplicaResponse.newBuilder().setIsHint(put.isHint())),
                     Wire.Envelope::getPutReplicaResponse,
                     in -> new PutReplicaResponse(in.getIsHint())),
+            Row.of(
+                    MessageCase.BATCH_REPLICA,
+                    BatchReplicaRequest.class,
+                    (out, batch) -> out.setBatchReplica(Wire.BatchReplicaRequest.newBuilder()
+                            .setStore(batch.store())
+                            .setIsWrite(batch.isWrite())
+                            .setSync(batch.sync())
+                            .addAllEntries(map(batch.entries(), ReplicaCodec::encodeEntry))),
+                    Wire.Envelope::getBatchReplica,
+                    in -> new BatchReplicaRequest(
+                            in.getStore(),
+                            in.getIsWrite(),
+                            in.getSync(),
+                            map(in.getEntriesList(), ReplicaCodec::decodeEntry))),
+            Row.of(
+                    MessageCase.BATCH_REPLICA_RESPONSE,
+                    BatchReplicaResponse.class,
+                    (out, batch) -> out.setBatchReplicaResponse(
+                            Wire.BatchReplicaResponse.newBuilder().addAllConfirmed(batch.confirmed())),
+                    Wire.Envelope::getBatchReplicaResponse,
+                    in -> new BatchReplicaResponse(in.getConfirmedList())),
             Row.of(
                     MessageCase.COORDINATE_PUT,
                     CoordinatePutRequest.class,
@@ -268,5 +291,19 @@ final class ReplicaCodec {
             throw new IllegalArgumentException("a response with " + dots.size() + " dots; expected 1");
         }
         return Optional.of(dots.get(0));
+    }
+
+    private static Wire.BatchReplicaRequest.Entry encodeEntry(BatchReplicaRequest.Entry entry) {
+        return Wire.BatchReplicaRequest.Entry.newBuilder()
+                .setKey(wrap(entry.key()))
+                .setSet(wrap(entry.set()))
+                .setTruncated(wrap(entry.truncated()))
+                .build();
+    }
+
+    /** Copies the set, so that a cached record does not keep the whole batch in memory. */
+    private static BatchReplicaRequest.Entry decodeEntry(Wire.BatchReplicaRequest.Entry in) {
+        return new BatchReplicaRequest.Entry(
+                in.getKey().toByteArray(), set(wrap(in.getSet().toByteArray())), context(in.getTruncated()));
     }
 }

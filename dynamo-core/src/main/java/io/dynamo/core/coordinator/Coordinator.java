@@ -29,12 +29,17 @@ import io.dynamo.core.versioning.WriteCommand;
 import io.dynamo.core.wire.ReplicaProtocol.ScanRequest;
 import io.dynamo.internal.operation.OperationLimit;
 import io.dynamo.spi.ByteStore.Attempt;
+import io.dynamo.spi.ByteStore.Fate;
 import io.dynamo.spi.NodeRuntime;
 import io.dynamo.spi.StorageException;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -137,6 +142,30 @@ public final class Coordinator {
                     put.run();
                 }
             });
+        }
+    }
+
+    /** Reads the versions of several keys without their values. A key whose result is empty needs a {@link #get}. */
+    public void readBatch(
+            StorePolicy store,
+            List<StoredKey> keys,
+            ReadPlan plan,
+            CompletableFuture<List<Optional<VersionSet>>> result) {
+        if (!refuses(store.name(), result)) {
+            new BatchRead(this, store, plan, result).start(keys);
+        }
+    }
+
+    /** Writes several keys. Each write must be a first attempt. */
+    public void writeBatch(
+            StorePolicy store,
+            List<Map.Entry<StoredKey, WriteCommand>> puts,
+            WritePlan plan,
+            CompletableFuture<List<Fate>> result) {
+        if (pace.isActive()) {
+            result.complete(Collections.nCopies(puts.size(), Fate.NOT_APPLIED));
+        } else if (!refuses(store.name(), result)) {
+            new BatchWrite(this, store, plan, result).start(puts);
         }
     }
 
@@ -391,10 +420,15 @@ public final class Coordinator {
             request.refuseUnreachable();
             return;
         }
+        checkMint(store, key, command);
+        request.begin();
+    }
+
+    /** Throws if a write must not get a version on this node. */
+    void checkMint(StorePolicy store, StoredKey key, WriteCommand command) {
         refuseBelowFloor(key, command);
         WriteLimits.check(replica, store, key, command);
         StorageRoom.require(services.engine(), replica, store, key, command);
-        request.begin();
     }
 
     /** A document may have been settled up to the floor, and its merge would drop an older change (ADR 0046). */

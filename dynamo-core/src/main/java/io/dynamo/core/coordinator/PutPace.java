@@ -41,4 +41,9 @@ public final class PutPace {
                         last -> nowNanos + Math.max(0, Math.min(waitNanosMax, last - nowNanos + gapNanos)))
                 - nowNanos;
     }
+
+    /** Returns whether puts are being throttled. */
+    boolean isActive() {
+        return engine.roomForTombstones() != Long.MAX_VALUE;
+    }
 }

@@ -19,6 +19,7 @@ import io.dynamo.core.coordinator.ReadPlan;
 import io.dynamo.core.coordinator.SessionGuarantee;
 import io.dynamo.core.coordinator.WritePlan;
 import io.dynamo.core.node.NodeCore;
+import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.ContextTokens;
 import io.dynamo.core.versioning.HybridClock;
@@ -41,9 +42,12 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /** Translates between the keys, contexts and options of one store and the requests of the coordinator. Thread-safe. */
 final class NodeByteStore implements ByteStore {
@@ -169,6 +173,18 @@ final class NodeByteStore implements ByteStore {
         WritePlan plan = resolver.write(options, leftNanos);
         check(key, write);
         long generation = node.stores().generation(store);
+        WriteCommand command = command(generation, keyBytes, write, options);
+        node.stores().use(store, expected);
+        CompletableFuture<CoordinatedWrite> sent = node.put(store, generation, keyBytes, command, plan);
+        return converted(sent, done -> receipt(generation, keyBytes, command, done), () -> {
+            // Its caller learns the id from an exception, and may retry.
+            if (command.attempt() == Attempt.ANONYMOUS) {
+                node.remember(store, keyBytes, command.id(), sent);
+            }
+        });
+    }
+
+    private WriteCommand command(long generation, byte[] keyBytes, Write write, RequestOptions options) {
         ContextTokens.Seen seen = write.seen().isNone()
                 ? null
                 : tokens.open(SessionTokens.unwrap(write.seen(), true), scope(store, generation), keyBytes);
@@ -176,7 +192,7 @@ final class NodeByteStore implements ByteStore {
         byte[] remains = write.remains();
         boolean keepsRemains =
                 remains != null && remains.length <= settings.limits().valueBytesMax();
-        WriteCommand command = new WriteCommand(
+        return new WriteCommand(
                 write.id(),
                 seen == null ? CausalContext.EMPTY : seen.causal(),
                 seen == null,
@@ -187,14 +203,39 @@ final class NodeByteStore implements ByteStore {
                 options.restored(),
                 write.sinceMillis(),
                 keepsRemains ? remains : null);
+    }
+
+    @Override
+    public CompletableFuture<List<Optional<Head>>> readBatch(
+            List<String> keys, RequestOptions options, long leftNanos) {
+        List<StoredKey> placed =
+                keys.stream().map(key -> node.place(store, bytes(key))).toList();
+        checkMode();
+        String scope = scope(store, node.stores().generation(store));
+        return node.batches()
+                .read(store, placed, resolver.read(options, leftNanos, SessionGuarantee.NONE))
+                .thenApply(found -> IntStream.range(0, keys.size())
+                        .mapToObj(i -> found.get(i).map(set -> head(scope, placed.get(i), set)))
+                        .toList());
+    }
+
+    private Head head(String scope, StoredKey key, VersionSet found) {
+        Context context = tokens.context(scope, key.key(), found.context(), found.highestTimestamp());
+        return new Head(context, !found.isEmpty(), node.floor().writersMillis());
+    }
+
+    @Override
+    public CompletableFuture<List<Fate>> writeBatch(List<Put> puts, RequestOptions options, long leftNanos) {
+        WritePlan plan = resolver.write(options, leftNanos);
+        long generation = node.stores().generation(store);
+        List<Map.Entry<StoredKey, WriteCommand>> commands = new ArrayList<>();
+        for (Put put : puts) {
+            byte[] key = bytes(put.key());
+            check(put.key(), put.write());
+            commands.add(Map.entry(node.place(store, key), command(generation, key, put.write(), options)));
+        }
         node.stores().use(store, expected);
-        CompletableFuture<CoordinatedWrite> sent = node.put(store, generation, keyBytes, command, plan);
-        return converted(sent, done -> receipt(generation, keyBytes, command, done), () -> {
-            // Its caller learns the id from an exception, and may retry.
-            if (command.attempt() == Attempt.ANONYMOUS) {
-                node.remember(store, keyBytes, command.id(), sent);
-            }
-        });
+        return node.batches().write(store, generation, commands, plan);
     }
 
     private void check(String key, Write write) {

@@ -46,6 +46,7 @@ import io.dynamo.core.wire.Envelope;
 import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.core.wire.MembershipProtocol.ProbeResponse;
 import io.dynamo.core.wire.Message;
+import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
 import io.dynamo.core.wire.ReplicaProtocol.ScanRequest;
@@ -300,7 +301,7 @@ public final class NodeCore {
      * Begins a request on a lane, unless its timeout passes while it waits there. If beginning throws, the request fails
      * too, so that its caller does not wait forever.
      */
-    private <T> CompletableFuture<T> runOn(
+    <T> CompletableFuture<T> runOn(
             NodeLane lane, long timeoutNanos, Outcome outcome, Consumer<CompletableFuture<T>> request) {
         CompletableFuture<T> result = new CompletableFuture<>();
         if (!isOpen(result)) {
@@ -366,6 +367,10 @@ public final class NodeCore {
         if (!filter.admits(caller, envelope)) {
             return;
         }
+        if (request instanceof BatchReplicaRequest batch) {
+            batches().serve(caller, envelope.placement(), batch);
+            return;
+        }
         RequestTarget to = RequestTarget.of(request, partitions());
         if (to == null) {
             return;
@@ -404,13 +409,17 @@ public final class NodeCore {
         return settings().limits().laneQueueMax();
     }
 
-    private StoredKey place(String store, byte[] key) {
+    public StoredKey place(String store, byte[] key) {
         return StoredKey.of(store, key, partitions());
     }
 
     /** Sets the handler of other members' admin requests. It is called on the first lane. */
     public void serveAdmin(BiConsumer<Caller, AskRequest> handler) {
         admin = handler;
+    }
+
+    public BatchDispatcher batches() {
+        return new BatchDispatcher(this, lanes);
     }
 
     public LaneServices firstLane() {

@@ -3,6 +3,7 @@ package io.dynamo.core.peer;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
 import io.dynamo.spi.StorageException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,8 +11,17 @@ import org.jspecify.annotations.Nullable;
  *
  * @param request the request id; 0 if the sender expects no response
  * @param timeoutMicros how long the sender waits, counted from sending
+ * @param batch receives the response instead of the peer, if the request is an entry of a batch
  */
-public record Caller(Peer peer, long request, long timeoutMicros) {
+public record Caller(
+        Peer peer,
+        long request,
+        long timeoutMicros,
+        @Nullable Consumer<Message.Response> batch) {
+
+    public Caller(Peer peer, long request, long timeoutMicros) {
+        this(peer, request, timeoutMicros, null);
+    }
 
     /** Identifies a request: its copies have equal ids, though their timeouts differ. */
     public record Id(String node, long request) {}
@@ -22,7 +32,9 @@ public record Caller(Peer peer, long request, long timeoutMicros) {
 
     /** Sends the response, if one is expected. */
     public void reply(Message.Response response) {
-        if (request != 0) {
+        if (batch != null) {
+            batch.accept(response);
+        } else if (request != 0) {
             peer.reply(request, response);
         }
     }

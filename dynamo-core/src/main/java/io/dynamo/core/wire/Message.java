@@ -16,8 +16,9 @@ public sealed interface Message {
                     MembershipProtocol.Greeting,
                     MembershipProtocol.SeedProbe {}
 
-    /** A message that the lane of one partition serves. Its id and its timeout are in the {@link Envelope}. */
-    sealed interface Request extends Message {}
+    /** A message that the lanes of its partitions serve. Its id and its timeout are in the {@link Envelope}. */
+    sealed interface Request extends Message
+            permits KeyRequest, PartitionRequest, ReplicaProtocol.BatchReplicaRequest {}
 
     /** A request about one key. */
     sealed interface KeyRequest extends Request
@@ -54,6 +55,7 @@ public sealed interface Message {
     sealed interface Response extends Message
             permits ReplicaProtocol.GetReplicaResponse,
                     ReplicaProtocol.PutReplicaResponse,
+                    ReplicaProtocol.BatchReplicaResponse,
                     ReplicaProtocol.CoordinatePutResponse,
                     ReplicaProtocol.ScanResponse,
                     ReplicaProtocol.Rejection,

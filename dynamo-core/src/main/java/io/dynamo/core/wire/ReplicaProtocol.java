@@ -84,6 +84,36 @@ public final class ReplicaProtocol {
     public record PutReplicaResponse(boolean isHint) implements Message.Response {}
 
     /**
+     * Reads or writes several keys at one of their owners (ADR 0060).
+     *
+     * @param isWrite whether the owner merges each set; otherwise it only compares the set's context with its own
+     * @param sync see {@link PutReplicaRequest}
+     */
+    public record BatchReplicaRequest(
+            String store, boolean isWrite, boolean sync, List<BatchReplicaRequest.Entry> entries)
+            implements Message.Request {
+        public BatchReplicaRequest {
+            entries = List.copyOf(entries);
+        }
+
+        /** One key, with the fields of a {@link PutReplicaRequest}. */
+        @SuppressWarnings("ArrayRecordComponent") // never modified or compared
+        public record Entry(byte[] key, VersionSet set, CausalContext truncated) {}
+    }
+
+    /**
+     * Answers a batch.
+     *
+     * @param confirmed per entry, whether the write is acknowledged, or the context of the read covers the owner's.
+     *     A write that is not confirmed may still be applied
+     */
+    public record BatchReplicaResponse(List<Boolean> confirmed) implements Message.Response {
+        public BatchReplicaResponse {
+            confirmed = List.copyOf(confirmed);
+        }
+    }
+
+    /**
      * Forwards a write to a node of the preference list, which coordinates it (Dynamo §4.5).
      *
      * @param key the application's key
@@ -174,7 +204,7 @@ public final class ReplicaProtocol {
      * @param entries the records, in the order that the request's detail defines
      * @param more whether another page follows
      */
-    public record ScanResponse(List<Entry> entries, boolean more) implements Message.Response {
+    public record ScanResponse(List<ScanResponse.Entry> entries, boolean more) implements Message.Response {
 
         public ScanResponse {
             if (more && entries.isEmpty()) {

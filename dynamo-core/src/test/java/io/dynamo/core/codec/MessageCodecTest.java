@@ -52,6 +52,8 @@ import io.dynamo.core.wire.MerkleProtocol.TreeNode;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.PurgeProtocol.PurgeRequest;
 import io.dynamo.core.wire.PurgeProtocol.PurgeResponse;
+import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaRequest;
+import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaResponse;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
@@ -365,7 +367,9 @@ class MessageCodecTest {
                 new RangeResponse(List.of(new RangeResponse.Entry(KEY, SET)), new byte[] {1}),
                 new Greeting(new Address("host", 7101)),
                 new CompareOwnersRequest(255),
-                new CompareOwnersResponse(true));
+                new CompareOwnersResponse(true),
+                new BatchReplicaRequest("carts", true, true, List.of(new BatchReplicaRequest.Entry(KEY, SET, SEEN))),
+                new BatchReplicaResponse(List.of(true, false)));
     }
 
     private static List<Message> ofTrees() {
@@ -427,11 +431,7 @@ class MessageCodecTest {
     private static Set<Class<?>> leaves(Class<?> type) {
         Set<Class<?>> leaves = new LinkedHashSet<>();
         for (Class<?> permitted : type.getPermittedSubclasses()) {
-            if (permitted.isSealed()) {
-                leaves.addAll(leaves(permitted));
-            } else {
-                leaves.add(permitted);
-            }
+            leaves.addAll(permitted.isSealed() ? leaves(permitted) : List.of(permitted));
         }
         return leaves;
     }

@@ -57,6 +57,8 @@ final class AccessControl extends ServerTransportFilter implements ServerInterce
             Map.entry("dynamo.internal.v1.Pipe/Frames", Rule.NODE),
             // Each call in this stream is also checked by its own rule.
             Map.entry("dynamo.internal.v1.Calls/Multiplex", Rule.CLIENT),
+            Map.entry("dynamo.internal.v1.Batches/Read", Rule.READ),
+            Map.entry("dynamo.internal.v1.Batches/Write", Rule.WRITE),
             Map.entry("grpc.health.v1.Health/Check", Rule.CLIENT),
             Map.entry("grpc.health.v1.Health/Watch", Rule.CLIENT),
             Map.entry("grpc.reflection.v1.ServerReflection/ServerReflectionInfo", Rule.CLIENT),

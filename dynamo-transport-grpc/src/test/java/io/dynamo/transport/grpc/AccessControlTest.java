@@ -15,6 +15,8 @@ import io.dynamo.api.admin.StoreDrop;
 import io.dynamo.api.admin.StoreMode;
 import io.dynamo.client.proto.GetRequest;
 import io.dynamo.client.proto.PutRequest;
+import io.dynamo.client.proto.ReadBatchRequest;
+import io.dynamo.client.proto.WriteBatchRequest;
 import io.dynamo.client.proto.WriteOptions;
 import io.dynamo.internal.admin.MembershipMapper;
 import io.dynamo.spi.ClientService;
@@ -117,6 +119,20 @@ class AccessControlTest {
 
         assertThat(callers.filter(name -> isAllowed(control(ACCESS), name, method, store)))
                 .containsExactly(allowed.split(" "));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Read, reader", "Write, writer"})
+    void batch_needsThePermissionOfItsSingleRequests(String method, String allowed) {
+        var request = method.equals("Read")
+                ? ReadBatchRequest.newBuilder().setStore("carts").build()
+                : WriteBatchRequest.newBuilder().setStore("carts").build();
+
+        assertThat(Stream.of("reader", "writer", "ops"))
+                .filteredOn(name -> catchThrowable(() ->
+                                control(ACCESS).check(List.of(name), "dynamo.internal.v1.Batches/" + method, request))
+                        == null)
+                .containsExactly(allowed);
     }
 
     @Test

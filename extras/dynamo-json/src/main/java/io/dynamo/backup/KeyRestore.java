@@ -3,16 +3,19 @@ package io.dynamo.backup;
 import io.dynamo.api.AsyncStore;
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoException;
+import io.dynamo.api.Expiry;
 import io.dynamo.api.LimitExceededException;
 import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.RequestOptions;
+import io.dynamo.api.RequestOptions.Verb;
 import io.dynamo.api.ValueException;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.admin.RestoreLimits;
 import io.dynamo.api.document.Document;
 import io.dynamo.backup.Restore.Effect;
 import io.dynamo.internal.store.Stores;
+import io.dynamo.internal.update.BatchWriter;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -45,6 +48,7 @@ final class KeyRestore {
     // The saved bytes would claim to have seen changes that this cluster has yet to make (ADR 0049).
     private boolean isAhead;
     private boolean isWritten;
+    private boolean hasTriedBatch;
     private long foundBytes;
 
     /**
@@ -52,9 +56,13 @@ final class KeyRestore {
      *
      * @param store null in a dry run if the cluster lacks it, since opening would define it
      * @param documents the same store; also null if it does not merge siblings
+     * @param batches writes to the same store; null in a dry run
      */
     record Target(
-            @Nullable AsyncStore<byte[]> store, @Nullable AsyncStore<Document> documents, RestoreLimits limits) {}
+            @Nullable AsyncStore<byte[]> store,
+            @Nullable AsyncStore<Document> documents,
+            @Nullable BatchWriter<byte[]> batches,
+            RestoreLimits limits) {}
 
     /** Without values, the key is deleted. */
     KeyRestore(Target target, SavedKey wanted, boolean mayOverwrite, boolean isDryRun) {
@@ -76,6 +84,10 @@ final class KeyRestore {
         if (isWritten) {
             return store().get(wanted.key()).thenAccept(read -> verify(SavedKey.values(read)));
         }
+        if (!hasTriedBatch && target.batches != null && wanted.values().size() == 1) {
+            hasTriedBatch = true;
+            return createInBatch(target.batches);
+        }
         return seen != null
                 ? write(seen)
                 : store().get(wanted.key(), RequestOptions.needingOwner()).thenCompose(read -> {
@@ -85,6 +97,38 @@ final class KeyRestore {
                                     .isPresent();
                     return decide(SavedKey.values(read), read.context());
                 });
+    }
+
+    /** Writes the key in a batch if it has no record, and continues with single requests otherwise (ADR 0060). */
+    private CompletionStage<Void> createInBatch(BatchWriter<byte[]> batches) {
+        SavedKey.Value value = wanted.values().get(0);
+        Expiry expiry =
+                RequestOptions.of(Verb.PUT, SavedKey.expiry(wanted.values())).expiry();
+        CompletableFuture<Boolean> batched =
+                batches.put(wanted.key(), value.bytes().array(), expiry, head -> {
+                    seen = head.context();
+                    return !head.hasRecord()
+                            && DocumentRestore.merge(wanted.values())
+                                    .filter(saved -> batches.isAhead(saved, head))
+                                    .isEmpty();
+                });
+        if (batched == null) {
+            return next();
+        }
+        return batched.handle((isStored, failure) -> {
+                    if (failure == null && !isStored) {
+                        seen = null;
+                        return next();
+                    }
+                    effect = Effect.CREATED;
+                    if (failure == null) {
+                        return DONE;
+                    }
+                    failed((DynamoException) failure);
+                    unwritten.add(value);
+                    return next();
+                })
+                .thenCompose(rest -> rest);
     }
 
     private AsyncStore<byte[]> store() {

@@ -1,18 +1,24 @@
 package io.dynamo.json;
 
 import io.dynamo.api.AsyncStore;
+import io.dynamo.api.BulkWriteResult;
 import io.dynamo.api.Option;
 import io.dynamo.api.RequestOptions;
 import io.dynamo.api.Store;
 import io.dynamo.api.document.Document;
+import io.dynamo.internal.bulk.BulkCall;
 import io.dynamo.internal.operation.Failures;
 import io.dynamo.internal.store.Stores;
+import io.dynamo.internal.update.StoreWriter;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * Offers the operations of {@link Records} without blocking. Threading and error handling are the same as for
@@ -20,12 +26,12 @@ import java.util.function.UnaryOperator;
  */
 public final class AsyncRecords<R extends Record> {
     private final AsyncStore<Document> store;
-    private final AsyncStore<Document> lenient;
+    private final Store<Document> lenient;
     private final RecordMapper<R> mapper;
 
     AsyncRecords(Store<Document> store, RecordMapper<R> mapper) {
         this.store = store.async();
-        this.lenient = Stores.lenient(store).async();
+        this.lenient = Stores.lenient(store);
         this.mapper = mapper;
     }
 
@@ -50,8 +56,25 @@ public final class AsyncRecords<R extends Record> {
 
     /** Stores a record; see {@link Records#put}. */
     public CompletionStage<Void> put(String key, R record, Option... options) {
-        return lenient.update(key, mapper.put(key, record), RequestOptions.needingOwner(options))
+        return lenient.async()
+                .update(key, mapper.put(key, record), RequestOptions.needingOwner(options))
                 .thenAccept(changed -> {});
+    }
+
+    /** Stores many records; see {@link Records#putAll}, and {@link AsyncStore#putAll} for cancellation. */
+    public CompletionStage<BulkWriteResult> putAll(
+            Stream<? extends Map.Entry<String, ? extends R>> entries, Option... options) {
+        return BulkCall.start(preparePutAll(entries, options));
+    }
+
+    Supplier<BulkCall<BulkWriteResult>> preparePutAll(
+            Stream<? extends Map.Entry<String, ? extends R>> entries, Option... options) {
+        Objects.requireNonNull(entries, "entries");
+        Option all = RequestOptions.needingOwner(options);
+        StoreWriter<Document> writer = Stores.writer(lenient)
+                .orElseThrow(() ->
+                        new UnsupportedOperationException("putAll needs a store of a DynamoNode or DynamoClient"));
+        return () -> BulkCall.<R>updateAll(writer, entries, mapper::put, all);
     }
 
     /** Deletes a record; see {@link Records#delete}. */

@@ -1,5 +1,6 @@
 package io.dynamo.json;
 
+import io.dynamo.api.BulkWriteResult;
 import io.dynamo.api.Dynamo;
 import io.dynamo.api.DynamoException;
 import io.dynamo.api.Option;
@@ -147,6 +148,21 @@ public final class Records<R extends Record> {
      */
     public void put(String key, R record, Option... options) {
         Stores.lenient(store).update(key, mapper.put(key, record), RequestOptions.needingOwner(options));
+    }
+
+    /**
+     * Stores many records as fast as the cluster accepts them; see {@link Store#putAll} for throttling, retries and
+     * failures. Each entry is written as by {@link #put}, so running the same import again doubles no {@link Sum}. Two
+     * imports of the same key at the same time are concurrent puts. Only new keys are written in batches.
+     *
+     * @param entries the entries; the stream is consumed lazily on the calling thread, and is not closed
+     * @return the number of entries written, and the keys that failed. Always check the result, because a failed key
+     *     does not cause an exception
+     * @throws io.dynamo.api.BulkWriteException if the call gives up before the end of the stream, or the calling thread
+     *     is interrupted
+     */
+    public BulkWriteResult putAll(Stream<? extends Map.Entry<String, ? extends R>> entries, Option... options) {
+        return async().preparePutAll(entries, options).get().block();
     }
 
     /**

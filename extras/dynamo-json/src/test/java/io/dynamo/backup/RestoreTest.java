@@ -20,6 +20,7 @@ import io.dynamo.api.Context;
 import io.dynamo.api.DynamoException;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.LocalCluster;
+import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.Store;
 import io.dynamo.api.UnavailableException;
@@ -27,6 +28,13 @@ import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteResult;
 import io.dynamo.api.admin.RestoreLimits;
 import io.dynamo.api.admin.StoreView;
+import io.dynamo.internal.operation.StoreHandle;
+import io.dynamo.internal.store.Stores;
+import io.dynamo.internal.update.BatchWriter;
+import io.dynamo.internal.update.FailedUpdates;
+import io.dynamo.internal.update.StoreWriter;
+import io.dynamo.spi.ByteStore;
+import io.dynamo.spi.ByteStore.Fate;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -36,6 +44,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -329,7 +338,7 @@ class RestoreTest {
                 .map(value -> new SavedKey.Value(ByteBuffer.wrap(bytes(value)), null))
                 .toList();
         KeyRestore key = new KeyRestore(
-                new KeyRestore.Target(store, null, new RestoreLimits(9, 9, 9, 9)),
+                new KeyRestore.Target(store, null, null, new RestoreLimits(9, 9, 9, 9)),
                 new SavedKey("carts", "deleted", values),
                 false,
                 false);
@@ -339,5 +348,29 @@ class RestoreTest {
 
         assertThat(ids).hasSize(3).startsWith(ids.get(0), ids.get(0));
         assertThat(carts.get("deleted").siblings()).containsExactlyInAnyOrder(bytes("1"), bytes("2"));
+    }
+
+    @Test
+    void batchWhoseAnswerIsLost_isRetried_andDoesNotBecomeItsOwnSibling() {
+        StoreHandle<byte[]> real = Stores.writer(carts).orElseThrow().store;
+        List<Object> applied = new ArrayList<>();
+        InvocationHandler losesAnswer = (proxy, method, arguments) -> {
+            Object result = method.invoke(real.bytes(), arguments);
+            // An answer without results ends the batch before it can resend anything.
+            return method.getName().equals("writeBatch")
+                    ? ((CompletionStage<?>) result).thenAccept(applied::add).thenApply(lost -> List.of())
+                    : result;
+        };
+        var lossy = (ByteStore)
+                Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {ByteStore.class}, losesAnswer);
+        var handle = new StoreHandle<>(real.environment(), lossy, "carts", real.codec(), real.reconciler(), null);
+        var batches = new BatchWriter<>(
+                new StoreWriter<>(handle, new FailedUpdates()), Option.timeout(Duration.ofSeconds(10)));
+        var target = new KeyRestore.Target(carts.async(), null, batches, new RestoreLimits(9, 9, 9, 9));
+        var saved = new SavedKey("carts", "fresh", List.of(new SavedKey.Value(ByteBuffer.wrap(bytes("1")), null)));
+
+        assertThat(new KeyRestore(target, saved, false, false).attempt().join()).isEqualTo(CREATED);
+        assertThat(applied).containsExactly(List.of(Fate.STORED));
+        assertThat(carts.get("fresh").siblings()).containsExactly(bytes("1"));
     }
 }

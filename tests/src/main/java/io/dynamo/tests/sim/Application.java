@@ -69,7 +69,11 @@ final class Application {
     }
 
     /** The class of the previous release. Its puts must preserve the field that it does not have. */
-    record OlderOrder(Set<Integer> items, @Sum long balance) {}
+    record OlderOrder(Set<Integer> items, @Sum long balance) {
+        static OlderOrder of(int number) {
+            return new OlderOrder(Collections.singleton(number), CallChecker.BALANCE);
+        }
+    }
 
     Application(VirtualCluster cluster, InvariantChecker checker, Plan plan) {
         this.cluster = cluster;
@@ -114,7 +118,7 @@ final class Application {
     private static boolean needsOwner(Call call) {
         return switch (call.method()) {
             case DELETE, UPDATE_IF_PRESENT, SCAN -> true;
-            case PUT -> call.store().equals(RECORDS);
+            case PUT, PUT_ALL -> call.store().equals(RECORDS);
             default -> false;
         };
     }
@@ -231,6 +235,8 @@ final class Application {
         private CompletionStage<?> onRecords(Part only, Option... all) {
             AsyncRecords<Order> orders =
                     Records.open(node, RECORDS, Order.EMPTY).async();
+            AsyncRecords<OlderOrder> older = Records.open(node, RECORDS, new OlderOrder(Collections.emptySet(), 0))
+                    .async();
             return switch (call.method()) {
                 case GET ->
                     orders.get(only.name, all)
@@ -245,13 +251,10 @@ final class Application {
                                 only.event.writes(order.isPresent() ? adds(only.number) : 0, 0);
                                 returned(only, order.orElse(Order.EMPTY).content());
                             });
-                case PUT ->
-                    Records.open(node, RECORDS, new OlderOrder(Collections.emptySet(), 0))
-                            .async()
-                            .put(
-                                    only.name,
-                                    new OlderOrder(Collections.singleton(only.number), CallChecker.BALANCE),
-                                    all);
+                case PUT -> older.put(only.name, OlderOrder.of(only.number), all);
+                case PUT_ALL ->
+                    older.putAll(parts.stream().map(part -> Map.entry(part.name, OlderOrder.of(part.number))), all)
+                            .thenAccept(result -> failures = result.failures());
                 case DELETE -> orders.delete(only.name, all);
                 case GET_ALL ->
                     orders.getAll(call.keys(), all)

@@ -42,6 +42,7 @@ final class ApplicationPlan {
                     Method.UPDATE_IF_PRESENT,
                     Method.PUT,
                     Method.PUT,
+                    Method.PUT_ALL,
                     Method.GET_ALL);
         }
         if (features.contains(Feature.COUNTERS)) {

@@ -13,6 +13,7 @@ import io.dynamo.core.versioning.VersionSetCodec;
 import io.dynamo.core.wire.Envelope;
 import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.core.wire.Message;
+import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
@@ -68,6 +69,8 @@ final class DotLedger {
         } else if (message instanceof PutReplicaRequest put) {
             // The node that creates a version is the first to send or store it.
             enter(from, nameOf(put.store(), put.key()), put.set());
+        } else if (message instanceof BatchReplicaRequest batch && batch.isWrite()) {
+            batch.entries().forEach(entry -> enter(from, nameOf(batch.store(), entry.key()), entry.set()));
         } else if (message instanceof GetReplicaResponse get) {
             enter(from, reads.getOrDefault(to + "/" + envelope.request(), "?"), get.set());
         } else if (message instanceof Handshake) {

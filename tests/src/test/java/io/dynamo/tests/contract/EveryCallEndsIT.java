@@ -202,7 +202,10 @@ class EveryCallEndsIT {
                 case "Consumer" -> (Consumer<Object>) value -> {};
                 case "LongConsumer" -> (LongConsumer) value -> {};
                 case "Collection" -> endlessKeys.limit(1_000).toList();
-                case "Stream" -> endlessKeys.map(each -> Map.entry(each, "value"));
+                case "Stream" ->
+                    endlessKeys.map(each -> Map.entry(
+                            each,
+                            target instanceof Records || target instanceof AsyncRecords ? new Note("") : "value"));
                 case "Option[]" -> new Option[] {Option.timeout(fault == Fault.SILENCE ? TIMEOUT : LONG_TIMEOUT)};
                 default -> throw new AssertionError("add an argument of " + type + " for " + method);
             };

@@ -27,6 +27,7 @@ record PlantedBug(String name, List<Patch> patches, List<String> breaks, String 
                         MembershipBugs.ALL,
                         PurgeBugs.ALL,
                         DocumentBugs.ALL,
+                        BatchBugs.ALL,
                         WatchBugs.ALL)
                 .flatMap(List::stream)
                 .toList();

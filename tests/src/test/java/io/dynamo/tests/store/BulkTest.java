@@ -17,6 +17,7 @@ import io.dynamo.api.Store;
 import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.wire.Message;
+import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.internal.operation.OperationLimit;
@@ -103,8 +104,8 @@ class BulkTest {
             var entries = entries(500).peek(entry -> {
                 if (taken.incrementAndGet() == 50) {
                     switch (fault) {
-                        case "lost" -> cluster.network.lose(sent -> sent.is(PutReplicaRequest.class));
-                        case "refused" -> cluster.network.refuse(sent -> sent.is(PutReplicaRequest.class));
+                        case "lost" -> cluster.network.lose(BulkTest::isWrite);
+                        case "refused" -> cluster.network.refuse(BulkTest::isWrite);
                         default -> cluster.node("a").close();
                     }
                 }
@@ -161,7 +162,7 @@ class BulkTest {
     @Test
     void putAll_cancelledAfterAnInvalidEntry_reportsThatEntry() {
         try (TestCluster cluster = TestCluster.of(3)) {
-            cluster.network.lose(sent -> sent.is(PutReplicaRequest.class));
+            cluster.network.lose(BulkTest::isWrite);
             var result = cluster.text("a")
                     .async()
                     .putAll(Stream.of(Map.entry("k", "v"), Map.entry("", "v")))
@@ -200,6 +201,7 @@ class BulkTest {
             cluster.network.lose(
                     sent -> isOf(sent, GetReplicaRequest.class, "k3") || isOf(sent, PutReplicaRequest.class, "k7"));
 
+            cluster.network.refuse(sent -> sent.is(BatchReplicaRequest.class));
             BulkWriteResult written = store.putAll(entries(10));
             BulkReadResult<String> read = store.getAll(List.of("k2", "k3"));
 
@@ -212,6 +214,10 @@ class BulkTest {
         }
     }
 
+    private static boolean isWrite(TestNetwork.Sent sent) {
+        return sent.is(PutReplicaRequest.class) || BatchTest.isBatchWrite(sent);
+    }
+
     private static boolean isOf(TestNetwork.Sent sent, Class<? extends Message.KeyRequest> type, String key) {
         return sent.is(type) && Arrays.equals(type.cast(sent.message()).key(), key.getBytes(StandardCharsets.UTF_8));
     }
@@ -219,7 +225,7 @@ class BulkTest {
     @Test
     void putAll_repeatsAWriteThatTimedOut_underItsId() {
         try (TestCluster cluster = TestCluster.of(3, "request.timeout", "1s")) {
-            cluster.network.lose(sent -> sent.is(PutReplicaRequest.class));
+            cluster.network.lose(BulkTest::isWrite);
             CompletableFuture<BulkWriteResult> result =
                     cluster.text("a").async().putAll(entries(1)).toCompletableFuture();
             cluster.time.run(Duration.ofMillis(950));
@@ -258,26 +264,16 @@ class BulkTest {
 
     private static BulkWriteResult putAfterAnUnknownOutcome(boolean losesReads) {
         try (TestCluster cluster = TestCluster.of(3, "request.timeout", "1s")) {
-            cluster.network.lose(sent -> sent.is(PutReplicaRequest.class));
-            Codec<String> switching = new Codec<>() {
-                @Override
-                public byte[] encode(String value) {
-                    if (value.equals("later")) {
-                        cluster.network.heal();
-                        cluster.network.lose(sent -> losesReads && sent.is(GetReplicaRequest.class));
-                    }
-                    return Codec.utf8().encode(value);
-                }
-
-                @Override
-                public String decode(byte[] bytes) {
-                    return Codec.utf8().decode(bytes);
-                }
-            };
+            cluster.network.refuse(sent -> sent.is(BatchReplicaRequest.class));
+            // Both attempts of the earlier entry have read the key by then.
+            long laterNanos = cluster.time.nowNanos() + Duration.ofMillis(1_900).toNanos();
+            cluster.network.lose(sent -> sent.is(GetReplicaRequest.class)
+                    ? losesReads && cluster.time.nowNanos() > laterNanos
+                    : isWrite(sent)
+                            && cluster.time.nowNanos()
+                                    <= laterNanos + Duration.ofMillis(150).toNanos());
             try {
-                return cluster.node("a")
-                        .store("twice", switching, Reconciler.siblings())
-                        .putAll(Stream.of(Map.entry("k", "earlier"), Map.entry("k", "later")));
+                return cluster.text("a").putAll(Stream.of(Map.entry("k", "earlier"), Map.entry("k", "later")));
             } catch (BulkWriteException e) {
                 return e.result();
             }
@@ -289,6 +285,7 @@ class BulkTest {
         try (TestCluster cluster = TestCluster.of(3, "request.timeout", "1s")) {
             // The repeated key holds back the other entries until five failures have reduced the window to 1.
             List<String> lost = List.of("u", "v", "w", "x", "y", "u");
+            cluster.network.refuse(sent -> sent.is(BatchReplicaRequest.class));
             cluster.network.lose(sent -> lost.stream().anyMatch(key -> isOf(sent, GetReplicaRequest.class, key)));
 
             BulkWriteResult result =
@@ -333,7 +330,7 @@ class BulkTest {
     void putAll_thatFillsTheTransportsQueue_slowsDownInsteadOfFailing() {
         try (TestCluster cluster = TestCluster.of(3)) {
             OperationLimit limit = cluster.core("a").limit();
-            cluster.network.refuse(sent -> sent.is(PutReplicaRequest.class) && limit.inFlight() > 8);
+            cluster.network.refuse(sent -> BatchTest.isBatchWrite(sent) || (isWrite(sent) && limit.inFlight() > 8));
 
             assertThat(cluster.text("a").putAll(entries(200))).isEqualTo(new BulkWriteResult(200, Map.of()));
         }

@@ -1,0 +1,267 @@
+package io.dynamo.internal.update;
+
+import io.dynamo.api.Expiry;
+import io.dynamo.api.Option;
+import io.dynamo.api.Outcome;
+import io.dynamo.api.RequestOptions;
+import io.dynamo.api.RequestOptions.Verb;
+import io.dynamo.api.Trace;
+import io.dynamo.api.UnavailableException;
+import io.dynamo.api.document.Document;
+import io.dynamo.internal.operation.Failures;
+import io.dynamo.internal.operation.Operation;
+import io.dynamo.internal.operation.OperationLimit;
+import io.dynamo.internal.operation.Step;
+import io.dynamo.internal.operation.StoreHandle;
+import io.dynamo.spi.ByteStore;
+import io.dynamo.spi.ByteStore.Attempt;
+import io.dynamo.spi.ByteStore.Fate;
+import io.dynamo.spi.ByteStore.Head;
+import io.dynamo.spi.ByteStore.Put;
+import io.dynamo.spi.ByteStore.Siblings;
+import io.dynamo.spi.ByteStore.Write;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects the entries of a bulk load into batches. Each batch reads the contexts of its keys, and then writes them (ADR
+ * 0060). The caller limits the entries in flight. Thread-safe.
+ *
+ * <p>An entry that cannot join a batch gets null instead of a future. The future reports whether the entry was stored; if
+ * not, nothing was applied. It fails with the outcome UNKNOWN and a write id if the entry must be retried under that id.
+ */
+public final class BatchWriter<V> {
+
+    private static final int BYTES_MAX = 384 << 10;
+    private static final int VALUE_BYTES_MAX = 16 << 10;
+    // About what a version adds to its key and value.
+    private static final int ENTRY_BYTES = 96;
+    private static final int RETRIES_AT_ONCE = 32;
+    private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
+    private final StoreWriter<V> writer;
+    private final StoreHandle<V> store;
+    private final RequestOptions options;
+
+    private @Nullable Batch filling;
+    // The batches that the filling one waits for.
+    private final Set<Batch> running = new LinkedHashSet<>();
+
+    public BatchWriter(StoreWriter<V> writer, Option... options) {
+        this.writer = writer;
+        this.store = writer.store;
+        this.options = RequestOptions.of(Verb.PUT_ALL, options);
+    }
+
+    /** Replaces what the read of a key finds, if a condition accepts that read. */
+    public @Nullable CompletableFuture<Boolean> put(
+            String key, byte[] value, @Nullable Expiry expiry, Predicate<Head> condition) {
+        return offer(
+                key,
+                value.length,
+                false,
+                head -> condition.test(head)
+                        ? new Write(
+                                value,
+                                head.context(),
+                                expiry,
+                                store.environment().newWriteId(),
+                                Attempt.FIRST,
+                                0,
+                                null)
+                        : null);
+    }
+
+    /** Stores the result of an update that has found no value, if the key has no record. */
+    public @Nullable CompletableFuture<Boolean> create(String key, V value, int valueBytes) {
+        return offer(key, valueBytes, true, head -> head.hasRecord() ? null : firstUpdate(key, value, head));
+    }
+
+    private @Nullable Write firstUpdate(String key, V value, Head head) {
+        Siblings none = new Siblings(
+                List.of(), head.context(), true, false, List.of(), Trace.EMPTY, head.floorMillis(), List.of());
+        return new Mutation<>(writer, key, options, new SharedWrite.State(none, null, null))
+                .apply(missing -> Optional.of(value), Snapshot.of(store, key, none))
+                .state()
+                .write();
+    }
+
+    /** Returns whether a document is settled or stamped later than the cluster time that a read reported. */
+    public boolean isAhead(Document document, Head head) {
+        return DocumentWriter.isAhead(document, store.environment(), head.floorMillis());
+    }
+
+    private synchronized @Nullable CompletableFuture<Boolean> offer(
+            String key, int valueBytes, boolean isUpdate, Function<Head, @Nullable Write> prepare) {
+        if (valueBytes > VALUE_BYTES_MAX || !Operation.isKey(key)) {
+            return null;
+        }
+        Batch batch = filling != null ? filling : new Batch(key);
+        UpdateQueue.Turn turn = writer.queue.enterIfIdle(key, batch);
+        if (turn == null) {
+            return null;
+        }
+        Entry entry = new Entry(key, turn, isUpdate, prepare);
+        batch.entries.add(entry);
+        batch.size += ENTRY_BYTES + key.length() + valueBytes;
+        filling = batch.size < BYTES_MAX && batch.entries.size() < ByteStore.BATCH_KEYS_MAX ? batch : null;
+        if (filling == null || running.isEmpty()) {
+            schedule(batch);
+        }
+        return entry.result;
+    }
+
+    /** The batch accepts more entries for a moment, unless it is full. */
+    private void schedule(Batch batch) {
+        if (running.add(batch)) {
+            Executor callbacks = store.environment().runtime.callbacks();
+            // A failure is not reported: the single operations that follow meet its cause again.
+            var unused = store.environment()
+                    .runtime
+                    .delay(LINGER_NANOS)
+                    .thenRunAsync(() -> seal(batch), callbacks)
+                    .thenComposeAsync(closed -> batch.start(batch::read, callbacks), callbacks)
+                    .whenCompleteAsync((done, failure) -> finish(batch), callbacks);
+        }
+    }
+
+    private synchronized void seal(Batch batch) {
+        if (filling == batch) {
+            filling = null;
+        }
+    }
+
+    private void finish(Batch batch) {
+        batch.entries.forEach(this::report);
+        startNextAfter(batch);
+    }
+
+    private synchronized void startNextAfter(Batch batch) {
+        if (running.remove(batch) && running.isEmpty() && filling != null) {
+            schedule(filling);
+        }
+    }
+
+    private void report(Entry entry) {
+        writer.queue.leave(entry.key, entry.turn);
+        if (entry.fate != Fate.UNKNOWN) {
+            entry.result.complete(entry.fate == Fate.STORED);
+            return;
+        }
+        Write write = Objects.requireNonNull(entry.write);
+        if (entry.isUpdate) {
+            writer.failedUpdates.add(write.id(), store.name(), entry.key, write, write.value());
+        }
+        entry.result.completeExceptionally(new UnavailableException(
+                "put " + store.name() + "/" + entry.key + ": its batch was not acknowledged",
+                Outcome.UNKNOWN,
+                write.id(),
+                null));
+    }
+
+    private static final class Entry {
+        final String key;
+        final UpdateQueue.Turn turn;
+        final boolean isUpdate;
+        final Function<Head, @Nullable Write> prepare;
+        final CompletableFuture<Boolean> result = new CompletableFuture<>();
+        Fate fate = Fate.NOT_APPLIED;
+
+        @Nullable
+        Write write;
+
+        Entry(String key, UpdateQueue.Turn turn, boolean isUpdate, Function<Head, @Nullable Write> prepare) {
+            this.key = key;
+            this.turn = turn;
+            this.isUpdate = isUpdate;
+            this.prepare = prepare;
+        }
+    }
+
+    /** Its read and its write get only a part of the timeout, which leaves time for single retries. */
+    private final class Batch extends Operation<Boolean> {
+        final List<Entry> entries = new ArrayList<>();
+        int size;
+
+        Batch(String firstKey) {
+            super(
+                    writer.store.environment(),
+                    writer.store.bytes(),
+                    writer.store.name(),
+                    Verb.PUT_ALL,
+                    firstKey,
+                    BatchWriter.this.options);
+        }
+
+        Step<Boolean> read() {
+            List<String> keys = entries.stream().map(entry -> entry.key).toList();
+            return Step.await(bytes.readBatch(keys, options, timeForRequest(3)), this::write);
+        }
+
+        private Step<Boolean> write(List<Optional<Head>> heads) {
+            List<Entry> sent = new ArrayList<>();
+            List<Put> puts = new ArrayList<>();
+            for (int i = 0; i < entries.size(); i++) {
+                Entry entry = entries.get(i);
+                entry.write = heads.get(i).map(entry.prepare).orElse(null);
+                if (entry.write != null) {
+                    puts.add(new Put(entry.key, entry.write));
+                    sent.add(entry);
+                }
+            }
+            long nanos = timeForRequest(2);
+            sent.forEach(entry -> entry.fate = Fate.UNKNOWN);
+            CompletableFuture<List<Fate>> written = Failures.attempt(() -> bytes.writeBatch(puts, options, nanos))
+                    .exceptionally(failure -> Collections.nCopies(puts.size(), Failures.fateAfter(failure)));
+            return Step.await(written, fates -> {
+                for (int i = 0; i < sent.size(); i++) {
+                    sent.get(i).fate = fates.get(i);
+                }
+                return resend();
+            });
+        }
+
+        /**
+         * Retries unconfirmed writes as single writes until the timeout ends, and returns whether none is left. They keep
+         * their turns: a queued update that missed one would add its sums again.
+         */
+        private Step<Boolean> resend() {
+            entries.stream().filter(entry -> entry.fate != Fate.UNKNOWN).forEach(BatchWriter.this::report);
+            entries.removeIf(entry -> entry.result.isDone());
+            startNextAfter(this);
+            if (entries.isEmpty() || leftNanos() < timeoutNanos / 8 || environment.isClosed()) {
+                return new Step.Done<>(entries.isEmpty());
+            }
+            var retries =
+                    entries.stream().limit(RETRIES_AT_ONCE).map(this::retry).toArray(CompletableFuture<?>[]::new);
+            Collections.rotate(entries, -retries.length);
+            return Step.await(CompletableFuture.allOf(retries), ended -> resend());
+        }
+
+        private CompletableFuture<Void> retry(Entry entry) {
+            Write again = Objects.requireNonNull(entry.write).again();
+            return Failures.attempt(() -> bytes.write(entry.key, again, options, Math.max(1, leftNanos())))
+                    .thenRun(() -> entry.fate = Fate.STORED)
+                    .exceptionallyCompose(failure -> environment.runtime.delay(
+                            Math.max(0, Math.min(leftNanos(), OperationLimit.RETRY_AFTER.toNanos()))));
+        }
+
+        private long timeForRequest(int divisor) {
+            if (leftNanos() < timeoutNanos / 2) {
+                throw overloaded("its batch has used up half of the timeout");
+            }
+            return timeoutNanos / divisor;
+        }
+    }
+}

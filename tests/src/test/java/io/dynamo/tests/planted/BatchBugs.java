@@ -1,0 +1,34 @@
+package io.dynamo.tests.planted;
+
+import java.util.List;
+
+/** Lists the planted bugs in the batches of bulk loads. */
+final class BatchBugs {
+    private BatchBugs() {}
+
+    private static PlantedBug named(String name, String test) {
+        return PlantedBug.named(name).breaks("I1", "I3", "I4", "I5", "I6", "I8").failsTest("BatchTest", test);
+    }
+
+    static final List<PlantedBug> ALL = List.of(
+            named("a batch reads only its coordinator", "importOfRecords_isBatched_andDoublesNoSumWhenItIsRepeated")
+                    .in("BatchRead", "store, plan.r()", "store, 1"),
+            named("an owner confirms any context of a batch", "putAll_replacesAValueThatItsCoordinatorHasMissed")
+                    .in("BatchDispatcher", "entry.set().context().covers(get.set().context())", "true"),
+            named("a batch creates a record that exists", "importOfRecords_keepsTheFieldsThatItsClassLacks")
+                    .in("BatchWriter", "head.hasRecord()", "false"),
+            named("a batch is acknowledged by one owner", "batch_withoutAQuorum_leavesTheOutcomeUnknown")
+                    .in("BatchWrite", "Math.max(plan.w(), plan.durable())", "1"),
+            named("a batch without a quorum counts as not applied", "batch_withoutAQuorum_leavesTheOutcomeUnknown")
+                    .in("BatchWriter", "if (entry.fate != Fate.UNKNOWN)", "if (true)"),
+            named("a batch counts a rejection as an acknowledgement", "batch_doesNotCountAnOwnerWhoseStorageFails")
+                    .in("BatchDispatcher", "response instanceof PutReplicaResponse", "true"),
+            named("a batch counts an owner that has lost its data", "batch_doesNotCountAnOwnerThatHasLostItsDataSince")
+                    .in("BatchRequest", "call.isLost()", "false"),
+            named("a batch records no missed writes", "batch_thatAnOwnerMisses_isDeliveredLater")
+                    .in("BatchWrite", "!missing.isEmpty()", "false"),
+            named("a batch skips the checks of a write", "batch_withAChangeFromBelowTheFloor_isNotApplied")
+                    .in("BatchWrite", "coordinator.checkMint(store, key, command);", ""),
+            named("a batch overtakes the queued writes of a key", "putAll_followsTheQueuedWritesOfItsKey")
+                    .in("UpdateQueue", "queues.containsKey(key)", "false"));
+}

@@ -1,0 +1,293 @@
+package io.dynamo.tests.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dynamo.api.BulkWriteResult;
+import io.dynamo.api.Codec;
+import io.dynamo.api.Option;
+import io.dynamo.api.Outcome;
+import io.dynamo.api.ReadResult;
+import io.dynamo.api.Reconciler;
+import io.dynamo.api.RequestOptions;
+import io.dynamo.api.RequestOptions.Verb;
+import io.dynamo.api.Store;
+import io.dynamo.api.Watch;
+import io.dynamo.api.WriteId;
+import io.dynamo.core.wire.MerkleProtocol.CompareTreesRequest;
+import io.dynamo.core.wire.Message;
+import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaRequest;
+import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaResponse;
+import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
+import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
+import io.dynamo.internal.store.Stores;
+import io.dynamo.json.Records;
+import io.dynamo.json.Sum;
+import io.dynamo.spi.ByteStore;
+import io.dynamo.spi.ByteStore.Attempt;
+import io.dynamo.spi.ByteStore.Fate;
+import io.dynamo.spi.ByteStore.Head;
+import io.dynamo.spi.ByteStore.Put;
+import io.dynamo.spi.ByteStore.Write;
+import io.dynamo.tests.scripted.TestCluster;
+import io.dynamo.tests.scripted.TestEngine;
+import io.dynamo.tests.scripted.TestNetwork.Sent;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** A batch keeps the promises of single writes, or leaves its keys to them (ADR 0060). */
+class BatchTest {
+    private static final Duration LIMIT = Duration.ofSeconds(20);
+
+    private final TestCluster cluster = TestCluster.of(3, "request.timeout", "1s");
+    private final Store<String> store = cluster.text("a");
+
+    record Account(String name, @Sum long coins) {}
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    private static <V> Stream<Map.Entry<String, V>> entries(int count, V value) {
+        return IntStream.range(0, count).mapToObj(i -> Map.entry("k" + i, value));
+    }
+
+    static boolean isBatchWrite(Sent sent) {
+        return sent.message() instanceof BatchReplicaRequest batch && batch.isWrite();
+    }
+
+    private Records<Account> accounts(String node) {
+        return Records.open(cluster.node(node), "accounts", new Account("", 0));
+    }
+
+    private <T> T await(CompletionStage<T> stage) {
+        cluster.time.runUntil(stage.toCompletableFuture()::isDone, LIMIT);
+        return stage.toCompletableFuture().join();
+    }
+
+    private ByteStore bytes() {
+        return Stores.writer(store).orElseThrow().store.bytes();
+    }
+
+    /** Reads the key k0 as a batch does, and returns its write. */
+    private Write prepare(long sinceMillis) {
+        Head head = await(bytes().readBatch(List.of("k0"), RequestOptions.NONE, LIMIT.toNanos()))
+                .get(0)
+                .orElseThrow();
+        WriteId id = new WriteId(cluster.core("a").clock().millis(), 1);
+        return new Write(TestCluster.TEXT.encode("batch"), head.context(), null, id, Attempt.FIRST, sinceMillis, null);
+    }
+
+    private CompletableFuture<List<Fate>> send(Write write, Option... options) {
+        return bytes().writeBatch(
+                        List.of(new Put("k0", write)), RequestOptions.of(Verb.PUT_ALL, options), LIMIT.toNanos());
+    }
+
+    @Test
+    void putAll_ofNewAndOfExistingKeys_sendsOnlyBatches() {
+        store.putAll(entries(1_000, "old"));
+
+        assertThat(store.putAll(entries(1_000, "new"))).isEqualTo(new BulkWriteResult(1_000, Map.of()));
+        assertThat(cluster.network.sent(Message.KeyRequest.class)).isEmpty();
+        assertThat(cluster.network.sent(BatchReplicaRequest.class)).hasSizeLessThan(400);
+        assertThat(store.scan(""))
+                .hasSize(1_000)
+                .allMatch(entry -> entry.read().siblings().equals(List.of("new")));
+    }
+
+    @Test
+    void putAll_replacesAValueThatItsCoordinatorHasMissed() {
+        cluster.network.lose(
+                sent -> sent.is(PutReplicaRequest.class) && sent.to().equals("a"));
+        cluster.text("b").put("k0", "old");
+
+        store.putAll(entries(1, "new"));
+
+        assertThat(store.get("k0").siblings()).containsExactly("new");
+    }
+
+    @Test
+    void putAll_followsTheQueuedWritesOfItsKey() {
+        cluster.network.hold(sent -> sent.is(GetReplicaRequest.class));
+        var earlier = store.async().put("k0", "earlier");
+        var later = store.async().putAll(entries(1, "later"));
+        cluster.time.run(Duration.ofMillis(50));
+        cluster.network.deliverHeld(1);
+        await(earlier.thenCompose(written -> later));
+
+        assertThat(store.get("k0").siblings()).containsExactly("later");
+    }
+
+    @Test
+    void putAll_whoseStreamReusesAnArray_storesEachValue_evenOutsideABatch() {
+        Store<byte[]> raw = cluster.node("a").store("raw", Codec.bytes(), Reconciler.siblings());
+        cluster.network.refuse(sent -> sent.is(BatchReplicaRequest.class));
+
+        raw.putAll(entries(3, new byte[1]).peek(entry -> entry.getValue()[0]++));
+
+        assertThat(raw.get("k0").value().orElseThrow()).containsExactly(1);
+    }
+
+    @Test
+    void batch_withoutAQuorum_leavesTheOutcomeUnknown() {
+        cluster.network.lose(sent -> isBatchWrite(sent) || sent.is(Message.KeyRequest.class));
+
+        assertThat(store.putAll(entries(1, "v")).failures().values())
+                .singleElement()
+                .satisfies(failure -> {
+                    assertThat(failure.outcome()).isEqualTo(Outcome.UNKNOWN);
+                    assertThat(failure.writeId())
+                            .contains(cluster.held("a", "k0").versions().get(0).writeId());
+                });
+    }
+
+    @Test
+    void batch_thatAnOwnerMisses_isDeliveredLater() {
+        cluster.network.lose(
+                sent -> (isBatchWrite(sent) && sent.to().equals("c")) || sent.is(CompareTreesRequest.class));
+        store.putAll(entries(1, "v"));
+        cluster.time.run(LIMIT);
+
+        assertThat(cluster.values("c", "k0")).containsExactly("v");
+    }
+
+    @Test
+    void batch_thatIsServedAfterItsRetry_bringsNothingBack() {
+        Write late = prepare(0);
+        store.put("k0", "batch", Option.retryOf(late.id()));
+        store.put("k0", "newer");
+
+        await(send(late));
+
+        assertThat(store.get("k0").siblings()).containsExactly("newer");
+    }
+
+    @Test
+    void batch_doesNotCountAnOwnerWhoseStorageFails() {
+        cluster.engine("b").failsWrites = true;
+
+        assertThat(await(send(prepare(0), Option.w(3)))).containsExactly(Fate.UNKNOWN);
+    }
+
+    @Test
+    void batch_doesNotCountAnOwnerThatHasLostItsDataSince() {
+        Write write = prepare(0);
+        cluster.network.hold(
+                sent -> sent.is(BatchReplicaResponse.class) && sent.from().equals("c"));
+        var fates = send(write, Option.w(3));
+        cluster.time.run(Duration.ofMillis(50));
+        cluster.kill("b");
+        cluster.changeEngine("b", new TestEngine());
+        cluster.start("b");
+        cluster.link();
+        cluster.network.deliverHeld(1);
+
+        assertThat(await(fates)).containsExactly(Fate.UNKNOWN);
+    }
+
+    @Test
+    void batch_withAChangeFromBelowTheFloor_isNotApplied() {
+        cluster.core("a").floor().raise(2);
+
+        assertThat(await(send(prepare(1)))).containsExactly(Fate.NOT_APPLIED);
+    }
+
+    @Test
+    void batch_appliesItsOptions_andWakesWatches() {
+        List<ReadResult<String>> seen = new ArrayList<>();
+        try (Watch watch = cluster.text("b").watch("k0", seen::add)) {
+            cluster.time.run(TestCluster.SECOND);
+            store.putAll(entries(1, "v"), Option.expiresAfter(Duration.ofHours(1)), Option.durable(2));
+            cluster.time.run(Duration.ofMillis(500));
+
+            assertThat(watch.problem()).isEmpty();
+            assertThat(seen).last().matches(read -> read.expiresAt().isPresent());
+            assertThat(cluster.network.sent(BatchReplicaRequest.class))
+                    .filteredOn(BatchTest::isBatchWrite)
+                    .hasSize(2)
+                    .allMatch(sent -> ((BatchReplicaRequest) sent.message()).sync());
+        }
+    }
+
+    @Test
+    void importOfRecords_isBatched_andDoublesNoSumWhenItIsRepeated() {
+        cluster.network.lose(sent -> isBatchWrite(sent) && sent.to().equals("c"));
+        accounts("a").putAll(entries(20, new Account("x", 100)));
+        assertThat(cluster.network.sent(Message.KeyRequest.class)).isEmpty();
+
+        assertThat(accounts("c").putAll(entries(20, new Account("y", 100))).stored())
+                .isEqualTo(20);
+
+        assertThat(accounts("b").scan("").map(Map.Entry::getValue)).hasSize(20).containsOnly(new Account("y", 100));
+    }
+
+    @Test
+    void importOfRecords_keepsTheFieldsThatItsClassLacks() {
+        record Named(String name) {}
+        accounts("a").put("k0", new Account("x", 100), Option.w(3));
+
+        Records.open(cluster.node("a"), "accounts", new Named("")).putAll(entries(1, new Named("y")));
+
+        assertThat(accounts("a").get("k0")).contains(new Account("y", 100));
+    }
+
+    @Test
+    void importOfRecords_whoseBatchIsLate_countsOnce() {
+        cluster.network.hold(BatchTest::isBatchWrite);
+
+        assertThat(await(accounts("a").async().putAll(entries(1, new Account("x", 100))))
+                        .stored())
+                .isOne();
+        cluster.network.deliverHeld(2);
+
+        assertThat(accounts("b").get("k0", Option.r(3))).contains(new Account("x", 100));
+    }
+
+    @Test
+    void importOfRecords_thatOutlastsItsBatch_isRetriedUnderItsId() {
+        cluster.network.lose(sent -> isBatchWrite(sent) || sent.is(PutReplicaRequest.class));
+        cluster.time.after(Duration.ofMillis(1_200).toNanos(), cluster.network::heal);
+
+        assertThat(accounts("a").putAll(entries(1, new Account("x", 100))).stored())
+                .isOne();
+        assertThat(accounts("b").get("k0")).contains(new Account("x", 100));
+    }
+
+    @Test
+    void unconfirmedEntry_keepsItsTurn_untilItIsRetried() {
+        cluster.network.lose(BatchTest::isBatchWrite);
+        var load = store.async().putAll(entries(1, "v"));
+        cluster.time.run(Duration.ofMillis(100));
+
+        store.delete("k0");
+
+        assertThat(load).isCompletedWithValue(new BulkWriteResult(1, Map.of()));
+        assertThat(store.get("k0").siblings()).isEmpty();
+    }
+
+    @Test
+    void batch_thatWouldCarryALargeSibling_isNotApplied() {
+        Write small = prepare(0);
+        store.put("k0", "x".repeat(500_000));
+
+        assertThat(await(send(small))).containsExactly(Fate.NOT_APPLIED);
+    }
+
+    @Test
+    void putAll_whoseStreamThrows_stillWritesTheKeysThatLeftTheirBatch() {
+        cluster.network.refuse(sent -> sent.is(BatchReplicaRequest.class));
+        var entries = Stream.of("1", "two").map(key -> Map.entry("k" + Integer.parseInt(key), "v"));
+
+        assertThatThrownBy(() -> store.putAll(entries)).isInstanceOf(NumberFormatException.class);
+        assertThat(store.get("k1").siblings()).containsExactly("v");
+    }
+}
