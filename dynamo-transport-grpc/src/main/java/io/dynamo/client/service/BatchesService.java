@@ -2,14 +2,17 @@ package io.dynamo.client.service;
 
 import io.dynamo.api.RequestOptions;
 import io.dynamo.api.RequestOptions.Verb;
+import io.dynamo.api.WriteId;
+import io.dynamo.client.mapping.ApiMapper;
 import io.dynamo.client.mapping.BatchMapper;
 import io.dynamo.client.mapping.OptionMapper;
+import io.dynamo.client.proto.BatchRequest;
+import io.dynamo.client.proto.BatchResponse;
 import io.dynamo.client.proto.BatchesGrpc;
-import io.dynamo.client.proto.ReadBatchRequest;
-import io.dynamo.client.proto.ReadBatchResponse;
-import io.dynamo.client.proto.WriteBatchRequest;
-import io.dynamo.client.proto.WriteBatchResponse;
+import io.dynamo.client.proto.PutRequest;
+import io.dynamo.client.proto.WriteOptions;
 import io.dynamo.spi.ByteStore;
+import io.dynamo.spi.ByteStore.Attempt;
 import io.dynamo.spi.ByteStore.Put;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
@@ -23,14 +26,13 @@ final class BatchesService extends BatchesGrpc.BatchesImplBase {
     }
 
     @Override
-    public void read(ReadBatchRequest request, StreamObserver<ReadBatchResponse> answer) {
-        services.admit(request, request.getOptions().getTimeoutMillis(), answer, call -> {
+    public void read(BatchRequest request, StreamObserver<BatchResponse> answer) {
+        services.admit(request, request.getReadOptions().getTimeoutMillis(), answer, call -> {
             check(request.getKeysList());
             ByteStore store = services.store(request.getCluster(), request.getStore(), request.getMode());
             RequestOptions options =
-                    OptionMapper.options(Verb.GET_ALL, request.getOptions()).build();
-            var response =
-                    ReadBatchResponse.newBuilder().setRing(services.node().ringDigest());
+                    OptionMapper.options(Verb.GET_ALL, request.getReadOptions()).build();
+            var response = BatchResponse.newBuilder().setRing(services.node().ringDigest());
             return store.readBatch(request.getKeysList(), options, call.leftNanos(store.timeoutNanos(options, false)))
                     .thenApply(heads -> response.addAllHeads(
                                     heads.stream().map(BatchMapper::head).toList())
@@ -39,23 +41,29 @@ final class BatchesService extends BatchesGrpc.BatchesImplBase {
     }
 
     @Override
-    public void write(WriteBatchRequest request, StreamObserver<WriteBatchResponse> answer) {
-        services.admit(request, request.getOptions().getTimeoutMillis(), answer, call -> {
-            check(request.getPutsList().stream()
-                    .map(WriteBatchRequest.Put::getKey)
-                    .toList());
+    public void write(BatchRequest request, StreamObserver<BatchResponse> answer) {
+        services.admit(request, request.getWriteOptions().getTimeoutMillis(), answer, call -> {
+            check(request.getPutsList().stream().map(PutRequest::getKey).toList());
             ByteStore store = services.store(request.getCluster(), request.getStore(), request.getMode());
-            RequestOptions options = BatchMapper.options(request.getOptions());
+            RequestOptions options = options(request.getWriteOptions());
             List<Put> puts =
-                    request.getPutsList().stream().map(BatchMapper::put).toList();
-            var response =
-                    WriteBatchResponse.newBuilder().setRing(services.node().ringDigest());
+                    request.getPutsList().stream().map(BatchesService::put).toList();
+            var response = BatchResponse.newBuilder().setRing(services.node().ringDigest());
             // Once a write has begun, nothing may refuse the call: the client would take all keys as not applied.
             return store.writeBatch(puts, options, call.leftNanos(store.timeoutNanos(options, true)))
                     .thenApply(fates -> response.addAllFates(
                                     fates.stream().map(BatchMapper::fate).toList())
                             .build());
         });
+    }
+
+    private static Put put(PutRequest in) {
+        WriteId id = ApiMapper.writeId(in.getName().getId());
+        return new Put(in.getKey(), KeyValueService.toWrite(in, options(in.getOptions()), id, Attempt.FIRST));
+    }
+
+    private static RequestOptions options(WriteOptions in) {
+        return OptionMapper.fill(new RequestOptions.Builder(Verb.PUT_ALL), in).build();
     }
 
     private static void check(List<String> keys) {

@@ -2,8 +2,10 @@ package io.dynamo.client.service;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+import io.dynamo.api.Context;
 import io.dynamo.api.RequestOptions;
 import io.dynamo.api.RequestOptions.Verb;
+import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteResult;
 import io.dynamo.client.mapping.ApiMapper;
 import io.dynamo.client.mapping.ErrorMapper;
@@ -121,16 +123,15 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
         write(request, request.getOptions(), request.getName(), answer, (call, name) -> {
             ByteStore store = services.store(request.getCluster(), request.getStore(), request.getMode());
             RequestOptions options = OptionMapper.options(Verb.PUT, request.getOptions(), name);
-            Write put = new Write(
-                    request.getValue().toByteArray(),
-                    ApiMapper.context(request.getSeen()),
-                    options.expiry(),
-                    name.id(),
-                    attempt(request.getName(), name),
-                    request.getOptions().getSinceMillis(),
-                    null);
+            Write put = toWrite(request, options, name.id(), attempt(request.getName(), name));
             return store.write(request.getKey(), put, options, call.leftNanos(store.timeoutNanos(options, true)));
         });
+    }
+
+    static Write toWrite(PutRequest put, RequestOptions options, WriteId id, Attempt attempt) {
+        Context seen = ApiMapper.context(put.getSeen());
+        long sinceMillis = put.getOptions().getSinceMillis();
+        return new Write(put.getValue().toByteArray(), seen, options.expiry(), id, attempt, sinceMillis, null);
     }
 
     @Override

@@ -13,10 +13,9 @@ import io.dynamo.api.admin.ClusterAdmin.Membership;
 import io.dynamo.api.admin.ClusterAdmin.Phase;
 import io.dynamo.api.admin.StoreDrop;
 import io.dynamo.api.admin.StoreMode;
+import io.dynamo.client.proto.BatchRequest;
 import io.dynamo.client.proto.GetRequest;
 import io.dynamo.client.proto.PutRequest;
-import io.dynamo.client.proto.ReadBatchRequest;
-import io.dynamo.client.proto.WriteBatchRequest;
 import io.dynamo.client.proto.WriteOptions;
 import io.dynamo.internal.admin.MembershipMapper;
 import io.dynamo.spi.ClientService;
@@ -124,9 +123,7 @@ class AccessControlTest {
     @ParameterizedTest
     @CsvSource({"Read, reader", "Write, writer"})
     void batch_needsThePermissionOfItsSingleRequests(String method, String allowed) {
-        var request = method.equals("Read")
-                ? ReadBatchRequest.newBuilder().setStore("carts").build()
-                : WriteBatchRequest.newBuilder().setStore("carts").build();
+        var request = BatchRequest.newBuilder().setStore("carts").build();
 
         assertThat(Stream.of("reader", "writer", "ops"))
                 .filteredOn(name -> catchThrowable(() ->
