@@ -8,6 +8,7 @@ import io.dynamo.core.peer.Caller;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.versioning.WriteCommand;
+import io.dynamo.core.wire.Envelope;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaResponse;
@@ -18,16 +19,14 @@ import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
 import io.dynamo.internal.operation.Failures;
 import io.dynamo.internal.operation.Scatter;
 import io.dynamo.spi.ByteStore.Fate;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /** Splits batches by lane: those that this node coordinates, and those that it serves as a replica (ADR 0060). Thread-safe. */
 public final class BatchDispatcher {
@@ -72,76 +71,40 @@ public final class BatchDispatcher {
     }
 
     /** Serves the batch of another node, under the same conditions as its single requests. */
-    void serve(Caller caller, long placement, BatchReplicaRequest batch) {
-        List<Map.Entry<StoredKey, BatchReplicaRequest.Entry>> entries;
-        try {
-            entries = batch.entries().stream()
-                    .map(entry -> Map.entry(node.place(batch.store(), entry.key()), entry))
-                    .toList();
-        } catch (IllegalArgumentException malformed) {
-            return;
-        }
-        long arrivedNanos = node.runtime().nanoTime();
-        BooleanSupplier isCurrent = () -> !node.stores().dropping().contains(batch.store())
-                && placement == node.membership().placement()
-                && node.runtime().nanoTime() - arrivedNanos <= TimeUnit.MICROSECONDS.toNanos(caller.timeoutMicros());
-        var unused = byLane(
-                        entries,
-                        Map.Entry::getKey,
-                        (lane, part) -> serveOn(lane, caller, batch, part, isCurrent),
-                        failure -> false)
-                .thenAccept(confirmed -> caller.reply(new BatchReplicaResponse(confirmed)));
-    }
-
-    private CompletableFuture<List<Boolean>> serveOn(
-            NodeLane lane,
-            Caller caller,
-            BatchReplicaRequest batch,
-            List<Map.Entry<StoredKey, BatchReplicaRequest.Entry>> part,
-            BooleanSupplier isCurrent) {
-        List<CompletableFuture<Boolean>> answers = Stream.generate(CompletableFuture<Boolean>::new)
-                .limit(part.size())
-                .toList();
-        Runnable task = () -> {
-            for (int i = 0; i < part.size(); i++) {
-                if (isCurrent.getAsBoolean()) {
-                    serveEntry(
-                            lane,
-                            caller,
-                            batch,
-                            part.get(i).getKey(),
-                            part.get(i).getValue(),
-                            answers.get(i));
-                } else {
-                    answers.get(i).complete(false);
-                }
+    void serve(Caller caller, Envelope envelope, BatchReplicaRequest batch) {
+        List<CompletableFuture<Boolean>> answers = new ArrayList<>();
+        Map<Integer, List<Runnable>> tasksByLane = new TreeMap<>();
+        for (BatchReplicaRequest.Entry entry : batch.entries()) {
+            Message.Request single = batch.isWrite()
+                    ? new PutReplicaRequest(
+                            batch.store(), entry.key(), entry.set(), batch.sync(), entry.truncated(), List.of())
+                    : new GetReplicaRequest(batch.store(), entry.key());
+            RequestTarget to = RequestTarget.of(single, node.partitions());
+            if (to == null) {
+                return;
             }
-        };
-        if (!lane.lane().offer(task, node.settings().limits().laneQueueMax())) {
-            node.services().stats().dropped();
-            answers.forEach(answer -> answer.complete(false));
+            CompletableFuture<Message.Response> response = new CompletableFuture<>();
+            answers.add(response.thenApply(answer -> confirms(answer, entry)));
+            Caller ofEntry = new Caller(caller.peer(), caller.request(), caller.timeoutMicros(), response::complete);
+            tasksByLane
+                    .computeIfAbsent(laneOf(to.partition()), lane -> new ArrayList<>())
+                    .add(node.serving(ofEntry, envelope, to, single));
         }
-        return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
-                .thenApply(all ->
-                        answers.stream().map(answer -> answer.getNow(false)).toList());
+        tasksByLane.forEach(
+                (lane, tasks) -> node.offer(lanes.all().get(lane), caller, batch, () -> tasks.forEach(Runnable::run)));
+        var unused = CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
+                .thenRun(() -> caller.reply(new BatchReplicaResponse(
+                        answers.stream().map(answer -> answer.getNow(false)).toList())));
     }
 
-    private static void serveEntry(
-            NodeLane lane,
-            Caller caller,
-            BatchReplicaRequest batch,
-            StoredKey key,
-            BatchReplicaRequest.Entry entry,
-            CompletableFuture<Boolean> isConfirmed) {
-        Message.Request single = batch.isWrite()
-                ? new PutReplicaRequest(
-                        batch.store(), entry.key(), entry.set(), batch.sync(), entry.truncated(), List.of())
-                : new GetReplicaRequest(batch.store(), entry.key());
-        Consumer<Message.Response> answer = response -> isConfirmed.complete(
-                response instanceof GetReplicaResponse get
-                        ? entry.set().context().covers(get.set().context())
-                        : response instanceof PutReplicaResponse);
-        lane.handlers().serve(new Caller(caller.peer(), caller.request(), caller.timeoutMicros(), answer), key, single);
+    private static boolean confirms(Message.Response response, BatchReplicaRequest.Entry entry) {
+        return response instanceof GetReplicaResponse get
+                ? entry.set().context().covers(get.set().context())
+                : response instanceof PutReplicaResponse;
+    }
+
+    private int laneOf(int partition) {
+        return lanes.of(partition).requests().number();
     }
 
     private <T, R> CompletableFuture<List<R>> byLane(
@@ -151,7 +114,7 @@ public final class BatchDispatcher {
             Function<Throwable, R> failed) {
         return Scatter.gather(
                 items,
-                item -> lanes.of(keyOf.apply(item).partition()).requests().number(),
+                item -> laneOf(keyOf.apply(item).partition()),
                 (number, part) -> run.apply(lanes.all().get(number), part),
                 failed);
     }

@@ -368,16 +368,26 @@ public final class NodeCore {
             return;
         }
         if (request instanceof BatchReplicaRequest batch) {
-            batches().serve(caller, envelope.placement(), batch);
+            batches().serve(caller, envelope, batch);
             return;
         }
         RequestTarget to = RequestTarget.of(request, partitions());
         if (to == null) {
             return;
         }
-        long arrivedNanos = runtime().nanoTime();
         NodeLane lane = lanes.of(to.partition());
-        Runnable task = () -> {
+        Runnable task = serving(caller, envelope, to, request);
+        if (request instanceof GetReplicaRequest get && get.newerThan().isPresent()) {
+            countDropped(lane.waits().offer(task));
+        } else {
+            offer(lane, caller, request, task);
+        }
+    }
+
+    /** Returns the task that serves a request on its lane. */
+    Runnable serving(Caller caller, Envelope envelope, RequestTarget to, Message.Request request) {
+        long arrivedNanos = runtime().nanoTime();
+        return () -> {
             // Read first: a dropped store is opened again after the placement has changed.
             boolean isDropping =
                     to.key() != null && stores().dropping().contains(to.key().store());
@@ -389,12 +399,13 @@ public final class NodeCore {
             }
             // The sender has given up by now: skip the work, as it would only delay other requests.
             if (runtime().nanoTime() - arrivedNanos <= TimeUnit.MICROSECONDS.toNanos(caller.timeoutMicros())) {
-                lane.handlers().serve(caller, to.key(), request);
+                lanes.of(to.partition()).handlers().serve(caller, to.key(), request);
             }
         };
-        if (request instanceof GetReplicaRequest get && get.newerThan().isPresent()) {
-            countDropped(lane.waits().offer(task));
-        } else if (!lane.lane().offer(task, queueMax())) {
+    }
+
+    void offer(NodeLane lane, Caller caller, Message.Request request, Runnable task) {
+        if (!lane.lane().offer(task, queueMax())) {
             filter.onLaneFull(caller, request, queueMax());
         }
     }

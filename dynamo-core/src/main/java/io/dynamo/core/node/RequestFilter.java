@@ -43,7 +43,12 @@ final class RequestFilter {
     }
 
     void rejectPlacement(Caller caller) {
-        reject(caller, Rejection.Reason.OTHER_PLACEMENT);
+        if (caller.batch() == null) {
+            reject(caller, Rejection.Reason.OTHER_PLACEMENT);
+        } else {
+            // A batch gets one response, not a rejection and a heartbeat per entry.
+            caller.reject(Rejection.Reason.OTHER_PLACEMENT, "the placement has changed");
+        }
     }
 
     private void reject(Caller caller, Rejection.Reason reason) {
@@ -53,7 +58,8 @@ final class RequestFilter {
     /**
      * Refuses a request because its lane is full. A read is rejected, so that its sender asks another replica. A write
      * is dropped, and its sender sends it again. It must not be rejected, as that means "not applied": the network may
-     * have delivered it twice, and the other copy may be in the queue.
+     * have delivered it twice, and the other copy may be in the queue. A batch is rejected, which only
+     * leaves its keys unconfirmed.
      */
     void onLaneFull(Caller caller, Message.Request request, int queueMax) {
         boolean isWrite = request instanceof PutReplicaRequest || request instanceof CoordinatePutRequest;
