@@ -30,6 +30,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,10 +44,9 @@ import org.jspecify.annotations.Nullable;
  * <p>One thread at a time advances the call, and any thread may stop it. The source and the codec run outside the lock.
  * Operations report their end through a queue.
  *
- * @param <I> the input of an operation besides its key
- * @param <R> its result
+ * @param <R> the result of an operation
  */
-final class Bulk<I, R> {
+final class Bulk<R> {
     private static final int WINDOW_FIRST = 32;
     // Leaves half of the write window to the application's other writes.
     private static final int WINDOW_MAX = WriteWindow.WRITES_MIN / 2;
@@ -53,6 +54,8 @@ final class Bulk<I, R> {
     private static final double GROWTH = 1.0 / 8;
     // More than the two attempts of one key, so that a single unreachable key does not end the call.
     private static final int STALL_TIMEOUTS = 3;
+    // A batch is fast if it takes less than the timeout divided by this.
+    private static final int FAST_BATCH_DIVISOR = 4;
     private static final long COLLECT_NANOS = Duration.ofMillis(100).toNanos();
 
     final NodeRuntime runtime;
@@ -61,20 +64,19 @@ final class Bulk<I, R> {
     private final StoreHandle<?> store;
     private final Verb verb;
     private final Option[] options;
-    private final Iterator<? extends Map.Entry<String, ? extends I>> source;
-    private final Single<I, R> single;
+    private final Iterator<Task<R>> source;
     private final BiConsumer<String, R> succeeded;
 
     // The keys that are in flight or wait for another attempt. Reading the source pauses at a second entry for such a
     // key.
     private final Set<String> open = new LinkedHashSet<>();
-    private final Queue<Retry<I>> again = new ArrayDeque<>();
+    private final Queue<Retry<R>> again = new ArrayDeque<>();
     private final Map<String, DynamoException> failures = new LinkedHashMap<>();
     private final BatchWindow batched = new BatchWindow();
     private final DynamoException notSent = new UnavailableException("the call ended before this entry was written");
     private final Queue<Runnable> ended = new ConcurrentLinkedQueue<>();
     private volatile CompletableFuture<Void> wake = new CompletableFuture<>();
-    private @Nullable Attempt<I> held;
+    private @Nullable Attempt<R> held;
     // The latest failure, while the call makes no progress.
     private @Nullable DynamoException stall;
     private @Nullable Throwable fatal;
@@ -87,27 +89,31 @@ final class Bulk<I, R> {
     private long progressNanos;
     private long pauseNanos;
 
-    /** Begins the operation of one key. */
-    interface Single<I, R> {
-        CompletionStage<R> begin(String key, I input, Option[] options);
-
-        /** Adds the key to a batch instead; returns null if that is not possible. */
-        default @Nullable InBatch joinBatch(String key, I input) {
-            return null;
-        }
-    }
-
-    /** An entry in a batch; see {@link io.dynamo.internal.update.BatchWriter} for its future. */
-    record InBatch(CompletableFuture<Boolean> isStored, int valueBytes) {
-        static @Nullable InBatch of(@Nullable CompletableFuture<Boolean> isStored, int valueBytes) {
-            return isStored == null ? null : new InBatch(isStored, valueBytes);
+    /**
+     * The work for one key.
+     *
+     * @param single starts the operation of the key
+     * @param joinBatch offers the key to a {@link io.dynamo.internal.update.BatchWriter} instead
+     * @param valueBytes the size of the value in a batch
+     */
+    record Task<R>(
+            String key,
+            Function<Option[], CompletionStage<R>> single,
+            Supplier<@Nullable CompletableFuture<Boolean>> joinBatch,
+            int valueBytes) {
+        static <R> Task<R> unbatched(String key, Function<Option[], CompletionStage<R>> single) {
+            return new Task<>(key, single, () -> null, 0);
         }
     }
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Attempt<I>(String key, I input, Option[] options, boolean isLast) {}
+    private record Attempt<R>(Task<R> task, Option[] options, boolean isLast) {
+        String key() {
+            return task.key();
+        }
+    }
 
-    private record Retry<I>(Attempt<I> attempt, DynamoException failure) {}
+    private record Retry<R>(Attempt<R> attempt, DynamoException failure) {}
 
     /** Accounts for the entries that were attempted. {@code stopped} is the reason if the call ended early. */
     record Report(
@@ -116,13 +122,7 @@ final class Bulk<I, R> {
             Map<String, DynamoException> failures,
             @Nullable UnavailableException stopped) {}
 
-    Bulk(
-            StoreHandle<?> store,
-            Verb verb,
-            Option[] options,
-            Iterator<? extends Map.Entry<String, ? extends I>> source,
-            Single<I, R> single,
-            BiConsumer<String, R> succeeded) {
+    Bulk(StoreHandle<?> store, Verb verb, Option[] options, Iterator<Task<R>> source, BiConsumer<String, R> succeeded) {
         this.store = store;
         this.runtime = store.environment().runtime;
         this.verb = verb;
@@ -130,7 +130,6 @@ final class Bulk<I, R> {
         long timeoutNanos = store.bytes().timeoutNanos(RequestOptions.of(verb, options), verb == Verb.PUT_ALL);
         this.stallNanos = Math.min(timeoutNanos, Long.MAX_VALUE / STALL_TIMEOUTS) * STALL_TIMEOUTS;
         this.source = source;
-        this.single = single;
         this.succeeded = succeeded;
         this.progressNanos = runtime.nanoTime();
     }
@@ -231,14 +230,15 @@ final class Bulk<I, R> {
             long startNanos = runtime.nanoTime();
             if (needsEntry()) {
                 isExhausted = !source.hasNext();
-                held = isExhausted ? null : first(source.next());
+                held = isExhausted ? null : new Attempt<>(source.next(), options, false);
             }
-            Attempt<I> fresh = held;
-            Attempt<I> attempt = take(runtime.nanoTime() - startNanos);
+            Attempt<R> fresh = held;
+            Attempt<R> attempt = take(runtime.nanoTime() - startNanos);
             if (attempt == null) {
                 return;
             }
-            InBatch joined = attempt == fresh ? single.joinBatch(attempt.key(), attempt.input()) : null;
+            CompletableFuture<Boolean> joined =
+                    attempt == fresh ? attempt.task().joinBatch().get() : null;
             if (joined == null) {
                 begin(attempt);
             } else {
@@ -251,13 +251,13 @@ final class Bulk<I, R> {
         }
     }
 
-    private synchronized void awaitBatch(Attempt<I> attempt, InBatch joined) {
+    private synchronized void awaitBatch(Attempt<R> attempt, CompletableFuture<Boolean> joined) {
         long startNanos = runtime.nanoTime();
-        batched.enter(joined.valueBytes());
-        var unused = joined.isStored().whenComplete((isStored, failure) -> {
-            boolean isFast = runtime.nanoTime() - startNanos < stallNanos / STALL_TIMEOUTS / 4;
+        batched.enter(attempt.task().valueBytes());
+        var unused = joined.whenComplete((isStored, failure) -> {
+            boolean isFast = runtime.nanoTime() - startNanos < stallNanos / STALL_TIMEOUTS / FAST_BATCH_DIVISOR;
             ended.add(() -> {
-                batched.leave(joined.valueBytes(), failure == null && isStored && isFast);
+                batched.leave(attempt.task().valueBytes(), failure == null && isStored && isFast);
                 if (failure != null) {
                     fail(attempt, failure);
                 } else if (isStored) {
@@ -274,7 +274,7 @@ final class Bulk<I, R> {
         return held == null && again.isEmpty();
     }
 
-    private synchronized @Nullable Attempt<I> take(long sourceNanos) {
+    private synchronized @Nullable Attempt<R> take(long sourceNanos) {
         // A pause of the source says nothing about the cluster, so it counts as half a timeout at most.
         progressNanos += Math.max(0, sourceNanos - stallNanos / STALL_TIMEOUTS / 2);
         if (isStopped) {
@@ -283,7 +283,7 @@ final class Bulk<I, R> {
         if (!again.isEmpty()) {
             return again.remove().attempt();
         }
-        Attempt<I> attempt = held;
+        Attempt<R> attempt = held;
         if (attempt == null || !open.add(attempt.key())) {
             return null;
         }
@@ -292,8 +292,8 @@ final class Bulk<I, R> {
         return attempt;
     }
 
-    private void begin(Attempt<I> attempt) {
-        var unused = single.begin(attempt.key(), attempt.input(), attempt.options())
+    private void begin(Attempt<R> attempt) {
+        var unused = Failures.attempt(() -> attempt.task().single().apply(attempt.options()))
                 .whenComplete((result, failure) -> {
                     ended.add(
                             failure == null
@@ -303,12 +303,12 @@ final class Bulk<I, R> {
                 });
     }
 
-    private void succeed(Attempt<I> attempt, R result) {
+    private void succeed(Attempt<R> attempt, R result) {
         succeeded.accept(attempt.key(), result);
         countSuccess(attempt);
     }
 
-    private void countSuccess(Attempt<I> attempt) {
+    private void countSuccess(Attempt<R> attempt) {
         open.remove(attempt.key());
         failures.remove(attempt.key());
         hasProbed = false;
@@ -318,7 +318,7 @@ final class Bulk<I, R> {
         window = Math.min(WINDOW_MAX, window + GROWTH);
     }
 
-    private void fail(Attempt<I> attempt, Throwable thrown) {
+    private void fail(Attempt<R> attempt, Throwable thrown) {
         if (!(thrown instanceof DynamoException failure)) {
             // The call throws this, unless it is stopped first and reports its keys instead.
             giveUp(attempt.key(), new UnavailableException(thrown.toString(), Outcome.NOT_APPLIED, null, thrown));
@@ -369,21 +369,17 @@ final class Bulk<I, R> {
         fatal = fatal == null ? failure : fatal;
     }
 
-    private void retry(Attempt<I> attempt, DynamoException failure, Duration pause) {
+    private void retry(Attempt<R> attempt, DynamoException failure, Duration pause) {
         window = Math.max(1, window / 2);
         pauseNanos = pause.toNanos();
         again.add(new Retry<>(attempt, failure));
     }
 
-    private Attempt<I> first(Map.Entry<String, ? extends I> entry) {
-        return new Attempt<>(entry.getKey(), entry.getValue(), options, false);
-    }
-
-    private Attempt<I> last(Attempt<I> attempt, DynamoException failure) {
+    private Attempt<R> last(Attempt<R> attempt, DynamoException failure) {
         List<Option> given = new ArrayList<>(List.of(options));
         if (failure.outcome() == Outcome.UNKNOWN) {
             given.add(Option.retryOf(failure.writeId().orElseThrow()));
         }
-        return new Attempt<>(attempt.key(), attempt.input(), given.toArray(Option[]::new), true);
+        return new Attempt<>(attempt.task(), given.toArray(Option[]::new), true);
     }
 }

@@ -13,6 +13,7 @@ import io.dynamo.api.RequestOptions.Verb;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.document.Document;
 import io.dynamo.internal.bulk.Bulk.Report;
+import io.dynamo.internal.bulk.Bulk.Task;
 import io.dynamo.internal.operation.CallerTimeout;
 import io.dynamo.internal.operation.Failures;
 import io.dynamo.internal.operation.StoreHandle;
@@ -42,19 +43,14 @@ import java.util.stream.Stream;
  * @param summary builds the result of a call that has ended by itself
  * @param abandoned builds the failure of a call that was interrupted or cancelled
  */
-public record BulkCall<T>(
-        Bulk<?, ?> bulk, Function<Report, T> summary, Function<Report, UnavailableException> abandoned) {
+public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Report, UnavailableException> abandoned) {
 
     public static <V> BulkCall<BulkReadResult<V>> getAll(
             StoreHandle<V> store, AsyncStore<V> async, List<String> keys, Option... options) {
         Map<String, ReadResult<V>> found = new HashMap<>();
-        Bulk<String, ReadResult<V>> bulk = new Bulk<>(
-                store,
-                Verb.GET_ALL,
-                options,
-                keys.stream().distinct().map(key -> Map.entry(key, key)).iterator(),
-                (key, unused, given) -> async.get(key, given),
-                found::put);
+        Stream<Task<ReadResult<V>>> tasks =
+                keys.stream().distinct().map(key -> Task.unbatched(key, given -> async.get(key, given)));
+        Bulk<ReadResult<V>> bulk = new Bulk<>(store, Verb.GET_ALL, options, tasks.iterator(), found::put);
         return new BulkCall<>(bulk, report -> read(keys, found, report), BulkCall::reason);
     }
 
@@ -75,12 +71,16 @@ public record BulkCall<T>(
     public static <V> BulkCall<BulkWriteResult> putAll(
             StoreWriter<V> writer, Stream<? extends Map.Entry<String, ? extends V>> entries, Option... options) {
         Expiry expiry = RequestOptions.of(Verb.PUT_ALL, options).expiry();
-        return write(
-                writer.store,
-                options,
-                entries,
-                (String key, V value) -> new BulkWrites.Encoded<>(value, writer.store.encode(value)),
-                new BulkWrites.Puts<>(writer, new BatchWriter<>(writer, options), expiry));
+        BatchWriter<V> batches = new BatchWriter<>(writer, options);
+        return write(writer.store, options, entries, (String key, V value) -> {
+            // The stream may reuse the object, so it is encoded at once.
+            byte[] bytes = writer.store.encode(value);
+            return new Task<>(
+                    key,
+                    given -> writer.put(key, value, bytes, given).start(),
+                    () -> batches.put(key, bytes, expiry, head -> true),
+                    bytes.length);
+        });
     }
 
     /** Prepares a {@code putAll} that writes each entry as the update that {@code toChange} returns for it. */
@@ -89,36 +89,45 @@ public record BulkCall<T>(
             Stream<? extends Map.Entry<String, ? extends V>> entries,
             BiFunction<String, V, UnaryOperator<Optional<Document>>> toChange,
             Option... options) {
-        return write(
-                writer.store,
-                options,
-                entries,
-                toChange,
-                new BulkWrites.Updates(writer, new BatchWriter<>(writer, options)));
+        BatchWriter<Document> batches = new BatchWriter<>(writer, options);
+        return write(writer.store, options, entries, (String key, V value) -> {
+            UnaryOperator<Optional<Document>> change = toChange.apply(key, value);
+            Function<Option[], CompletionStage<Optional<Document>>> update =
+                    given -> writer.change(key, change, given).start();
+            try {
+                Document created = change.apply(Optional.empty()).orElseThrow();
+                // This stamp only measures the document. The real one needs the floor that the read returns.
+                Document.Stamped sample =
+                        created.stamp(writer.store.environment().newWriteId(), 0, null);
+                int bytes = writer.store.encode(sample.document()).length;
+                return new Task<>(key, update, () -> batches.create(key, created, bytes), bytes);
+            } catch (RuntimeException e) {
+                return Task.unbatched(key, update); // The single update reports it.
+            }
+        });
     }
 
-    private static <V, I, R> BulkCall<BulkWriteResult> write(
+    private static <V, R> BulkCall<BulkWriteResult> write(
             StoreHandle<?> store,
             Option[] options,
             Stream<? extends Map.Entry<String, ? extends V>> entries,
-            BiFunction<String, V, I> convert,
-            Bulk.Single<I, R> single) {
+            BiFunction<String, V, Task<R>> toTask) {
         // Stream.map would convert all entries of a flatMap at once.
         var given = entries.iterator();
-        Iterator<Map.Entry<String, I>> source = new Iterator<>() {
+        Iterator<Task<R>> source = new Iterator<>() {
             @Override
             public boolean hasNext() {
                 return given.hasNext();
             }
 
             @Override
-            public Map.Entry<String, I> next() {
+            public Task<R> next() {
                 var entry = Objects.requireNonNull(given.next(), "entries");
                 String key = Objects.requireNonNull(entry.getKey(), "key");
-                return Map.entry(key, convert.apply(key, Objects.requireNonNull(entry.getValue(), "value")));
+                return toTask.apply(key, Objects.requireNonNull(entry.getValue(), "value"));
             }
         };
-        Bulk<I, R> bulk = new Bulk<>(store, Verb.PUT_ALL, options, source, single, (key, written) -> {});
+        Bulk<R> bulk = new Bulk<>(store, Verb.PUT_ALL, options, source, (key, written) -> {});
         return new BulkCall<>(bulk, BulkCall::written, BulkCall::incomplete);
     }
 

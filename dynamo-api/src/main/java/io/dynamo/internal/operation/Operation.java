@@ -4,6 +4,7 @@ import io.dynamo.api.Context;
 import io.dynamo.api.DynamoException;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.OverloadedException;
+import io.dynamo.api.QuorumException;
 import io.dynamo.api.RequestOptions;
 import io.dynamo.api.RequestOptions.Verb;
 import io.dynamo.api.UnavailableException;
@@ -203,6 +204,13 @@ public class Operation<R> {
 
     public final long leftNanos() {
         return timeoutNanos - (environment.runtime.nanoTime() - startNanos);
+    }
+
+    /** Returns whether the same request may succeed later. */
+    protected final boolean isTransient(Throwable failure) {
+        return failure instanceof QuorumException
+                || failure instanceof OverloadedException
+                || (failure instanceof UnavailableException && !environment.isClosed());
     }
 
     protected final OverloadedException overloaded(String reason) {

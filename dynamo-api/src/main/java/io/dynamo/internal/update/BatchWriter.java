@@ -7,6 +7,7 @@ import io.dynamo.api.RequestOptions;
 import io.dynamo.api.RequestOptions.Verb;
 import io.dynamo.api.Trace;
 import io.dynamo.api.UnavailableException;
+import io.dynamo.api.WriteId;
 import io.dynamo.api.document.Document;
 import io.dynamo.internal.operation.Failures;
 import io.dynamo.internal.operation.Operation;
@@ -20,15 +21,13 @@ import io.dynamo.spi.ByteStore.Head;
 import io.dynamo.spi.ByteStore.Put;
 import io.dynamo.spi.ByteStore.Siblings;
 import io.dynamo.spi.ByteStore.Write;
+import io.dynamo.spi.NodeRuntime;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -49,14 +48,19 @@ public final class BatchWriter<V> {
     private static final int ENTRY_BYTES = 96;
     private static final int RETRIES_AT_ONCE = 32;
     private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+    // The read and the write get the timeout divided by these, which leaves time for retries.
+    private static final int READ_DIVISOR = 3;
+    private static final int WRITE_DIVISOR = 2;
+    // No retry starts with less than the timeout divided by this.
+    private static final int LAST_RETRY_DIVISOR = 8;
 
     private final StoreWriter<V> writer;
     private final StoreHandle<V> store;
     private final RequestOptions options;
 
     private @Nullable Batch filling;
-    // The batches that the filling one waits for.
-    private final Set<Batch> running = new LinkedHashSet<>();
+    // The next batch collects entries until this completes, or until it is full.
+    private CompletableFuture<Void> previous = CompletableFuture.completedFuture(null);
 
     public BatchWriter(StoreWriter<V> writer, Option... options) {
         this.writer = writer;
@@ -64,23 +68,18 @@ public final class BatchWriter<V> {
         this.options = RequestOptions.of(Verb.PUT_ALL, options);
     }
 
+    /** Keeps the next batch open until a future completes. Its keys are blocked meanwhile, so that must be soon. */
+    public synchronized void collectUntil(CompletableFuture<Void> offered) {
+        previous = offered;
+    }
+
     /** Replaces what the read of a key finds, if a condition accepts that read. */
     public @Nullable CompletableFuture<Boolean> put(
             String key, byte[] value, @Nullable Expiry expiry, Predicate<Head> condition) {
-        return offer(
-                key,
-                value.length,
-                false,
-                head -> condition.test(head)
-                        ? new Write(
-                                value,
-                                head.context(),
-                                expiry,
-                                store.environment().newWriteId(),
-                                Attempt.FIRST,
-                                0,
-                                null)
-                        : null);
+        return offer(key, value.length, false, head -> {
+            WriteId id = store.environment().newWriteId();
+            return condition.test(head) ? new Write(value, head.context(), expiry, id, Attempt.FIRST, 0, null) : null;
+        });
     }
 
     /** Stores the result of an update that has found no value, if the key has no record. */
@@ -115,41 +114,31 @@ public final class BatchWriter<V> {
         Entry entry = new Entry(key, turn, isUpdate, prepare);
         batch.entries.add(entry);
         batch.size += ENTRY_BYTES + key.length() + valueBytes;
-        filling = batch.size < BYTES_MAX && batch.entries.size() < ByteStore.BATCH_KEYS_MAX ? batch : null;
-        if (filling == null || running.isEmpty()) {
-            schedule(batch);
+        if (filling == null) {
+            open(batch);
+        }
+        if (batch.size >= BYTES_MAX || batch.entries.size() == ByteStore.BATCH_KEYS_MAX) {
+            seal(batch);
+            batch.full.complete(null);
         }
         return entry.result;
     }
 
-    /** The batch accepts more entries for a moment, unless it is full. */
-    private void schedule(Batch batch) {
-        if (running.add(batch)) {
-            Executor callbacks = store.environment().runtime.callbacks();
-            // A failure is not reported: the single operations that follow meet its cause again.
-            var unused = store.environment()
-                    .runtime
-                    .delay(LINGER_NANOS)
-                    .thenRunAsync(() -> seal(batch), callbacks)
-                    .thenComposeAsync(closed -> batch.start(batch::read, callbacks), callbacks)
-                    .whenCompleteAsync((done, failure) -> finish(batch), callbacks);
-        }
+    private void open(Batch batch) {
+        NodeRuntime runtime = store.environment().runtime;
+        // A failure before the write is not reported: the single operations that follow meet its cause again.
+        var unused = CompletableFuture.anyOf(previous, batch.full)
+                .thenCompose(due -> runtime.delay(LINGER_NANOS))
+                .thenRunAsync(() -> seal(batch), runtime.callbacks())
+                .thenComposeAsync(closed -> batch.start(batch::read, runtime.callbacks()), runtime.callbacks())
+                .whenCompleteAsync((done, failure) -> batch.release(entry -> true), runtime.callbacks());
+        filling = batch;
+        previous = batch.answered;
     }
 
     private synchronized void seal(Batch batch) {
         if (filling == batch) {
             filling = null;
-        }
-    }
-
-    private void finish(Batch batch) {
-        batch.entries.forEach(this::report);
-        startNextAfter(batch);
-    }
-
-    private synchronized void startNextAfter(Batch batch) {
-        if (running.remove(batch) && running.isEmpty() && filling != null) {
-            schedule(filling);
         }
     }
 
@@ -163,11 +152,9 @@ public final class BatchWriter<V> {
         if (entry.isUpdate) {
             writer.failedUpdates.add(write.id(), store.name(), entry.key, write, write.value());
         }
-        entry.result.completeExceptionally(new UnavailableException(
-                "put " + store.name() + "/" + entry.key + ": its batch was not acknowledged",
-                Outcome.UNKNOWN,
-                write.id(),
-                null));
+        String message = "put " + store.name() + "/" + entry.key + ": its batch was not acknowledged";
+        entry.result.completeExceptionally(
+                new UnavailableException(message, Outcome.UNKNOWN, write.id(), entry.retryFailure));
     }
 
     private static final class Entry {
@@ -181,6 +168,9 @@ public final class BatchWriter<V> {
         @Nullable
         Write write;
 
+        @Nullable
+        Throwable retryFailure;
+
         Entry(String key, UpdateQueue.Turn turn, boolean isUpdate, Function<Head, @Nullable Write> prepare) {
             this.key = key;
             this.turn = turn;
@@ -189,9 +179,10 @@ public final class BatchWriter<V> {
         }
     }
 
-    /** Its read and its write get only a part of the timeout, which leaves time for single retries. */
     private final class Batch extends Operation<Boolean> {
         final List<Entry> entries = new ArrayList<>();
+        final CompletableFuture<Void> full = new CompletableFuture<>();
+        final CompletableFuture<Void> answered = new CompletableFuture<>();
         int size;
 
         Batch(String firstKey) {
@@ -206,7 +197,7 @@ public final class BatchWriter<V> {
 
         Step<Boolean> read() {
             List<String> keys = entries.stream().map(entry -> entry.key).toList();
-            return Step.await(bytes.readBatch(keys, options, timeForRequest(3)), this::write);
+            return Step.await(bytes.readBatch(keys, options, timeForRequest(READ_DIVISOR)), this::write);
         }
 
         private Step<Boolean> write(List<Optional<Head>> heads) {
@@ -220,7 +211,7 @@ public final class BatchWriter<V> {
                     sent.add(entry);
                 }
             }
-            long nanos = timeForRequest(2);
+            long nanos = timeForRequest(WRITE_DIVISOR);
             sent.forEach(entry -> entry.fate = Fate.UNKNOWN);
             CompletableFuture<List<Fate>> written = Failures.attempt(() -> bytes.writeBatch(puts, options, nanos))
                     .exceptionally(failure -> Collections.nCopies(puts.size(), Failures.fateAfter(failure)));
@@ -237,10 +228,8 @@ public final class BatchWriter<V> {
          * their turns: a queued update that missed one would add its sums again.
          */
         private Step<Boolean> resend() {
-            entries.stream().filter(entry -> entry.fate != Fate.UNKNOWN).forEach(BatchWriter.this::report);
-            entries.removeIf(entry -> entry.result.isDone());
-            startNextAfter(this);
-            if (entries.isEmpty() || leftNanos() < timeoutNanos / 8 || environment.isClosed()) {
+            release(entry -> entry.fate != Fate.UNKNOWN || !mayRetry(entry));
+            if (entries.isEmpty() || leftNanos() < timeoutNanos / LAST_RETRY_DIVISOR || environment.isClosed()) {
                 return new Step.Done<>(entries.isEmpty());
             }
             var retries =
@@ -249,17 +238,31 @@ public final class BatchWriter<V> {
             return Step.await(CompletableFuture.allOf(retries), ended -> resend());
         }
 
+        /** Reports the entries that have ended. The next batch does not wait for the retries of the others. */
+        void release(Predicate<Entry> hasEnded) {
+            entries.stream().filter(hasEnded).forEach(BatchWriter.this::report);
+            entries.removeIf(entry -> entry.result.isDone());
+            answered.complete(null);
+        }
+
+        private boolean mayRetry(Entry entry) {
+            return entry.retryFailure == null || isTransient(entry.retryFailure);
+        }
+
         private CompletableFuture<Void> retry(Entry entry) {
             Write again = Objects.requireNonNull(entry.write).again();
             return Failures.attempt(() -> bytes.write(entry.key, again, options, Math.max(1, leftNanos())))
                     .thenRun(() -> entry.fate = Fate.STORED)
-                    .exceptionallyCompose(failure -> environment.runtime.delay(
-                            Math.max(0, Math.min(leftNanos(), OperationLimit.RETRY_AFTER.toNanos()))));
+                    .exceptionallyCompose(failure -> {
+                        entry.retryFailure = Failures.unwrap(failure);
+                        long pauseNanos = mayRetry(entry) ? OperationLimit.RETRY_AFTER.toNanos() : 0;
+                        return environment.runtime.delay(Math.max(0, Math.min(leftNanos(), pauseNanos)));
+                    });
         }
 
         private long timeForRequest(int divisor) {
-            if (leftNanos() < timeoutNanos / 2) {
-                throw overloaded("its batch has used up half of the timeout");
+            if (leftNanos() < timeoutNanos / WRITE_DIVISOR) {
+                throw overloaded("its batch has too little time left for its write");
             }
             return timeoutNanos / divisor;
         }

@@ -3,10 +3,8 @@ package io.dynamo.internal.update;
 import io.dynamo.api.DynamoException;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.OverloadedException;
-import io.dynamo.api.QuorumException;
 import io.dynamo.api.RequestOptions;
 import io.dynamo.api.RequestOptions.Verb;
-import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteIdException;
 import io.dynamo.internal.operation.OperationLimit;
@@ -161,10 +159,7 @@ abstract class Update<V> extends QueuedOperation<Optional<V>> {
     }
 
     private boolean isRetryable(DynamoException failure) {
-        return failure instanceof QuorumException
-                || (failure instanceof WriteIdException && unconfirmed == null)
-                || failure instanceof OverloadedException
-                || (failure instanceof UnavailableException && !environment.isClosed());
+        return isTransient(failure) || (failure instanceof WriteIdException && unconfirmed == null);
     }
 
     @Override

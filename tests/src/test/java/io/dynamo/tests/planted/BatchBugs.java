@@ -25,6 +25,8 @@ final class BatchBugs {
                     .in("BatchDispatcher", "response instanceof PutReplicaResponse", "true"),
             named("a batch counts an owner that has lost its data", "batch_doesNotCountAnOwnerThatHasLostItsDataSince")
                     .in("BatchRequest", "call.isLost()", "false"),
+            named("a late batch ignores its retry", "batch_thatIsServedAfterItsRetry_isNeverReportedAsNotApplied")
+                    .in("BatchWrite", "coordinator.replica().remembered(key, command.id()) != null", "false"),
             named("a batch records no missed writes", "batch_thatAnOwnerMisses_isDeliveredLater")
                     .in("BatchWrite", "!missing.isEmpty()", "false"),
             named("a batch skips the checks of a write", "batch_withAChangeFromBelowTheFloor_isNotApplied")

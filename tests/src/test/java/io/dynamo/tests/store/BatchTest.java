@@ -20,7 +20,10 @@ import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaResponse;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
+import io.dynamo.internal.operation.StoreHandle;
 import io.dynamo.internal.store.Stores;
+import io.dynamo.internal.update.BatchWriter;
+import io.dynamo.internal.update.StoreWriter;
 import io.dynamo.json.Records;
 import io.dynamo.json.Sum;
 import io.dynamo.spi.ByteStore;
@@ -32,6 +35,8 @@ import io.dynamo.spi.ByteStore.Write;
 import io.dynamo.tests.scripted.TestCluster;
 import io.dynamo.tests.scripted.TestEngine;
 import io.dynamo.tests.scripted.TestNetwork.Sent;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -166,9 +171,56 @@ class BatchTest {
         store.put("k0", "batch", Option.retryOf(late.id()));
         store.put("k0", "newer");
 
-        await(send(late));
-
+        assertThat(await(send(late))).containsExactly(Fate.UNKNOWN);
         assertThat(store.get("k0").siblings()).containsExactly("newer");
+    }
+
+    @Test
+    void batch_thatIsServedAfterItsRetry_isNeverReportedAsNotApplied() {
+        Write late = prepare(1);
+        await(bytes().write("k0", late.again(), RequestOptions.NONE, LIMIT.toNanos()));
+        cluster.core("a").floor().raise(2);
+
+        assertThat(await(send(late))).containsExactly(Fate.UNKNOWN);
+    }
+
+    @Test
+    void batch_thatIsKeptOpen_collectsEntriesThatArriveSlowly() {
+        var batches = new BatchWriter<>(Stores.writer(store).orElseThrow());
+        CompletableFuture<Void> offered = new CompletableFuture<>();
+        batches.collectUntil(offered);
+        var first = batches.put("{g}1", new byte[1], null, head -> true);
+        cluster.time.run(Duration.ofMillis(50));
+        var second = batches.put("{g}2", new byte[1], null, head -> true);
+        offered.complete(null);
+
+        assertThat(await(first.thenCombine(second, Boolean::logicalAnd))).isTrue();
+        assertThat(cluster.network.sent(BatchReplicaRequest.class))
+                .allMatch(
+                        sent -> ((BatchReplicaRequest) sent.message()).entries().size() == 2);
+    }
+
+    @Test
+    void unconfirmedEntry_whoseRetryIsDenied_isNotResent_andReportsTheCause() {
+        List<SecurityException> denials = new ArrayList<>();
+        InvocationHandler deniesRetries = (proxy, method, arguments) -> {
+            if (method.getName().equals("write")) {
+                denials.add(new SecurityException("denied"));
+                throw denials.get(0);
+            }
+            return method.invoke(bytes(), arguments);
+        };
+        var denying = (ByteStore)
+                Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {ByteStore.class}, deniesRetries);
+        StoreWriter<String> writer = Stores.writer(store).orElseThrow();
+        StoreHandle<String> real = writer.store;
+        var handle = new StoreHandle<>(real.environment(), denying, real.name(), real.codec(), real.reconciler(), null);
+        cluster.network.lose(BatchTest::isBatchWrite);
+
+        var stored = new BatchWriter<>(writer.of(handle)).put("k0", new byte[1], null, head -> true);
+
+        assertThatThrownBy(() -> await(stored)).hasRootCauseInstanceOf(SecurityException.class);
+        assertThat(denials).hasSize(1);
     }
 
     @Test
