@@ -13,9 +13,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Looks up the sessions of one user in a cluster whose quorums span regions. */
+@Tag("deep")
 class SessionLookupSimTest {
     private static final Duration ROUND_TRIP = Duration.ofMillis(80);
     private static final int SESSIONS = 20;

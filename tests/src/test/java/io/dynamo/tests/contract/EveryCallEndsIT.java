@@ -41,6 +41,7 @@ import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -48,6 +49,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Every public method of the stores ends in its documented time when it cannot succeed. The methods are found by
  * reflection, and run concurrently. {@code DeadlineTest} and {@code BulkTest} check the exact limits in virtual time.
  */
+@Tag("deep")
 class EveryCallEndsIT {
     private static final Duration TIMEOUT = Duration.ofMillis(300);
     // The documented second of grace, and an allowance for a busy machine.

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Shows that every planted bug is noticed, by its scripted test or by the simulator (ADR 0018). */
-@Tag("deep")
+@Tag("nightly")
 class PlantedBugTest {
 
     // If every second seed finds a bug, the chance that all of these miss it is 1 in 4,096.
