@@ -148,14 +148,15 @@ class ApiTest {
         api.post("/api/cluster/config", "{\"w\": 3}");
         api.post(
                 "/api/network",
-                "{\"from\": \"" + list.get(0) + "\", \"to\": \"" + slow + "\", \"oneWay\": true, \"delayMillis\": 80}");
+                "{\"from\": \"" + list.get(0) + "\", \"to\": \"" + slow
+                        + "\", \"oneWay\": true, \"delayMillis\": 180}");
 
         Answer put = api.put("/api/data/parcel", "1");
 
         untilComplete(
                 put,
                 messages -> assertThat(took(message(messages, "write", "to", slow)))
-                        .isGreaterThan(70_000)
+                        .isGreaterThan(110_000)
                         .isGreaterThan(took(message(messages, "ack", "from", slow))));
     }
 
