@@ -201,7 +201,13 @@ final class ExchangeScheduler {
             startNextLater();
         });
         running.add(exchange[0]);
-        exchange[0].start(what.mode());
+        if (allOwners(what.partition()).stream()
+                .anyMatch(owner -> owner.id().equals(what.peer().id()))) {
+            exchange[0].start(what.mode());
+        } else {
+            // The request was queued before a membership change. A former member would hold the slot until a timeout.
+            exchange[0].giveUp();
+        }
     }
 
     private void emit(Request what, Exchange exchange, ExchangeResult result) {
