@@ -342,7 +342,7 @@ public final class Coordinator {
 
     /**
      * Reads a majority before minting, so that a write that was minted elsewhere is not minted twice. If no majority
-     * answers within half the timeout, the write is minted anyway: the node stays writeable, and readers show two
+     * answers within two failover delays, the write is minted anyway: the node stays writeable, and readers show two
      * versions with the same write id once.
      */
     private void readThenMint(
@@ -353,8 +353,7 @@ public final class Coordinator {
             CompletableFuture<CoordinatedWrite> result) {
         CompletableFuture<CoordinatedRead> read = new CompletableFuture<>();
         long startNanos = services.runtime().nanoTime();
-        ReadRequest.beforeMint(
-                this, store, key, command.id(), plan.timeoutNanos() / ReadRequest.BEFORE_MINT_DIVISOR, read);
+        ReadRequest.beforeMint(this, store, key, command.id(), plan.timeoutNanos(), read);
         var unused = read.whenComplete((found, failure) -> {
             if (isClosed) {
                 result.completeExceptionally(new UnavailableException(

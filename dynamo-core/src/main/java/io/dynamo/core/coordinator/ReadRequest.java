@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 final class ReadRequest extends QuorumRequest {
 
     private static final int FALLBACKS_ASKED = 2;
-    /** The read before a retried write takes at most the timeout of the write divided by this. */
-    static final int BEFORE_MINT_DIVISOR = 2;
+    /** The read before a retried write takes at most the retry base of the write divided by this. */
+    private static final int BEFORE_MINT_DIVISOR = 2;
 
     /** A read that misses writes of its session asks the replicas again this many times within the retry base. */
     private static final int SESSION_RETRIES = 8;
@@ -43,6 +43,8 @@ final class ReadRequest extends QuorumRequest {
     private final SessionGuarantee session;
     // The quorum was reached: if the read still fails, writes of the session were missing.
     private boolean hadQuorum;
+    // How long a read before minting waits for healthy replicas beyond its majority.
+    private long maxWaitNanos;
     private VersionSet merged = VersionSet.EMPTY;
     // The answer to each call, by its index in calls; null while it is pending.
     private VersionSet[] answers = new VersionSet[4];
@@ -74,12 +76,17 @@ final class ReadRequest extends QuorumRequest {
             StorePolicy store,
             StoredKey key,
             WriteId id,
-            long timeoutNanos,
+            long writeTimeoutNanos,
             CompletableFuture<CoordinatedRead> result) {
         int n = coordinator.routing().quorum(store.name()).n();
         int majority = n / 2 + 1;
+        long baseNanos = coordinator.retryBaseNanos(writeTimeoutNanos);
+        long timeoutNanos = baseNanos / BEFORE_MINT_DIVISOR;
         ReadRequest beforeMint = new ReadRequest(
                 coordinator, store, key, new ReadPlan(majority, 0, false, timeoutNanos, false), result, id);
+        long failoverNanos = baseNanos / RESENDS;
+        // The wait must end before a forwarding node fails over again. A short timeout has already shrunk by then.
+        beforeMint.maxWaitNanos = baseNanos < writeTimeoutNanos ? failoverNanos * 3 / 4 : failoverNanos;
         beforeMint.start(n + FALLBACKS_ASKED);
     }
 
@@ -180,14 +187,7 @@ final class ReadRequest extends QuorumRequest {
 
     @Override
     long maxWaitNanos() {
-        if (repeated == null) {
-            return 0;
-        }
-        long writeNanos = BEFORE_MINT_DIVISOR * (deadlineNanos - startNanos);
-        long baseNanos = coordinator.retryBaseNanos(writeNanos);
-        long failoverNanos = baseNanos / RESENDS;
-        // The wait must end before a forwarding node fails over again. A short timeout has already shrunk by then.
-        return baseNanos < writeNanos ? failoverNanos * 3 / 4 : failoverNanos;
+        return maxWaitNanos;
     }
 
     @Override

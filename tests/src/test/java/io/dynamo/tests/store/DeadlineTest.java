@@ -8,6 +8,7 @@ import io.dynamo.api.DynamoException;
 import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.QuorumException;
+import io.dynamo.api.WriteId;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
@@ -134,6 +135,20 @@ class DeadlineTest {
             assertThat(cluster.network.sent(GetReplicaRequest.class))
                     .filteredOn(sent -> sent.to().equals("b"))
                     .hasSizeBetween(6, 12);
+        }
+    }
+
+    @Test
+    void longTimeout_doesNotDelayARetryWithoutAMajority() {
+        try (TestCluster cluster = TestCluster.of(3, "request.timeout", "10s")) {
+            long nowMillis = cluster.text("a").put("first", "one").id().epochMillis();
+            Option retry = Option.retryOf(new WriteId(nowMillis, 1));
+            cluster.network.lose(message -> message.is(GetReplicaRequest.class));
+            long before = cluster.time.nowNanos();
+
+            cluster.text("a").put("k", "one", Context.none(), retry);
+
+            assertThat(Duration.ofNanos(cluster.time.nowNanos() - before)).isLessThan(TestCluster.SECOND);
         }
     }
 }
