@@ -27,7 +27,11 @@ final class Disks implements AutoCloseable {
      */
     void cutPower() {
         mounted.forEach(disk -> shell.run("xfs_io -x -c shutdown '%s'".formatted(disk)));
-        mounted.forEach(disk -> shell.run("umount '%1$s'; mount -o loop '%1$s.img' '%1$s'".formatted(disk)));
+        // Mounts a copy of the image. If another test has created a mount namespace meanwhile, the stopped file system
+        // stays alive there, and mounting the same image would return it.
+        mounted.forEach(disk -> shell.run(
+                "umount '%1$s'; cp '%1$s.img' '%1$s.copy'; mv '%1$s.copy' '%1$s.img'; mount -o loop '%1$s.img' '%1$s'"
+                        .formatted(disk)));
     }
 
     @Override
