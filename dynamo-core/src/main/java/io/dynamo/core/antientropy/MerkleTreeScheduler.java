@@ -4,26 +4,30 @@ import io.dynamo.core.admission.BackgroundRateLimiter;
 import io.dynamo.core.merkle.MerkleTree;
 import io.dynamo.core.runtime.Lane;
 import io.dynamo.spi.StorageException;
+import java.util.LinkedHashSet;
 import java.util.Map;
-import java.util.TreeSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Builds the Merkle trees of a lane's partitions: small ones at once, others in slices between the lane's other tasks.
+ * A membership change asks for all trees at once, so they are built one after the other, in the order of the requests.
  */
 final class MerkleTreeScheduler {
 
     private static final Logger LOG = LoggerFactory.getLogger(MerkleTreeScheduler.class);
     private static final int SLICE = 512;
+    /** The size of the slices that run at once, outside the rate limit. */
+    private static final int FIRST_SLICE = 64;
     /** The approximate size of an entry on disk. */
     private static final int ENTRY_BYTES = 64;
 
     private final Lane lane;
     private final PartitionTrees trees;
     private final BackgroundRateLimiter limiter;
-    private final TreeSet<Integer> building = new TreeSet<>();
+    private final Set<Integer> building = new LinkedHashSet<>();
     private boolean isClosed;
 
     MerkleTreeScheduler(Lane lane, PartitionTrees trees, BackgroundRateLimiter limiter) {
@@ -37,7 +41,11 @@ final class MerkleTreeScheduler {
     Map<String, MerkleTree> ready(int partition) {
         if (trees.isToBeBuilt(partition) && building.add(partition)) {
             // The first slice counts, the second one fills: that is enough for a small tree.
-            slice(partition, 2);
+            slice(partition, FIRST_SLICE);
+            slice(partition, FIRST_SLICE);
+            if (building.equals(Set.of(partition))) {
+                resume();
+            }
         }
         return trees.ready(partition);
     }
@@ -46,28 +54,25 @@ final class MerkleTreeScheduler {
         isClosed = true;
     }
 
-    private void slice(int partition, int count) {
+    private void slice(int partition, int entries) {
         try {
-            for (int i = 0; i < count; i++) {
-                if (isClosed || trees.build(partition, SLICE)) {
-                    building.remove(partition);
-                    return;
-                }
+            if (building.contains(partition) && (isClosed || trees.build(partition, entries))) {
+                building.remove(partition);
             }
-            later(partition);
         } catch (StorageException e) {
             LOG.warn("could not build the Merkle tree of partition {}, will try again: {}", partition, e.getMessage());
             building.remove(partition);
         }
     }
 
-    private void later(int partition) {
+    private void resume() {
         boolean isAllowed = limiter.take(SLICE * ENTRY_BYTES);
         lane.schedule(isAllowed ? 0 : limiter.turnNanos(SLICE * ENTRY_BYTES), () -> {
-            if (isAllowed || isClosed) {
-                slice(partition, 1);
-            } else {
-                later(partition);
+            if (isAllowed) {
+                slice(building.iterator().next(), SLICE);
+            }
+            if (!building.isEmpty() && !isClosed) {
+                resume();
             }
         });
     }
