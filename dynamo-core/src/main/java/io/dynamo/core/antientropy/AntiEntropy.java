@@ -142,9 +142,9 @@ public final class AntiEntropy implements PartitionListener {
         treeScheduler.close();
     }
 
-    /** Returns whether this node is about to copy a partition in ranges: no peer should send it record by record. */
+    /** Returns whether this node copies a partition in ranges, or is about to: no peer should send it record by record. */
     boolean awaitsRanges(int partition) {
-        return recovery.source(partition) != null;
+        return recovery.source(partition) != null || scheduler.isCopying(partition);
     }
 
     /** Returns the stored key for a key that another owner sent. */

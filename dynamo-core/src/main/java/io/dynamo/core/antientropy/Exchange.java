@@ -101,6 +101,10 @@ final class Exchange {
         return partition == other && startNanos - beforeNanos <= 0;
     }
 
+    boolean isCopying(int other) {
+        return partition == other && copy != null;
+    }
+
     /** Sends the roots. */
     void start(Mode mode) {
         Map<String, MerkleTree> own = antiEntropy.treeScheduler.ready(partition);

@@ -144,6 +144,10 @@ final class ExchangeScheduler {
         return running.stream().anyMatch(exchange -> exchange.mayUse(partition, beforeNanos));
     }
 
+    boolean isCopying(int partition) {
+        return running.stream().anyMatch(exchange -> exchange.isCopying(partition));
+    }
+
     void close() {
         isClosed = true;
         requested.clear();

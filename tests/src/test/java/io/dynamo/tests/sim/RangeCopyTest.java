@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dynamo.api.Context;
 import io.dynamo.api.Option;
 import io.dynamo.api.admin.StoreQuorum;
+import io.dynamo.core.antientropy.ExchangeResult;
 import io.dynamo.core.codec.MessageFrame;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.wire.MerkleProtocol.CompareRecordRequest;
@@ -139,6 +140,27 @@ class RangeCopyTest extends GrowingCluster {
 
         assertThat(singleRecords).isZero();
         assertThat(inRanges()).isEqualTo(recordsOn("a")).isEqualTo(MANY);
+    }
+
+    @Test
+    void comparison_inTheSecondHalfOfACopy_sendsNoSingleRecords() {
+        open(3, 3);
+        for (int key = 0; key < 600; key++) {
+            cluster.await(notes("a").put("{group}" + key, "x", Context.none(), Option.w(3)), LIMIT);
+        }
+        int partition = StoredKey.of("notes", "{group}".getBytes(StandardCharsets.UTF_8), SimulatedSettings.PARTITIONS)
+                .partition();
+        watch(message -> message instanceof RangeResponse && inRanges() > 300);
+        cluster.wipe("a");
+        cluster.restart("a");
+        cluster.runUntil(() -> inRanges() > 300, LIMIT);
+
+        List<ExchangeResult.State> states = new ArrayList<>();
+        cluster.core("b").compareNow(partition, result -> states.add(result.state()));
+        cluster.runUntil(() -> states.size() == 2, LIMIT);
+
+        assertThat(singleRecords).isZero();
+        assertThat(states).containsExactlyInAnyOrder(ExchangeResult.State.BUSY, ExchangeResult.State.EQUAL);
     }
 
     @Test
