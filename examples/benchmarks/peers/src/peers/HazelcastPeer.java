@@ -32,6 +32,7 @@ final class HazelcastPeer implements Peer {
                 .setProperty("hazelcast.socket.bind.any", "false")
                 .addMapConfig(new MapConfig("values").setBackupCount(2))
                 .addMapConfig(new MapConfig("numbers").setBackupCount(2))
+                .addMapConfig(new MapConfig("counters").setBackupCount(2))
                 .addMapConfig(new MapConfig("records").setBackupCount(2).setInMemoryFormat(InMemoryFormat.OBJECT));
         NetworkConfig network = config.getNetworkConfig().setPort(layout.port(index));
         network.getInterfaces().setEnabled(true).addInterface(Layout.HOST);
@@ -105,11 +106,26 @@ final class HazelcastPeer implements Peer {
                 });
     }
 
-    /** One member acknowledges an addition to a PN counter. The others learn of it in the background. */
+    /** Uses an entry processor, which waits for the backups. A PN counter would acknowledge a single copy. */
     private Table counters() {
-        return new Table(
-                key -> hazelcast.getPNCounter(key).get() > 0,
-                (key, value) -> hazelcast.getPNCounter(key).addAndGet(1));
+        IMap<String, Long> map = hazelcast.getMap("counters");
+        return new Table(key -> map.get(key) != null, (key, value) -> map.executeOnKey(key, new Increment()));
+    }
+
+    /** Adds one to a counter, on the primary and on each backup. */
+    public static final class Increment implements EntryProcessor<String, Long, Long>, DataSerializable {
+        @Override
+        public Long process(Map.Entry<String, Long> entry) {
+            long sum = entry.getValue() == null ? 1 : entry.getValue() + 1;
+            entry.setValue(sum);
+            return sum;
+        }
+
+        @Override
+        public void writeData(ObjectDataOutput out) {}
+
+        @Override
+        public void readData(ObjectDataInput in) {}
     }
 
     /** Sets one field of a record, on the primary and on each backup. */
