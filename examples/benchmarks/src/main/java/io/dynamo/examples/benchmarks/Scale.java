@@ -41,6 +41,7 @@ public final class Scale implements AutoCloseable {
     private static final int LIGHT_KEYS = 1_000;
     private static final long BETWEEN_REQUESTS_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final int REPORT_SECONDS = 30;
+    private static final int FAILURES_SHOWN = 5;
 
     private final int keys;
     private final Servers servers;
@@ -120,7 +121,9 @@ public final class Scale implements AutoCloseable {
         CompletionStage<?> request = number % 2 == 0 ? light.get(key) : light.put(key, value(number), Context.none());
         var unused = request.whenComplete((done, failure) -> {
             latencies.recordValue(System.nanoTime() - startNanos - number * BETWEEN_REQUESTS_NANOS);
-            failed.addAndGet(failure == null ? 0 : 1);
+            if (failure != null && failed.incrementAndGet() <= FAILURES_SHOWN) {
+                System.err.println("a light request failed: " + failure);
+            }
         });
     }
 
