@@ -79,6 +79,7 @@ final class ConvergencePhase {
         if (cluster.members().hasBegun()) {
             // Changes that were asked for before may begin now.
             cluster.run(QUIET);
+            removeDeadJoiners();
             settle();
             restoreQuorum();
         }
@@ -126,6 +127,14 @@ final class ConvergencePhase {
         finalReads.run();
         judgeTrees();
         judgeTables();
+    }
+
+    /** Does what an operator has to do when a node dies while it joins. */
+    private void removeDeadJoiners() {
+        for (String id : cluster.members().deadJoiners()) {
+            String voter = cluster.members().latest().voters().get(0);
+            cluster.await(cluster.members().change(voter, state -> state.remove(id)), MOVING_LIMIT);
+        }
     }
 
     private void settle() {

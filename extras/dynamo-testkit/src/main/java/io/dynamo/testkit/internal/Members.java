@@ -16,8 +16,9 @@ import io.dynamo.spi.KeySpace;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +33,8 @@ public final class Members {
     public static final StoreQuorum CONFIGURED = new StoreQuorum(VirtualCluster.SIBLINGS_STORE, 3, 2, 2);
 
     private final VirtualCluster cluster;
-    private final Set<String> gone = new TreeSet<>();
+    // The tag of the data directory with which each node was removed.
+    private final Map<String, Integer> gone = new TreeMap<>();
     private @Nullable ClusterState latest;
     private boolean hasBegun;
 
@@ -87,7 +89,7 @@ public final class Members {
     /** Returns the seeds of a node that starts now: all nodes at their current addresses, or none if it is alone. */
     List<Address> seeds() {
         List<Address> seeds = cluster.machines().stream()
-                .filter(machine -> !gone.contains(machine.member.id()))
+                .filter(machine -> !gone.containsKey(machine.member.id()))
                 .map(machine -> machine.member.address())
                 .toList();
         return seeds.size() == 1 ? List.of() : seeds;
@@ -98,7 +100,19 @@ public final class Members {
         if (hasBegun) {
             latest();
         }
-        return gone;
+        return gone.keySet();
+    }
+
+    /**
+     * Returns the stopped nodes that a delayed request has admitted again. They had restarted with a new data directory
+     * while they joined, so the cluster rightly takes them for new nodes, which have died.
+     */
+    public List<String> deadJoiners() {
+        return latest().members().stream()
+                .filter(member -> member.standing() == Standing.JOINED)
+                .filter(member -> gone.getOrDefault(member.id(), member.directory()) != member.directory())
+                .map(Member::id)
+                .toList();
     }
 
     /** Returns whether a node has left for good, or is dead and was removed. */
@@ -107,7 +121,7 @@ public final class Members {
             return false;
         }
         Member member = latest().member(id);
-        return gone.contains(id) || (member != null && hasLeft(member));
+        return gone.containsKey(id) || (member != null && hasLeft(member));
     }
 
     /** A successor whose replacement was aborted before its first start may still join. */
@@ -144,7 +158,7 @@ public final class Members {
             return;
         }
         for (Member member : state.members()) {
-            if (hasLeft(member) && gone.add(member.id())) {
+            if (hasLeft(member) && gone.putIfAbsent(member.id(), member.directory()) == null) {
                 SimulatedMachine machine = cluster.machine(member.id());
                 machine.stop();
                 machine.disk.syncAll();
