@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
  * Gathers one page of a scan from the pages of partitions. A scan within a group reads one page of one partition. Any
  * other scan visits the partitions in turn, until its page is full or an eighth of the timeout has passed.
  *
- * <p>A position between pages is a {@link ScanPosition}. Thread: one at a time.
+ * <p>A position between pages is a {@link ScanPosition}. Not thread-safe.
  */
 final class ClusterPage {
     /** A page reads further partitions for the timeout divided by this. */

@@ -7,7 +7,7 @@ import java.util.function.ToLongFunction;
 
 /**
  * Keeps the addresses of a table's entries in the order of their keys. Writes only note their key; the next scan merges
- * these keys into a new array, so that earlier scans keep theirs. Thread: one at a time.
+ * these keys into a new array, so that earlier scans keep theirs. Not thread-safe.
  */
 final class KeyOrder {
     private final EntryArena entries;

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Builds a new database beside a damaged one, and puts it in its place. It is written in {@code rebuilding/}, and
  * renaming that to {@code rebuilt/} commits it. After a crash, the next open moves the remaining files.
  *
- * <p>Thread: one only.
+ * <p>Not thread-safe.
  */
 final class Replacement implements StorageEngine.Sink, AutoCloseable {
 

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** Sizes the window of a backup or restore, and waits while the cluster is unavailable. Thread: one. */
+/** Sizes the window of a backup or restore, and waits while the cluster is unavailable. Not thread-safe. */
 final class Pace {
     private static final int FULL_SPEED_FACTOR = 4;
     private static final int WIDTH_MAX = 128;

@@ -14,7 +14,7 @@ import org.springframework.session.PrincipalNameIndexResolver;
 import org.springframework.session.Session;
 import org.springframework.session.SessionIdGenerator;
 
-/** Holds one request's copy of a session, and tracks what the request has changed. Thread: one at a time. */
+/** Holds one request's copy of a session, and tracks what the request has changed. Not thread-safe. */
 final class DynamoSession implements Session {
     private static final PrincipalNameIndexResolver<Session> USERS = new PrincipalNameIndexResolver<>();
 

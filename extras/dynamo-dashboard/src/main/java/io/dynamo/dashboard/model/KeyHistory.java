@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Collects the versions of one key from the records of all nodes, and keeps the replaced versions that nodes discard.
  *
- * <p>Thread: one at a time.
+ * <p>Not thread-safe.
  */
 public final class KeyHistory {
 

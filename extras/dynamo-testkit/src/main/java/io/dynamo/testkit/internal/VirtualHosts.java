@@ -26,7 +26,7 @@ import java.util.function.BooleanSupplier;
  *
  * <p>A node's address is {@code virtual:PORT}.  A blocking call lets virtual time pass.
  *
- * <p>Thread: one.
+ * <p>Not thread-safe.
  */
 public final class VirtualHosts {
     private static final Duration LIMIT = Duration.ofMinutes(30);

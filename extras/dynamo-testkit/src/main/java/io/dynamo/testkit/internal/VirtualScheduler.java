@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs all events of a simulation in virtual time, ordered by time and then by the order in which they were scheduled.
  *
- * <p>Thread: one.
+ * <p>Not thread-safe.
  */
 public final class VirtualScheduler {
 

@@ -2,7 +2,7 @@ package io.dynamo.examples.dashboard.control;
 
 import java.util.Arrays;
 
-/** Keeps the last 2,000 measurements, in microseconds. Thread: one at a time. */
+/** Keeps the last 2,000 measurements, in microseconds. Not thread-safe. */
 final class Durations {
     private static final int KEPT = 2_000;
 
