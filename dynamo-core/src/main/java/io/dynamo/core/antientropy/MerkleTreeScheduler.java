@@ -43,7 +43,7 @@ final class MerkleTreeScheduler {
             // The first slice counts, the second one fills: that is enough for a small tree.
             slice(partition, FIRST_SLICE);
             slice(partition, FIRST_SLICE);
-            if (building.equals(Set.of(partition))) {
+            if (building.size() == 1 && building.contains(partition)) {
                 resume();
             }
         }
