@@ -12,11 +12,13 @@ import io.dynamo.client.DynamoClient;
 import io.dynamo.client.proto.DeleteDocumentRequest;
 import io.dynamo.client.proto.DocumentsGrpc;
 import io.dynamo.json.Records;
+import io.dynamo.proto.MemberStatus;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import java.time.Duration;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -46,9 +48,13 @@ class UnreachableOwnersIT {
             Records<User> users = Records.open(client, "users", new User(""));
             users.put(key, new User("alice"));
             cluster.nodes().kill("c");
+            // Until then, a node may wait for the owner for longer than the client waits for the node.
             await().atMost(Duration.ofSeconds(60))
-                    .ignoreExceptions()
-                    .until(() -> users.get(key).isEmpty());
+                    .until(() -> Stream.of("a", "b")
+                            .flatMap(id -> cluster.nodes().node(id).status().getMembersList().stream())
+                            .filter(member -> member.getId().equals("c"))
+                            .allMatch(member -> member.getState() == MemberStatus.State.UNREACHABLE));
+            assertThat(users.get(key)).isEmpty();
 
             assertNotApplied(() -> users.delete(key));
             assertNotApplied(() -> users.put(key, new User("bob")));
