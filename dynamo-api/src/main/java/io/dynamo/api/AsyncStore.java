@@ -23,8 +23,8 @@ import java.util.stream.Stream;
  * methods themselves throw only if an argument is null.
  *
  * <p>A stage completes within the time that the blocking method may take. For {@code keys} and {@code scan}, the timeout
- * applies to each page. Cancelling a stage completes it at once, but stops only {@code getAll} and {@code putAll}. Any
- * other operation continues, so a cancelled write may still be applied.
+ * applies to each page. Cancelling a stage stops only {@code getAll} and {@link #putAll}. Any other operation continues
+ * although its stage completes at once, so a cancelled write may still be applied.
  *
  * <p>A burst of writes waits in a bounded queue, which reads bypass. A write fails with {@link OverloadedException},
  * without being sent, if the queue is full or too slow for the write's timeout. A longer timeout allows a larger burst.
@@ -105,8 +105,9 @@ public interface AsyncStore<V> {
      * Writes many entries; see {@link Store#putAll}.
      *
      * <p>To stop the call, use {@code toCompletableFuture().cancel(false)} on the returned stage itself, not on a stage
-     * derived from it. The stage then completes with a {@link java.util.concurrent.CancellationException}, whose cause
-     * is a {@link BulkWriteException} that reports what was written.
+     * derived from it. No more writes start. Once those in flight have ended, which takes at most one timeout, the stage
+     * completes with a {@link java.util.concurrent.CancellationException}. Its cause is a {@link BulkWriteException} that
+     * reports what was written.
      *
      * @param entries the entries, which are consumed lazily on callback threads, one at a time
      */

@@ -102,7 +102,7 @@ public interface NodeRuntime {
     }
 
     /**
-     * Blocks until a stage completes. This is the only place where the library blocks.
+     * Blocks until a stage completes. The library blocks only here and in {@link #awaitUninterruptibly}.
      *
      * @param stage the stage; it normally completes by itself within the limit
      * @param limitNanos the longest time to wait, in case the stage never completes; 0 or less for a stage that is
@@ -113,6 +113,12 @@ public interface NodeRuntime {
      * @throws TimeoutException if the limit has passed; the stage continues
      */
     <T> T await(CompletionStage<T> stage, long limitNanos) throws InterruptedException, TimeoutException;
+
+    /**
+     * Blocks an interrupted thread until a stage completes or the limit passes, and leaves its interrupt flag set. Only a
+     * runtime whose {@link #await} can be interrupted has to implement this.
+     */
+    default void awaitUninterruptibly(CompletionStage<Void> stage, long limitNanos) {}
 
     /** Cancels a scheduled task. */
     @FunctionalInterface

@@ -75,6 +75,7 @@ final class Bulk<R> {
     private final BatchWindow batched = new BatchWindow();
     private final DynamoException notSent = new UnavailableException("the call ended before this entry was written");
     private final Queue<Runnable> ended = new ConcurrentLinkedQueue<>();
+    private final CompletableFuture<Void> drained = new CompletableFuture<>();
     private volatile CompletableFuture<Void> wake = new CompletableFuture<>();
     private @Nullable Attempt<R> held;
     // The latest failure, while the call makes no progress.
@@ -82,7 +83,7 @@ final class Bulk<R> {
     private @Nullable Throwable fatal;
     private double window = WINDOW_FIRST;
     private boolean isExhausted;
-    private boolean isStopped;
+    private volatile boolean isStopped;
     private boolean hasProbed;
     private long attempted;
     private long successes;
@@ -166,6 +167,33 @@ final class Bulk<R> {
                         ? "the node or client is closed"
                         : "no key succeeded for " + STALL_TIMEOUTS + " timeouts",
                 stall);
+    }
+
+    /**
+     * Starts no more operations, and returns a future that completes when no write is in flight. Otherwise the next run
+     * of the same import could be concurrent with those writes, and create siblings or double sums.
+     */
+    CompletableFuture<Void> drain() {
+        isStopped = true;
+        if (!isWriting()) {
+            drained.complete(null);
+        }
+        return drained;
+    }
+
+    private synchronized boolean isWriting() {
+        collect();
+        return verb == Verb.PUT_ALL && inFlight() > 0;
+    }
+
+    private void onEnded(Runnable completion) {
+        ended.add(completion);
+        wake.complete(null);
+        if (isStopped) {
+            runtime.callbacks().execute(() -> {
+                var unused = drain();
+            });
+        }
     }
 
     /** Ends the call at once. Operations in flight continue, and are reported as failures. */
@@ -256,7 +284,7 @@ final class Bulk<R> {
         batched.enter(attempt.task().valueBytes());
         var unused = joined.whenComplete((isStored, failure) -> {
             boolean isFast = runtime.nanoTime() - startNanos < stallNanos / STALL_TIMEOUTS / FAST_BATCH_DIVISOR;
-            ended.add(() -> {
+            onEnded(() -> {
                 batched.leave(attempt.task().valueBytes(), failure == null && isStored && isFast);
                 if (failure != null) {
                     fail(attempt, failure);
@@ -266,7 +294,6 @@ final class Bulk<R> {
                     again.add(new Retry<>(attempt, notSent));
                 }
             });
-            wake.complete(null);
         });
     }
 
@@ -294,13 +321,10 @@ final class Bulk<R> {
 
     private void begin(Attempt<R> attempt) {
         var unused = Failures.attempt(() -> attempt.task().single().apply(attempt.options()))
-                .whenComplete((result, failure) -> {
-                    ended.add(
-                            failure == null
-                                    ? () -> succeed(attempt, result)
-                                    : () -> fail(attempt, Failures.unwrap(failure)));
-                    wake.complete(null);
-                });
+                .whenComplete((result, failure) -> onEnded(
+                        failure == null
+                                ? () -> succeed(attempt, result)
+                                : () -> fail(attempt, Failures.unwrap(failure))));
     }
 
     private void succeed(Attempt<R> attempt, R result) {

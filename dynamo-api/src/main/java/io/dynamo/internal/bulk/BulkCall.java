@@ -157,6 +157,7 @@ public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Re
                 bulk.runtime.await(next, waitNanos);
             }
         } catch (InterruptedException e) {
+            bulk.runtime.awaitUninterruptibly(bulk.drain(), waitNanos);
             throw abandoned.apply(bulk.stop("the calling thread was interrupted", e));
         } catch (TimeoutException e) {
             return summary.apply(bulk.stop("no result, even after the timeout", e));
@@ -173,11 +174,11 @@ public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Re
         CompletableFuture<T> result = new CompletableFuture<>() {
             @Override
             public boolean cancel(boolean mayInterruptIfRunning) {
-                if (!isDone()) {
+                var unused = bulk.drain().thenRun(() -> {
                     UnavailableException report = abandoned.apply(bulk.stop("the call was cancelled", null));
                     completeExceptionally(new CancellationException(report.getMessage()).initCause(report));
-                }
-                return isCancelled();
+                });
+                return !isDone() || isCancelled();
             }
         };
         bulk.runtime.callbacks().execute(() -> resume(result));

@@ -164,6 +164,14 @@ public final class SystemRuntime implements NodeRuntime, AutoCloseable {
         }
     }
 
+    @Override
+    public void awaitUninterruptibly(CompletionStage<Void> stage, long limitNanos) {
+        stage.toCompletableFuture()
+                .copy()
+                .completeOnTimeout(null, limitNanos, TimeUnit.NANOSECONDS)
+                .join();
+    }
+
     /**
      * Cancels timers. Queued tasks and callbacks still run, as do any that they submit: a caller may wait for them.
      * Threads end when nothing is left to do.

@@ -143,7 +143,13 @@ class EveryCallEndsIT {
                 case "open" -> 2;
                 default -> 1;
             };
-            return fault == Fault.SILENCE ? TIMEOUT.multipliedBy(timeouts) : Duration.ZERO;
+            return mayWait(fault) ? TIMEOUT.multipliedBy(timeouts) : Duration.ZERO;
+        }
+
+        /** A stopped putAll waits for its writes in flight. */
+        private boolean mayWait(Fault fault) {
+            return fault == Fault.SILENCE
+                    || (fault == Fault.INTERRUPT_OR_CANCEL && method.getName().equals("putAll"));
         }
 
         void check(Fault fault) {
@@ -208,7 +214,7 @@ class EveryCallEndsIT {
                     endlessKeys.map(each -> Map.entry(
                             each,
                             target instanceof Records || target instanceof AsyncRecords ? new Note("") : "value"));
-                case "Option[]" -> new Option[] {Option.timeout(fault == Fault.SILENCE ? TIMEOUT : LONG_TIMEOUT)};
+                case "Option[]" -> new Option[] {Option.timeout(mayWait(fault) ? TIMEOUT : LONG_TIMEOUT)};
                 default -> throw new AssertionError("add an argument of " + type + " for " + method);
             };
         }

@@ -134,7 +134,7 @@ class BulkTest {
     }
 
     @Test
-    void putAll_whenCancelled_startsNoMoreWrites_andReportsThoseInFlight() {
+    void putAll_whenCancelled_startsNoMoreWrites_andEndsAfterThoseInFlight() {
         try (TestCluster cluster = TestCluster.of(3)) {
             AtomicInteger taken = new AtomicInteger();
             var result = cluster.text("a")
@@ -142,19 +142,17 @@ class BulkTest {
                     .putAll(entries(500).peek(entry -> taken.incrementAndGet()))
                     .toCompletableFuture();
             cluster.time.runUntil(() -> taken.get() > 50, Duration.ofSeconds(5));
+            int takenBefore = taken.get();
 
             assertThat(result.cancel(false)).isTrue();
             cluster.time.run(Duration.ofSeconds(5));
 
             assertThat(result).isCancelled();
+            assertThat(cluster.text("a").keys()).hasSize(takenBefore);
             assertThat(result.handle((done, failure) -> failure).join().getCause())
                     .isInstanceOfSatisfying(BulkWriteException.class, e -> {
-                        assertThat(e.attempted())
-                                .isEqualTo(taken.get())
-                                .isEqualTo(cluster.text("a").keys().count());
-                        assertThat(e.result().failures().values())
-                                .hasSize((int) (e.attempted() - e.result().stored()))
-                                .allMatch(failure -> failure.outcome() == Outcome.UNKNOWN);
+                        assertThat(e.attempted()).isEqualTo(takenBefore);
+                        assertThat(e.result()).isEqualTo(new BulkWriteResult(takenBefore, Map.of()));
                     });
         }
     }
@@ -170,6 +168,7 @@ class BulkTest {
             cluster.time.run(Duration.ofMillis(100));
 
             result.cancel(false);
+            cluster.time.runUntil(result::isDone, Duration.ofSeconds(5));
 
             assertThat(result.handle((done, failure) -> failure).join().getCause())
                     .isInstanceOfSatisfying(
@@ -179,7 +178,7 @@ class BulkTest {
     }
 
     @Test
-    void putAll_interruptedWhileItReadsItsStream_takesNoFurtherEntry() {
+    void putAll_interruptedWhileItReadsItsStream_takesNoFurtherEntry_andWaitsForTheFirst() {
         try (DynamoNode node = DynamoNode.open(DynamoConfig.empty())) {
             Store<String> store = node.store("notes", Codec.utf8(), Reconciler.siblings());
 
@@ -190,7 +189,7 @@ class BulkTest {
             assertThat(thrown)
                     .isInstanceOfSatisfying(
                             BulkWriteException.class,
-                            e -> assertThat(e.attempted()).isOne());
+                            e -> assertThat(e.result()).isEqualTo(new BulkWriteResult(1, Map.of())));
         }
     }
 
