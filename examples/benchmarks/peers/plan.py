@@ -70,7 +70,7 @@ HOT_PACED = replace(HOT, name="hot-paced", threads=128, rate=2000)
 
 FILL = Case("fill", 0, job="fill")
 PUT_ALL_COLD = Case("putAll-cold", 0, value_bytes=200, job="putAll")
-PUT_ALL = replace(PUT_ALL_COLD, name="putAll", samples=3)
+PUT_ALL = replace(PUT_ALL_COLD, name="putAll", samples=12)  # The compilers are busy for most of them.
 GET_ALL = replace(PUT_ALL_COLD, name="getAll", job="getAll")
 LOAD = replace(PUT_ALL_COLD, name="load", keys=200_000)
 BACKUP, RESTORE = (replace(LOAD, name=job, job=job) for job in ("backup", "restore"))
