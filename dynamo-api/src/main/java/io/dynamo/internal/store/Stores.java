@@ -134,6 +134,11 @@ public final class Stores {
                 : 0;
     }
 
+    /** Returns the wall clock of a store's cluster; 0 if the application has wrapped the store. */
+    public static long millis(Store<?> store) {
+        return store instanceof TypedStore<?> typed ? typed.stores.environment.millis() : 0;
+    }
+
     /** Requests the page of a whole store that begins at a {@link ScanPosition}. */
     public static <V> Future<ByteStore.Page<Entry<V>>> scanPage(Store<V> store, byte[] position, Option... options) {
         TypedStore<V> typed = (TypedStore<V>) store;

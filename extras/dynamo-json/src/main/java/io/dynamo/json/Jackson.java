@@ -80,6 +80,11 @@ final class Jackson {
         return node.isIntegralNumber() || node.isBoolean() ? node.asString() : MAPPER.writeValueAsString(node);
     }
 
+    /** Compares two values without serializing their objects and arrays. */
+    static boolean hasSameText(JsonNode a, JsonNode b) {
+        return a.equals((x, y) -> (x.isString() ? x.equals(y) : text(x).equals(text(y))) ? 0 : 1, b);
+    }
+
     static String quote(String text) {
         return isPlain(text, 0, text.length()) ? '"' + text + '"' : MAPPER.writeValueAsString(text);
     }

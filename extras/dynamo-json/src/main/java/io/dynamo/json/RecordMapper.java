@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -29,10 +30,17 @@ final class RecordMapper<R extends Record> {
     private final Class<R> type;
     private final Shape shape;
     private final JsonNode initial;
+    private final LongSupplier clockMillis;
+
+    /** Creates a mapper without a clock, which orders concurrent appends to a list arbitrarily. */
+    RecordMapper(String store, R initial) {
+        this(store, initial, () -> 0);
+    }
 
     @SuppressWarnings("unchecked") // records are final
-    RecordMapper(String store, R initial) {
+    RecordMapper(String store, R initial, LongSupplier clockMillis) {
         this.store = store;
+        this.clockMillis = clockMillis;
         this.type = (Class<R>) initial.getClass();
         this.shape = Shapes.of(type);
         this.initial = toCheckedJson(initial);
@@ -145,8 +153,8 @@ final class RecordMapper<R extends Record> {
         }
 
         Document apply(Document stored) {
-            Shape.Edit edit = new Shape.Edit(stored, false);
-            R old = read(key, edit.root);
+            Shape.Edit edit = new Shape.Edit(stored, false, clockMillis.getAsLong());
+            R old = read(key, edit.root());
             // Do this before calling the function, which may change the record's collections in place.
             JsonNode before = toJson(old);
             R next =
@@ -173,12 +181,12 @@ final class RecordMapper<R extends Record> {
     UnaryOperator<Optional<Document>> put(String key, R record) {
         JsonNode after = toCheckedJson(Objects.requireNonNull(record, "record"));
         return stored -> {
-            Shape.Edit edit = new Shape.Edit(stored.orElse(Document.EMPTY), true);
+            Shape.Edit edit = new Shape.Edit(stored.orElse(Document.EMPTY), true, clockMillis.getAsLong());
             JsonNode before = MissingNode.getInstance();
             try {
-                before = toJson(read(key, edit.root));
+                before = toJson(read(key, edit.root()));
             } catch (IllegalStateException | IllegalArgumentException unreadable) {
-                edit.root.children().forEach(edit::remove);
+                edit.root().children().forEach(edit::remove);
             }
             write(key, edit, before, after);
             return Optional.of(edit.changed);
@@ -188,7 +196,7 @@ final class RecordMapper<R extends Record> {
     /** Completes the edit, and returns the record that its document holds. */
     private R write(String key, Shape.Edit edit, JsonNode before, JsonNode after) {
         boolean replacesAll = Shapes.isWhole(type) && !Jackson.text(before).equals(Jackson.text(after));
-        shape.write(edit, edit.root, replacesAll ? MissingNode.getInstance() : before, after);
+        shape.write(edit, edit.root(), replacesAll ? MissingNode.getInstance() : before, after);
         return readBack(key, edit.finish());
     }
 

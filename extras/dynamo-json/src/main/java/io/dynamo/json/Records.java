@@ -32,8 +32,9 @@ import java.util.stream.Stream;
  *
  * <ul>
  *   <li>Concurrent changes to different fields, set elements and map entries are all kept, at any depth. If two updates
- *       change the same one, the later update wins. A list, an array or a {@link Whole} field is treated as a single
- *       value.
+ *       change the same one, the later update wins. An array or a {@link Whole} field is treated as a single value.
+ *   <li>Concurrent inserts into a list and removals from it all apply, but equal inserts count once. If the elements
+ *       have an {@link Id}, their moves and edits merge too.
  *   <li>A {@link Sum} field is a counter that counts each acknowledged update exactly once.
  *   <li>Adding a set element or setting a map entry wins over its concurrent removal. Removing a nested record wins
  *       over a concurrent change inside it.
@@ -43,15 +44,21 @@ import java.util.stream.Stream;
  *
  * <p>This class is thread-safe, and has the same limits and exceptions as {@link Store}. In addition, a read throws
  * {@link IllegalStateException} if the stored value cannot be mapped to the record class, or if the record's
- * constructor rejects it. Use {@link #put} to replace such a value.
+ * constructor rejects it. Use {@link #put} to replace such a value. An update or put throws the same exception if it
+ * changes a list whose elements were stored with another {@link Id}, or without {@link Whole}.
  */
 public final class Records<R extends Record> {
     private final Store<Document> store;
     private final RecordMapper<R> mapper;
 
-    private Records(Store<Document> store, RecordMapper<R> mapper) {
-        this.store = store;
-        this.mapper = mapper;
+    private Records(Dynamo dynamo, String name, R initial) {
+        // The mapper comes first, so that a class which it refuses defines no store.
+        this.mapper = new RecordMapper<>(name, initial, this::clockMillis);
+        this.store = dynamo.store(name, Document.CODEC, Document.RECONCILER);
+    }
+
+    private long clockMillis() {
+        return Stores.millis(store);
     }
 
     /**
@@ -59,14 +66,13 @@ public final class Records<R extends Record> {
      * cluster is unreachable, this method returns after at most one timeout.
      *
      * @param initial the record that the first update of a key receives. Its values are stored with that update, but
-     *     any concurrent change overrides them. Its sums must be 0, and its sets and maps must be empty
+     *     any concurrent change overrides them. Its sums must be 0, and its lists, sets and maps must be empty
      * @throws IllegalArgumentException if a field cannot be merged or would lose its order, the initial record has
      *     entries or sums, or the store has the mode {@code lww}
      */
     public static <R extends Record> Records<R> open(Dynamo dynamo, String name, R initial) {
         Objects.requireNonNull(dynamo, "dynamo");
-        RecordMapper<R> mapper = new RecordMapper<>(name, Objects.requireNonNull(initial, "initial"));
-        return new Records<>(dynamo.store(name, Document.CODEC, Document.RECONCILER), mapper);
+        return new Records<>(dynamo, name, Objects.requireNonNull(initial, "initial"));
     }
 
     /**
@@ -92,8 +98,8 @@ public final class Records<R extends Record> {
      * @param change computes the new record, and may run more than once. It receives a private copy, whose collections
      *     it may modify in place
      * @return the record after this update, excluding concurrent updates
-     * @throws IllegalArgumentException if a sum would overflow its range, or the new record could not be read back;
-     *     nothing is written
+     * @throws IllegalArgumentException if a sum would overflow its range, an {@link Id} is missing or repeated, or the
+     *     new record could not be read back; nothing is written
      * @throws IllegalStateException if the stored value cannot be mapped to the record class
      * @throws QuorumException if fewer than R replicas respond to the read, or fewer than W acknowledge the write, in
      *     time; if the outcome is {@code UNKNOWN}, retry with {@link Option#retryOf}
@@ -135,7 +141,7 @@ public final class Records<R extends Record> {
      * completely.
      *
      * <p>A {@link Sum} is stored as an increment. If two concurrent puts both change it from 100 to 150, the result is
-     * 200.
+     * 200. Likewise, a list is stored as inserts, moves and removals, so it gets the new elements of both puts.
      *
      * @throws QuorumException if too few replicas respond in time, or no primary replica responds; see
      *     {@link Store#delete(String, Option...)}

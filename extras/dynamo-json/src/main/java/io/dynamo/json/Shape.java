@@ -4,6 +4,7 @@ import io.dynamo.api.document.Document;
 import io.dynamo.api.document.Node;
 import java.math.BigInteger;
 import java.util.ArrayDeque;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -11,10 +12,12 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.StringJoiner;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.NullNode;
 
@@ -37,16 +40,36 @@ sealed interface Shape {
 
     /** The changes of one update. */
     final class Edit {
-        final Node root;
+        final long millis;
         Document changed;
+        private final Document original;
+        private @Nullable Node root;
         private final Map<String, String> defaults = new LinkedHashMap<>();
         /** Whether the new record was made without looking at the old one. */
         private final boolean isPut;
 
-        Edit(Document stored, boolean isPut) {
+        Edit(Document stored, boolean isPut, long millis) {
             this.isPut = isPut;
-            this.root = stored.node("");
+            this.millis = millis;
+            this.original = stored;
             this.changed = stored;
+        }
+
+        /** Returns the content before the changes. */
+        Node root() {
+            if (root == null) {
+                root = original.node("");
+            }
+            return root;
+        }
+
+        /**
+         * Stores a formerly whole value member by member. The members are defaults and not sums, so a concurrent
+         * conversion neither overwrites a change nor doubles a number.
+         */
+        void split(String path, JsonNode value) {
+            changed = changed.setDefault(path, value.isObject() ? Document.BRANCH : Jackson.text(value));
+            value.forEachEntry((name, member) -> split(Document.path(path, name), member));
         }
 
         void set(Node stored, String value) {
@@ -81,18 +104,24 @@ sealed interface Shape {
         }
 
         /** Creates an object or replaces it by null, as needed. Passes on the state that its members are compared with. */
-        void enter(Node stored, JsonNode before, JsonNode after, Consumer<JsonNode> members) {
+        void enter(Node stored, JsonNode before, JsonNode after, BiConsumer<Node, JsonNode> members) {
             if (after.isNull()) {
                 replace(stored, before, "null");
             } else if (stored.path().isEmpty() || (before.isObject() && StoredForm.isObject(stored))) {
-                members.accept(before);
+                members.accept(stored, before);
             } else if (before.isObject() && stored.value() == null) {
                 keep(stored, Document.BRANCH);
-                members.accept(before);
+                members.accept(stored, before);
             } else if (!before.isObject() || !Jackson.text(before).equals(Jackson.text(after))) {
                 // The object is new, or another class has stored it whole.
                 set(stored, Document.BRANCH);
-                members.accept(MissingNode.getInstance());
+                String whole = stored.value();
+                if (before.isObject() && whole != null && whole.startsWith("{")) {
+                    split(stored.path(), StoredForm.parse(whole));
+                    members.accept(changed.node(stored.path()), before);
+                } else {
+                    members.accept(stored, MissingNode.getInstance());
+                }
             }
         }
 
@@ -112,6 +141,10 @@ sealed interface Shape {
                 return;
             }
             String text = Jackson.text(after);
+            boolean replacesParts = !stored.children().isEmpty() && !after.isNull() && !text.equals("[]");
+            if (replacesParts && !text.equals(Jackson.text(before))) {
+                ListEdit.checkReplaceable(edit.changed.node(stored.path()));
+            }
             if (edit.replace(stored, before, text)) {
                 check(stored.path(), text);
             }
@@ -130,8 +163,12 @@ sealed interface Shape {
 
         /** Another class or language may have written a value with other fields, or 1 for 1.0. */
         String asThisClassWrites(String text) {
+            return Jackson.text(roundTrip(text));
+        }
+
+        JsonNode roundTrip(String text) {
             Object value = Jackson.MAPPER.readValue(text, type);
-            return Jackson.text(Jackson.MAPPER.writerFor(type).valueToTree(value));
+            return Jackson.MAPPER.writerFor(type).valueToTree(value);
         }
     }
 
@@ -201,10 +238,10 @@ sealed interface Shape {
 
         @Override
         public void write(Edit edit, Node stored, JsonNode before, JsonNode after) {
-            edit.enter(stored, before, after, old -> {
+            edit.enter(stored, before, after, (object, old) -> {
                 for (Field field : fields) {
                     String name = field.name;
-                    field.shape.write(edit, stored.child(name), old.path(name), after.path(name));
+                    field.shape.write(edit, object.child(name), old.path(name), after.path(name));
                 }
             });
         }
@@ -236,16 +273,16 @@ sealed interface Shape {
 
         @Override
         public void write(Edit edit, Node stored, JsonNode before, JsonNode after) {
-            edit.enter(stored, before, after, old -> {
+            edit.enter(stored, before, after, (object, old) -> {
                 old.propertyNames().stream()
                         .filter(key -> !after.has(key))
-                        .forEach(key -> edit.remove(stored.child(key)));
+                        .forEach(key -> edit.remove(object.child(key)));
                 // Most maps keep the order in which they were read, so the next child is usually the right one.
-                Queue<Node> expected = new ArrayDeque<>(stored.children());
+                Queue<Node> expected = new ArrayDeque<>(object.children());
                 after.forEachEntry((key, value) -> {
                     boolean isNext =
                             !expected.isEmpty() && expected.element().name().equals(key);
-                    values.write(edit, isNext ? expected.remove() : stored.child(key), old.path(key), value);
+                    values.write(edit, isNext ? expected.remove() : object.child(key), old.path(key), value);
                 });
             });
         }
@@ -282,6 +319,18 @@ sealed interface Shape {
                 edit.keep(stored, StoredForm.SET);
                 return;
             }
+            if (before.isArray() && StoredList.isList(stored)) {
+                // Another class has stored a list, which keeps its form and its order.
+                Sequence list = new Sequence(element, element, null);
+                ArrayNode ordered = Jackson.NODES.arrayNode();
+                StoredList.of(stored).items().forEach(item -> ordered.add(list.roundTrip(item.content())));
+                ordered.removeIf(each -> !wanted.contains(Jackson.text(each)));
+                after.valueStream()
+                        .filter(each -> !old.contains(Jackson.text(each)))
+                        .forEach(ordered::add);
+                list.write(edit, stored, before, ordered);
+                return;
+            }
             if (StoredForm.isAbsent(before) || !StoredForm.isSet(stored)) {
                 edit.set(stored, StoredForm.SET);
             } else {
@@ -306,6 +355,77 @@ sealed interface Shape {
         @Override
         public void checkInitial(String field, JsonNode initial) {
             require(initial.isEmpty(), field, initial, "an empty set");
+        }
+    }
+
+    /**
+     * A list.
+     *
+     * @param element the record's fields if there is an {@code id}, and otherwise the same as {@code whole}
+     */
+    record Sequence(Value whole, Shape element, @Nullable String id) implements Shape {
+        @Override
+        public void read(Node stored, JsonNode initial, StringBuilder out) {
+            if (!StoredList.isList(stored) && !StoredList.hasOnlyElements(stored)) {
+                Shape.super.read(stored, initial, out);
+                return;
+            }
+            int start = out.append('[').length();
+            for (StoredList.Item item : StoredList.of(stored).items()) {
+                element.read(item.content(), NullNode.getInstance(), out.append(out.length() == start ? "" : ","));
+            }
+            out.append(']');
+        }
+
+        JsonNode roundTrip(Node stored) {
+            StringBuilder text = new StringBuilder();
+            element.read(stored, NullNode.getInstance(), text);
+            return whole.roundTrip(text.toString());
+        }
+
+        @Override
+        public void write(Edit edit, Node stored, JsonNode before, JsonNode after) {
+            if (after.isNull()) {
+                edit.replace(stored, before, "null");
+            } else if (!before.isArray() || !Jackson.hasSameText(before, after)) {
+                ListEdit list = before.isArray() && !after.isEmpty()
+                        ? ListEdit.open(edit, stored, id)
+                        : ListEdit.clear(edit, stored, id);
+                list.write(after, this::roundTrip, writer(edit, stored, before));
+            } else if (stored.value() == null) {
+                edit.keep(stored.child(""), StoredList.marker(id));
+            }
+        }
+
+        private BiConsumer<Node, JsonNode> writer(Edit edit, Node list, JsonNode before) {
+            if (id == null || !(element instanceof Fields record)) {
+                return (stored, after) -> whole.check(list.path(), Jackson.text(after));
+            }
+            Map<@Nullable String, JsonNode> byName = new HashMap<>();
+            for (JsonNode each : before) {
+                byName.put(StoredList.name(id, each), each);
+            }
+            if (byName.size() < before.size()) {
+                byName.clear(); // Some ids are ambiguous, so read each element again.
+            }
+            return (stored, after) -> {
+                JsonNode old = stored.value() == null
+                        ? MissingNode.getInstance()
+                        : byName.computeIfAbsent(stored.name(), name -> roundTrip(stored));
+                if (Jackson.hasSameText(old, after)) {
+                    return;
+                }
+                for (Field field : record.fields) {
+                    if (!field.name.equals(id)) {
+                        field.shape.write(edit, stored.child(field.name), old.path(field.name), after.path(field.name));
+                    }
+                }
+            };
+        }
+
+        @Override
+        public void checkInitial(String field, JsonNode initial) {
+            require(initial.isEmpty(), field, initial, "an empty list, or @Whole");
         }
     }
 

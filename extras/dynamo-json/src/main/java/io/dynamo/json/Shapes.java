@@ -51,7 +51,7 @@ final class Shapes {
             OptionalLong.class,
             OptionalDouble.class);
 
-    /** Says where a type is used: in a part that merges, in an element of a list or set, or in a {@link Whole}. */
+    /** Says where a type is used: in a part that merges, in an element that is one value, or in a {@link Whole}. */
     private enum Place {
         MERGED,
         ELEMENT,
@@ -113,6 +113,9 @@ final class Shapes {
             return new Shape.Entries(of(type.getContentType(), field, place));
         }
         if (type.isArrayType() || (type.isCollectionLikeType() && isIn("java.util", type))) {
+            if (place == Place.MERGED && !type.isArrayType() && !type.isTypeOrSubTypeOf(Set.class)) {
+                return list(type.getContentType(), field);
+            }
             of(type.getContentType(), field, place == Place.WHOLE ? place : Place.ELEMENT);
             return type.isTypeOrSubTypeOf(Set.class)
                     ? new Shape.Elements(new Shape.Value(type.getContentType()))
@@ -135,6 +138,24 @@ final class Shapes {
         return value;
     }
 
+    private Shape list(JavaType element, String field) {
+        Shape.Value value = new Shape.Value(element);
+        List<String> ids = Stream.ofNullable(element.getRawClass().getRecordComponents())
+                .flatMap(Stream::of)
+                .filter(component -> fieldOf(component).isAnnotationPresent(Id.class))
+                .map(Shapes::storedName)
+                .toList();
+        Shape parts = of(element, field, ids.isEmpty() ? Place.ELEMENT : Place.MERGED);
+        if (ids.isEmpty()) {
+            return new Shape.Sequence(value, value, null);
+        }
+        if (ids.size() > 1 || ids.get(0).contains("=") || parts instanceof Shape.Value) {
+            throw new IllegalArgumentException(field + " has elements with @Id on " + ids
+                    + "; allowed: one field, without '=' in its name, of a record that is not @Whole");
+        }
+        return new Shape.Sequence(value, parts, ids.get(0));
+    }
+
     private Shape fields(Use use, String field) {
         Shape known = records.get(use);
         if (known != null) {
@@ -151,9 +172,13 @@ final class Shapes {
             boolean isSum = fieldOf(component).isAnnotationPresent(Sum.class);
             Place place = fieldOf(component).isAnnotationPresent(Whole.class) ? Place.WHOLE : use.place;
             if (isSum && place != Place.MERGED) {
+                throw new IllegalArgumentException(name
+                        + " is a @Sum inside a list without @Id, a set or a @Whole, whose parts do not merge:"
+                        + " use a list with @Id, a map or a record");
+            }
+            if (fieldOf(component).isAnnotationPresent(Id.class) && (isSum || type.isContainerType())) {
                 throw new IllegalArgumentException(
-                        name
-                                + " is a @Sum inside a list, a set or a @Whole, whose parts do not merge: use a map or a record");
+                        name + " is an @Id; allowed: a plain value or a record, without @Sum");
             }
             Shape shape = isSum ? sum(type, name) : of(type, name, place);
             String stored = storedName(component);

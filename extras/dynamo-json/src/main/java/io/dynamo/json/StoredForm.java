@@ -20,6 +20,7 @@ import tools.jackson.databind.util.RawValue;
  * <ul>
  *   <li>An object is {@link Document#BRANCH}, with a child for each member.
  *   <li>A set is {@link #SET}, with a child for each element. The child's name is the element's text.
+ *   <li>A list has a child for its marker, and one for each element; see {@link StoredList}.
  *   <li>Anything else is its text. A whole number is its text plus the sum at the same path.
  * </ul>
  */
@@ -48,6 +49,11 @@ final class StoredForm {
 
     /** Returns the content of a node, with {@code initial} in place of a value that was never set. */
     static JsonNode read(Node node, JsonNode initial) {
+        if (StoredList.isList(node)) {
+            ArrayNode elements = Jackson.NODES.arrayNode();
+            StoredList.of(node).items().forEach(item -> elements.add(read(item.content(), initial)));
+            return elements;
+        }
         if (isSet(node)) {
             ArrayNode elements = Jackson.NODES.arrayNode();
             node.children().forEach(child -> elements.add(whole(child.name())));
@@ -64,7 +70,7 @@ final class StoredForm {
     /** Returns the content of a node as JSON text, which is empty in place of a missing node. */
     static String text(Node node, JsonNode initial) {
         String text = node.value();
-        if (text != null && node.sum() == 0 && !isObject(node) && !isSet(node)) {
+        if (text != null && node.sum() == 0 && !isObject(node) && !isSet(node) && !StoredList.isList(node)) {
             return json(text);
         }
         JsonNode value = read(node, initial);
@@ -112,7 +118,7 @@ final class StoredForm {
     }
 
     static boolean isObject(Node node) {
-        return Document.BRANCH.equals(node.value());
+        return Document.BRANCH.equals(node.value()) && !StoredList.isList(node);
     }
 
     static boolean isSet(Document document, String path) {
@@ -124,7 +130,7 @@ final class StoredForm {
     static boolean isSet(Node node) {
         return (isObject(node) && !node.path().isEmpty() && !node.children().isEmpty())
                 ? ELEMENT.equals(node.children().get(0).value())
-                : SET.equals(node.value());
+                : SET.equals(node.value()) && !StoredList.isList(node);
     }
 
     static boolean isAbsent(JsonNode value) {

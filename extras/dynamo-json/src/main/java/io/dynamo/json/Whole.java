@@ -10,7 +10,7 @@ import java.lang.annotation.Target;
 /**
  * Marks a record component, or every use of a type, as a single value that is not merged field by field. If two updates
  * change it concurrently, the later update replaces the whole value (a last-write-wins register). Use it for parts that
- * belong together, such as an amount and its currency.
+ * belong together, such as an amount and its currency, or a list of coordinates.
  *
  * <p>The value may have any type that Jackson can map. A sealed type needs no further annotation: the simple name of
  * the value's class is stored as {@code "@type"}. Jackson's annotations apply to classes and interfaces. A record with

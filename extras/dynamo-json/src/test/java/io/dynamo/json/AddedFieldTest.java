@@ -111,7 +111,10 @@ class AddedFieldTest {
     void addedField_ofANestedRecord_ignoresTheInitialRecord() {
         record OldHome(String city) {}
         record Home(String city, int floor) {}
-        record Older(OldHome main, Optional<OldHome> second, List<OldHome> past) {}
+        record Older(
+                OldHome main,
+                Optional<OldHome> second,
+                @Whole List<OldHome> past) {}
         record Newer(Home main, Optional<Home> second, List<Home> past, Home added) {}
         OldHome old = new OldHome("Rome");
         Document document = new RecordMapper<>("s", new Older(old, Optional.of(old), List.of(old)))

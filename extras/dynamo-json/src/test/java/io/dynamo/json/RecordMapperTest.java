@@ -165,7 +165,7 @@ class RecordMapperTest {
 
     @Test
     void arraysAndLists_changedInPlace_areStored_andTheInitialRecordStays() {
-        record Raw(byte[] bytes, List<String> lines) {}
+        record Raw(byte[] bytes, @Whole List<String> lines) {}
         RecordMapper<Raw> mapper = new RecordMapper<>("s", new Raw(new byte[] {1}, List.of("a")));
 
         Document changed = mapper.update("k", inPlace(raw -> {
@@ -233,7 +233,7 @@ class RecordMapperTest {
 
     @Test
     void plainNumberAndList_canBecomeASumAndASet_whileTheOlderClassStillRuns() {
-        record Older(long coins, List<String> badges) {}
+        record Older(long coins, @Whole List<String> badges) {}
         Older initial = new Older(0, List.of());
         Document document = change(Document.EMPTY, initial, old -> new Older(10, List.of("b", "a")));
 

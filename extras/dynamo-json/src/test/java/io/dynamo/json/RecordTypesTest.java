@@ -223,7 +223,7 @@ class RecordTypesTest {
 
         assertThat(read(
                         change(Document.EMPTY, chosen, old -> chosen),
-                        new Profile(true, "x", other, other, List.of("a"), null)))
+                        new Profile(true, "x", other, other, null, null)))
                 .isEqualTo(chosen);
     }
 

@@ -35,7 +35,10 @@ final class DocumentBugs {
                     .in("UpdateQueue", " && other.arrival < arrivals", "")
                     .failsTest("SharedWriteTest", "updateThatArrivesDuringARead_seesWhatWasAcknowledgedBeforeIt"),
             named("a put of a record clears it first")
-                    .in("RecordMapper", "before = toJson(read(key, edit.root));", "throw new IllegalStateException();")
+                    .in(
+                            "RecordMapper",
+                            "before = toJson(read(key, edit.root()));",
+                            "throw new IllegalStateException();")
                     .inProfile("swarm")
                     .failsTest("RecordPutTest", "concurrentPuts_thatLeaveASumUnchanged_doNotDoubleIt"),
             named("a delete trusts a read that only fallbacks have answered")

@@ -1,0 +1,28 @@
+package io.dynamo.json;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Marks the component that identifies a record within a list. Concurrent moves and edits of such an element merge field
+ * by field, and its removal wins over both. Without an id, an element is identified by its whole value.
+ *
+ * <pre>{@code
+ * record Task(@Id String id, String text, @Sum int votes) {}
+ * record Board(List<Task> tasks) {}
+ * }</pre>
+ *
+ * <p>The id is a plain value, such as a string, a number or a {@code UUID}, or a record. An update that writes a null
+ * or repeated id throws {@link IllegalArgumentException}. Concurrent inserts of the same id yield one element.
+ *
+ * <p>The annotation has an effect only on the direct elements of a list that merges. It determines how the list is
+ * stored, so it cannot be added, moved or removed while that list has elements; see "Changing a class" in
+ * {@code docs/modelling.md}.
+ */
+@Documented
+@Retention(RetentionPolicy.RUNTIME)
+@Target({ElementType.RECORD_COMPONENT, ElementType.FIELD})
+public @interface Id {}

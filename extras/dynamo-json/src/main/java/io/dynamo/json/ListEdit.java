@@ -1,0 +1,201 @@
+package io.dynamo.json;
+
+import io.dynamo.api.document.Document;
+import io.dynamo.api.document.Node;
+import io.dynamo.json.StoredList.Item;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * Changes a stored list. A list that has elements keeps its form, because rewriting them in another one would discard
+ * their concurrent changes (ADR 0068).
+ *
+ * @param id the field that identifies an element; null if its value does
+ */
+record ListEdit(Shape.Edit edit, Node stored, @Nullable String id, List<Item> items) {
+
+    /** Begins a change. Converts a set or a whole array, and refuses a list that has another form. */
+    static ListEdit open(Shape.Edit edit, Node stored, @Nullable String id) {
+        StoredList list = StoredList.of(stored);
+        if (list.items().isEmpty()) {
+            return clear(edit, stored, id);
+        }
+        if (!Objects.equals(id, list.id()) && (StoredList.isList(stored) || list.id() != null)) {
+            throw refusal(stored, describe(id));
+        }
+        // Every change sets the marker, so that it survives a concurrent delete together with the change.
+        edit.set(stored.child(""), StoredList.marker(id));
+        ListEdit opened = new ListEdit(edit, stored, id, list.items());
+        boolean isUniform = list.items().size() == stored.children().size() - 1
+                && StoredList.wholeArray(stored).isEmpty()
+                && list.items().stream().allMatch(item -> Objects.equals(id, item.id()));
+        return isUniform ? opened : opened.convert();
+    }
+
+    /** Replaces whatever is stored by an empty list. */
+    static ListEdit clear(Shape.Edit edit, Node stored, @Nullable String id) {
+        String path = stored.path();
+        if (edit.changed.get(path).filter(Document.BRANCH::equals).isPresent()) {
+            stored.children().forEach(edit::remove);
+        } else {
+            // The set creates the parents. The list's own value is a default, so that it hides no concurrent array.
+            edit.changed = edit.changed.set(path, Document.BRANCH).remove(path).setDefault(path, Document.BRANCH);
+        }
+        edit.set(stored.child(""), StoredList.marker(id));
+        return new ListEdit(edit, edit.changed.node(path), id, List.of());
+    }
+
+    /** Refuses to replace a part by one value if a list in it has elements. */
+    static void checkReplaceable(Node stored) {
+        if (StoredForm.isObject(stored)) {
+            stored.children().forEach(ListEdit::checkReplaceable);
+        } else if (StoredList.isList(stored) && stored.children().size() > 1) {
+            throw refusal(stored, "one value (@Whole, or an array)");
+        }
+    }
+
+    private static IllegalStateException refusal(Node stored, String declared) {
+        return new IllegalStateException(stored.path() + " is stored as "
+                + describe(StoredList.of(stored).id())
+                + ", and cannot be changed as " + declared
+                + ": declare it as it is stored, or move its elements to a new field");
+    }
+
+    private static String describe(@Nullable String id) {
+        return id == null ? "a list without @Id" : "a list with @Id on '" + id + "'";
+    }
+
+    /** Stores each element in the form of the list, except those that lack a distinct id. */
+    private ListEdit convert() {
+        boolean isWhole = !StoredList.wholeArray(stored).isEmpty();
+        if (isWhole) {
+            clear(edit, stored, id);
+        }
+        Set<String> shown = new HashSet<>(items.stream().map(Item::name).toList());
+        stored.children().stream()
+                .filter(child -> !child.name().isEmpty() && !shown.contains(child.name()))
+                .forEach(edit::remove);
+        List<JsonNode> values = items.stream().map(Item::json).toList();
+        Map<Integer, String> names = distinctIds(values);
+        for (int i = 0; i < items.size(); i++) {
+            Item item = items.get(i);
+            Node target = stored.child(names.getOrDefault(i, item.name()));
+            if (isWhole || !target.name().equals(item.name())) {
+                edit.remove(stored.child(item.name()));
+                String field = names.containsKey(i) ? id : item.id();
+                if (field != null) {
+                    edit.split(target.path(), values.get(i).asObject().without(List.of(field, "")));
+                }
+                String path = field != null ? target.child("").path() : target.path();
+                edit.changed = edit.changed.setDefault(path, item.position().toString());
+            }
+        }
+        Node converted = edit.changed.node(stored.path());
+        return new ListEdit(edit, converted, id, StoredList.of(converted).items());
+    }
+
+    /** Returns the names of the elements that have an id of their own, by index. */
+    private Map<Integer, String> distinctIds(List<JsonNode> values) {
+        Map<Integer, String> names = new HashMap<>();
+        Map<String, Integer> firsts = new HashMap<>();
+        for (int i = 0; id != null && i < values.size(); i++) {
+            String name = StoredList.name(id, values.get(i));
+            if (name != null && firsts.putIfAbsent(name, i) == null) {
+                names.put(i, name);
+            } else {
+                names.remove(firsts.get(name));
+            }
+        }
+        return names;
+    }
+
+    /**
+     * Inserts, moves and removes elements until the list equals {@code after}. Call it at most once.
+     *
+     * @param reader returns a stored element as the caller would write it
+     * @param writer gets each element with an id, to write its other fields, and each new element without one. The node
+     *     of a new element has no value
+     */
+    void write(JsonNode after, Function<Node, JsonNode> reader, BiConsumer<Node, JsonNode> writer) {
+        Map<Integer, String> ids = distinctIds(after.valueStream().toList());
+        List<String> wanted = new ArrayList<>();
+        for (int i = 0; i < after.size(); i++) {
+            wanted.add(ids.containsKey(i) ? ids.get(i) : Jackson.text(after.get(i)));
+        }
+        Set<String> known = new HashSet<>(wanted);
+        List<String> old =
+                items.stream().map(item -> identity(item, known, reader)).toList();
+        int[] sources = ListDiff.match(old, wanted);
+        List<@Nullable Position> kept = new ArrayList<>();
+        for (int source : sources) {
+            kept.add(source < 0 ? null : items.get(source).position());
+        }
+        Position[] positions = Position.assign(kept, wanted, edit.millis);
+        Map<String, Queue<Item>> unmatched = unmatched(old, sources);
+        Map<String, Integer> counts = new HashMap<>();
+        for (int i = 0; i < sources.length; i++) {
+            Item item = sources[i] >= 0
+                    ? items.get(sources[i])
+                    : unmatched.getOrDefault(wanted.get(i), new ArrayDeque<>(0)).poll();
+            if (item == null && id != null && !ids.containsKey(i)) {
+                String name = StoredList.name(id, after.get(i));
+                throw new IllegalArgumentException(stored.path() + " has "
+                        + (name == null ? "no '" + id + "' at index " + i : "more than one element with " + name)
+                        + "; allowed: a distinct @Id for each element");
+            }
+            Node node = item != null ? item.content() : unusedChild(wanted.get(i), counts);
+            if (item == null || item.position().compareTo(positions[i]) != 0) {
+                boolean isRecord = item != null ? item.isRecord() : id != null;
+                edit.set(isRecord ? node.child("") : node, positions[i].toString());
+            }
+            if (item == null || ids.containsKey(i)) {
+                writer.accept(node, after.get(i));
+            }
+        }
+        unmatched.values().forEach(removed -> removed.forEach(item -> edit.remove(item.content())));
+    }
+
+    /** Another class or language may have written the element with other fields, or 1 for 1.0. */
+    private String identity(Item item, Set<String> wanted, Function<Node, JsonNode> reader) {
+        if (wanted.contains(item.identity())) {
+            return item.identity();
+        }
+        JsonNode value = reader.apply(item.content());
+        String name = id != null && id.equals(item.id()) ? StoredList.name(id, value) : null;
+        return name != null && wanted.contains(name) ? name : Jackson.text(value);
+    }
+
+    /** Returns the elements that have moved or were removed, by identity. */
+    private Map<String, Queue<Item>> unmatched(List<String> old, int[] sources) {
+        BitSet matched = new BitSet();
+        Arrays.stream(sources).filter(source -> source >= 0).forEach(matched::set);
+        Map<String, Queue<Item>> unmatched = new LinkedHashMap<>();
+        for (int i = matched.nextClearBit(0); i < old.size(); i = matched.nextClearBit(i + 1)) {
+            unmatched.computeIfAbsent(old.get(i), same -> new ArrayDeque<>(1)).add(items.get(i));
+        }
+        return unmatched;
+    }
+
+    /** Names are not random, so that two equal updates store the same element. */
+    private Node unusedChild(String identity, Map<String, Integer> counts) {
+        Node child;
+        do {
+            child = stored.child(StoredList.nextName(identity, counts));
+        } while (child.value() != null);
+        return child;
+    }
+}

@@ -1,0 +1,157 @@
+package io.dynamo.json;
+
+import io.dynamo.api.document.Document;
+import io.dynamo.api.document.Node;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
+
+/**
+ * Reads the elements of a list from a document, in whichever forms its writers have left them (ADR 0068).
+ *
+ * <pre>
+ * /tags/      = list         /tasks/            = list:id
+ * /tags/"a"   = position     /tasks/id="7"/     = position
+ * /tags/"a"#1 = position     /tasks/id="7"/text = "scout"
+ * </pre>
+ *
+ * @param id the field that identifies an element; null if its value does
+ * @param items the elements, sorted by position
+ */
+record StoredList(@Nullable String id, List<Item> items) {
+    /** Not valid JSON, so that no map entry is mistaken for it. */
+    private static final String MARKER = "list";
+
+    private static final String ID_MARKER = MARKER + ":";
+
+    /**
+     * An element.
+     *
+     * @param content the element as it would be stored outside a list, but with its name in the list. It has no
+     *     valid path if it is part of a whole array
+     * @param id the field that it is named by; null if it is named by its value
+     */
+    record Item(Node content, Position position, @Nullable String id) {
+        String name() {
+            return content.name();
+        }
+
+        boolean isRecord() {
+            return id != null;
+        }
+
+        /** Returns the value as a tree, even if it is stored whole. */
+        JsonNode json() {
+            return isRecord() ? StoredForm.read(content, MissingNode.getInstance()) : StoredForm.parse(identity());
+        }
+
+        /** Returns the name without the number of a duplicate. */
+        String identity() {
+            return isRecord() ? name() : Objects.requireNonNull(content.value());
+        }
+    }
+
+    static String marker(@Nullable String id) {
+        return id == null ? MARKER : ID_MARKER + id;
+    }
+
+    /** A concurrent whole value or null hides a list only if that has no elements. */
+    static boolean isList(Node node) {
+        boolean isParent = Document.BRANCH.equals(node.value()) || StoredForm.SET.equals(node.value());
+        if (node.children().size() < (isParent ? 1 : 2) || node.path().isEmpty()) {
+            return false;
+        }
+        Node first = node.children().get(0);
+        String marker = first.name().isEmpty() ? first.value() : null;
+        return marker != null && (marker.equals(MARKER) || marker.startsWith(ID_MARKER));
+    }
+
+    /** Returns whether a node is a list even without its marker, which two successive deletes can remove. */
+    static boolean hasOnlyElements(Node node) {
+        return StoredForm.isObject(node)
+                && node.children().stream()
+                        .allMatch(child ->
+                                isRecord(child) || String.valueOf(child.value()).startsWith(Position.PREFIX));
+    }
+
+    private static boolean isRecord(Node child) {
+        return Document.BRANCH.equals(child.value()) && child.name().indexOf('=') > 0;
+    }
+
+    /** Returns the name of an element in a list with ids; null if it has no id. */
+    static @Nullable String name(String id, JsonNode element) {
+        return element.hasNonNull(id) ? id + "=" + Jackson.text(element.get(id)) : null;
+    }
+
+    /** Returns the name of the next duplicate of a value, and counts it. */
+    static String nextName(String text, Map<String, Integer> counts) {
+        int number = counts.merge(text, 1, Integer::sum) - 1;
+        return number == 0 ? text : text + "#" + number;
+    }
+
+    /** Returns the elements that a node holds as one value. */
+    static JsonNode wholeArray(Node node) {
+        String text = node.value();
+        return text != null && text.startsWith("[") ? StoredForm.parse(text) : MissingNode.getInstance();
+    }
+
+    /** Also reads a set, or an array that is one value. */
+    static StoredList of(Node node) {
+        List<Item> items = new ArrayList<>();
+        node.children().stream().filter(child -> !child.name().isEmpty()).forEach(child -> items.add(item(child)));
+        Map<String, Integer> counts = new HashMap<>();
+        // A path for each element of a whole array could take far more memory than the array.
+        Node pathless = new Node("", "", null, 0, node.children());
+        long index = 0;
+        for (JsonNode element : wholeArray(node)) {
+            String text = Jackson.text(element);
+            Node child = pathless.child(nextName(text, counts));
+            index++;
+            if (child.value() == null) {
+                items.add(new Item(withValue(child, text), new Position(index), null));
+            }
+        }
+        String marker = String.valueOf(node.child("").value());
+        String id = marker.startsWith(ID_MARKER)
+                ? marker.substring(ID_MARKER.length())
+                : items.stream()
+                        .filter(Item::isRecord)
+                        .findFirst()
+                        .map(Item::id)
+                        .orElse(null);
+        // Writers of different forms may have inserted the same element.
+        items.removeIf(item -> {
+            String name = id == null || id.equals(item.id) ? null : name(id, item.json());
+            return name != null && pathless.child(name).value() != null;
+        });
+        items.sort(Comparator.comparing(Item::position).thenComparing(Item::name));
+        return new StoredList(id, items);
+    }
+
+    private static Item item(Node child) {
+        String name = child.name();
+        if (!isRecord(child)) {
+            // In JSON text, a # can occur only inside a string.
+            int end = name.lastIndexOf('#');
+            String text = end > name.lastIndexOf('"') ? name.substring(0, end) : name;
+            return new Item(withValue(child, text), Position.parse(child.value()), null);
+        }
+        String id = name.substring(0, name.indexOf('='));
+        List<Node> fields = new ArrayList<>(child.children());
+        fields.removeIf(field -> field.name().isEmpty() || field.name().equals(id));
+        fields.add(withValue(child.child(id), name.substring(id.length() + 1)));
+        fields.sort(Comparator.comparing(Node::name));
+        Node content = new Node(child.path(), name, Document.BRANCH, 0, fields);
+        return new Item(content, Position.parse(child.child("").value()), id);
+    }
+
+    private static Node withValue(Node node, String text) {
+        return new Node(node.path(), node.name(), text, 0, List.of());
+    }
+}

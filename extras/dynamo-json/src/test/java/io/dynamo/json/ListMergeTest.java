@@ -1,0 +1,226 @@
+package io.dynamo.json;
+
+import static io.dynamo.json.Writers.merge;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.dynamo.api.document.Document;
+import java.math.BigDecimal;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Checks what two concurrent changes of a list give, and what a single writer may store. */
+class ListMergeTest {
+    record Task(@Id String id, String text, @Sum int votes) {
+        @Override
+        public String toString() {
+            return id + text + votes;
+        }
+    }
+
+    record Board(List<String> tags, List<Task> tasks, @Whole List<Integer> point) {}
+
+    static final Board NEW = new Board(List.of(), List.of(), List.of());
+
+    private final Writers writers = new Writers();
+    private final Document start = writers.change(Document.EMPTY, NEW, b -> {
+        b.tags.addAll(List.of("a", "b", "c"));
+        Stream.of("A", "B", "C", "D").forEach(id -> b.tasks.add(new Task(id, "", 0)));
+    });
+
+    static Stream<Arguments> races() {
+        Consumer<Board> rotate = b -> b.tasks.add(b.tasks.remove(0));
+        Consumer<Board> edit = b -> b.tasks.set(0, new Task("A", "!", 1));
+        Consumer<Board> insert = b -> b.tasks.add(new Task("E", "", 1));
+        return Stream.of(
+                race("appends", b -> b.tags.add("y"), b -> b.tags.add("x"), "a, b, c, y, x"),
+                race("prepends", b -> b.tags.add(0, "x"), b -> b.tags.add(0, "y"), "y, x, a, b, c"),
+                race(
+                        "runs",
+                        b -> b.tags.addAll(1, List.of("p", "q")),
+                        b -> b.tags.addAll(1, List.of("x", "y")),
+                        "a, (p, q, x, y|x, y, p, q), b, c"),
+                race("insert, remove", b -> b.tags.add(2, "x"), b -> b.tags.remove("b"), "a, x, c"),
+                race("append, clear", b -> b.tags.add("x"), b -> b.tags.clear(), "x"),
+                race("equal inserts", b -> b.tags.add("x"), b -> b.tags.add("x"), "a, b, c, x"),
+                race("duplicate, remove", b -> b.tags.add("a"), b -> b.tags.remove(0), "b, c, a"),
+                race("move, remove", b -> b.tags.add(b.tags.remove(0)), b -> b.tags.remove(0), "b, c, a"),
+                race("edits", b -> b.tags.set(1, "x"), b -> b.tags.set(1, "y"), "a, (x, y|y, x), c"),
+                race("equal sorts", b -> Collections.reverse(b.tags), b -> Collections.reverse(b.tags), "c, b, a"),
+                race("id: move, edit", rotate, edit, "B0, C0, D0, A!1"),
+                race("id: moves", rotate, b -> b.tasks.add(2, b.tasks.remove(0)), "B0, C0, A0, D0"),
+                race("id: remove, move", b -> b.tasks.remove(0), rotate, "B0, C0, D0"),
+                race("id: remove, edit", b -> b.tasks.remove(0), edit, "B0, C0, D0"),
+                race("id: edits", edit, b -> b.tasks.set(0, new Task("A", "", 1)), "A!2, B0, C0, D0"),
+                race("id: equal inserts", insert, insert, "A0, B0, C0, D0, E2"),
+                race("whole", b -> b.point.addAll(List.of(1, 2)), b -> b.point.addAll(List.of(3, 4)), "3, 4"));
+    }
+
+    private static Arguments race(String name, Consumer<Board> earlier, Consumer<Board> later, String elements) {
+        return Arguments.of(name, earlier, later, elements);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("races")
+    void concurrentChanges_merge(String name, Consumer<Board> earlier, Consumer<Board> later, String elements) {
+        assertThat(read(writers.race(start, NEW, earlier, later)).toString())
+                .as(name)
+                .containsPattern("\\[" + elements + "]");
+    }
+
+    @Test
+    void append_afterAStaleRead_comesLast() {
+        Document stale = writers.change(Document.EMPTY, NEW, b -> b.tags.add("0"));
+
+        assertThat(read(merge(start, stale)).tags).containsExactly("a", "b", "c", "0");
+    }
+
+    @Test
+    void puts_storeOnlyTheirDifference() {
+        Board x = new Board(List.of("x"), List.of(new Task("A", "", 5)), List.of());
+        Document first = writers.put(start, NEW, x);
+        Document second = writers.put(start, NEW, new Board(List.of("y"), read(start).tasks, List.of()));
+
+        assertThat(writers.put(first, NEW, x)).isEqualTo(first);
+        assertThat(read(merge(first, second))).isEqualTo(new Board(List.of("x", "y"), x.tasks, List.of()));
+        assertThat(read(writers.put(writers.stamp(start.set("/point", "7")), NEW, x)))
+                .as("unreadable before")
+                .isEqualTo(x);
+    }
+
+    @Test
+    void changes_besideADelete_surviveAsLists() {
+        Document merged = merge(writers.stamp(start.clear()), writers.change(start, NEW, b -> {
+            b.tags.add("x");
+            b.tasks.set(1, new Task("B", "!", 0));
+            b.tasks.set(2, new Task("C", "", 1));
+        }));
+
+        assertThat(Json.of(merged).replace('"', '\''))
+                .isEqualTo("{'tags':['x'],'tasks':[{'id':'B','text':'!'},{'id':'C','votes':1}]}");
+        for (Document stored :
+                List.of(merged, writers.stamp(merged.remove("/tags/").remove("/tasks/")))) {
+            assertThat(read(writers.change(stored, NEW, b -> b.tasks.add(1, new Task("E", "", 0)))))
+                    .hasToString("Board[tags=[x], tasks=[B!0, E0, Cnull1], point=[]]");
+        }
+    }
+
+    @Test
+    void insert_besideANull_survives() {
+        Document inserted = writers.change(start, NEW, b -> b.tags.add("x"));
+        Document merged = merge(inserted, writers.put(start, NEW, new Board(null, null, null)));
+
+        assertThat(read(merged)).isEqualTo(new Board(List.of("x"), null, null));
+        assertThat(read(writers.change(merged, NEW, b -> b.tags.clear())).tags).isEmpty();
+    }
+
+    @Test
+    void nestedLists_merge_unlessTheyArePartOfAValue() {
+        record Item(@Id long id, List<Item> items) {}
+        record Page(
+                List<Item> items,
+                Map<String, Deque<Integer>> byDay,
+                List<List<Integer>> rows,
+                Set<List<Integer>> pairs) {}
+        Page initial = new Page(List.of(), Map.of(), List.of(), Set.of());
+        IntFunction<Consumer<Page>> add = n -> page -> {
+            page.items.get(0).items.add(new Item(n, List.of()));
+            page.byDay.computeIfAbsent("", day -> new ArrayDeque<>()).add(n);
+            page.rows.get(0).add(n);
+            page.pairs.add(List.of(n, n));
+        };
+        Document stored = writers.put(
+                Document.EMPTY,
+                initial,
+                new Page(List.of(new Item(0, List.of())), Map.of(), List.of(List.of(0)), Set.of()));
+        Document merged = writers.race(stored, initial, add.apply(1), add.apply(2));
+
+        assertThat(Json.of(merged).replace('"', '\''))
+                .isEqualTo("{'byDay':{'':[1,2]},'items':[{'id':0,'items':[{'id':1,'items':[]},{'id':2,'items':[]}]}],"
+                        + "'pairs':[[1,1],[2,2]],'rows':[[0,1],[0,2]]}");
+        assertThat(Json.of(merge(merged, writers.stamp(stored.clear())))).isEqualTo(Json.of(merged));
+    }
+
+    @Test
+    void unusualValuesAndIds_areReadBack() {
+        record Key(UUID team, int number) {}
+        record Line(@Id @StoredAs("a/b") Key key, BigDecimal price) {}
+        record Odd(
+                List<String> texts,
+                List<Task> tasks,
+                List<Double> numbers,
+                List<Map<String, byte[]>> maps,
+                List<Line> lines) {}
+        Odd initial = new Odd(null, null, null, null, null);
+        List<String> texts = List.of("", "a", "a#1", "a\"#1", "/~", "a=b", "@1", "{}", "list", "null");
+        Document stored = Document.EMPTY;
+        for (String price : List.of("1.0", "1.00")) {
+            Odd odd = new Odd(
+                    Stream.concat(texts.stream(), texts.stream()).toList(),
+                    texts.stream().map(id -> new Task(id, price, 1)).toList(),
+                    Arrays.asList(null, -0.0, 0.0, null, 1e30, Double.NaN, 1e30),
+                    List.of(Map.of(), Map.of("#", new byte[] {1}), Map.of()),
+                    List.of(new Line(new Key(new UUID(1, 2), 3), new BigDecimal(price))));
+            stored = writers.put(stored, initial, odd);
+
+            assertThat(writers.read(stored, initial))
+                    .usingRecursiveComparison()
+                    .withEqualsForType(Double::equals, Double.class)
+                    .isEqualTo(odd);
+        }
+    }
+
+    @Test
+    void missingOrRepeatedId_isRefusedByName() {
+        for (Task task : Arrays.asList(null, new Task(null, "", 0))) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> writers.change(start, NEW, b -> b.tasks.add(task)))
+                    .withMessageStartingWith("/tasks has no 'id' at index 4");
+        }
+        for (String text : List.of("", "other")) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> writers.change(start, NEW, b -> b.tasks.add(new Task("B", text, 0))))
+                    .withMessageStartingWith("/tasks has more than one element with id=\"B\"");
+        }
+    }
+
+    @Test
+    void classThatCannotMerge_isRefusedAtOpen() {
+        record Two(@Id int a, @Id int b) {}
+        record Twos(List<Two> all) {}
+        @Whole
+        record One(@Id int a) {}
+        record Ones(List<One> all) {}
+        record Counted(@Id @Sum int a) {}
+
+        Map.of(
+                        new Twos(null),
+                        "Twos.all has elements with @Id on [a, b]",
+                        new Ones(null),
+                        "not @Whole",
+                        new Counted(0),
+                        "Counted.a is an @Id",
+                        new Board(List.of("a"), null, null),
+                        "allowed: an empty list, or @Whole")
+                .forEach((initial, message) -> assertThatIllegalArgumentException()
+                        .isThrownBy(() -> new RecordMapper<>("s", initial))
+                        .withMessageContaining(message));
+    }
+
+    private Board read(Document stored) {
+        return writers.read(stored, NEW);
+    }
+}

@@ -1,0 +1,46 @@
+package io.dynamo.json;
+
+import io.dynamo.api.WriteId;
+import io.dynamo.api.document.Document;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+
+/** Changes documents through record classes. Each change has a writer of its own, and is later than the one before. */
+final class Writers {
+    private long millis = 1_800_000_000_000L;
+
+    <R extends Record> Document change(Document stored, R initial, Consumer<R> change) {
+        return update(stored, initial, Player.inPlace(change));
+    }
+
+    <R extends Record> Document update(Document stored, R initial, UnaryOperator<R> change) {
+        return stamp(mapper(initial).update("k", change).apply(stored));
+    }
+
+    <R extends Record> Document put(Document stored, R initial, R record) {
+        return stamp(mapper(initial).put("k", record).apply(Optional.of(stored)).orElseThrow());
+    }
+
+    /** Applies two changes concurrently. */
+    <R extends Record> Document race(Document stored, R initial, Consumer<R> earlier, Consumer<R> later) {
+        return merge(change(stored, initial, earlier), change(stored, initial, later));
+    }
+
+    <R extends Record> R read(Document stored, R initial) {
+        return mapper(initial).read("k", stored);
+    }
+
+    Document stamp(Document changed) {
+        millis += 1_000;
+        return changed.stamp(new WriteId(millis, millis));
+    }
+
+    static Document merge(Document a, Document b) {
+        return Document.RECONCILER.merge(a, b);
+    }
+
+    private <R extends Record> RecordMapper<R> mapper(R initial) {
+        return new RecordMapper<>("s", initial, () -> millis);
+    }
+}
