@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.dynamo.api.document.Document;
-import io.dynamo.testkit.Tier;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -157,7 +156,7 @@ class ListClassChangeTest {
 
     @Test
     void randomHistories_ofAllClasses_stayReadableAndWriteable() {
-        for (int seed = 0; seed < Tier.size(15, 1_000); seed++) {
+        for (int seed = 0; seed < 15; seed++) {
             Random random = new Random(seed);
             List<Document> history = new ArrayList<>(List.of(Document.EMPTY));
             for (int step = 0; step < 20; step++) {

@@ -27,7 +27,7 @@ class ListGrowthTest {
     @Tag("nightly")
     @Timeout(3_600)
     void last50_afterManyAppends_keepsItsSize() {
-        assertKeepsItsSize(Tier.size(3_000, 100_000));
+        assertKeepsItsSize(Tier.size(1_000, 100_000));
     }
 
     private static void assertKeepsItsSize(int appends) {

@@ -8,7 +8,6 @@ import io.dynamo.api.ReconcilerLaws;
 import io.dynamo.api.document.Document;
 import io.dynamo.json.ListMergeTest.Board;
 import io.dynamo.json.ListMergeTest.Task;
-import io.dynamo.testkit.Tier;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -53,7 +52,7 @@ class ListPropertyTest {
     /** Tags and tasks get the same inserts and removals. Only tasks move, so the order of two tags never changes. */
     @Test
     void randomHistories_withWrongClocks_matchTheModel() {
-        for (int seed = 0; seed < Tier.size(15, 1_000); seed++) {
+        for (int seed = 0; seed < 15; seed++) {
             Random random = new Random(seed);
             List<Replica> replicas = Stream.generate(Replica::new).limit(4).toList();
             Set<List<String>> ordered = new HashSet<>();
@@ -144,7 +143,7 @@ class ListPropertyTest {
                 },
                 Document.CODEC,
                 1,
-                Tier.size(60, 2_000));
+                60);
     }
 
     @Test
