@@ -1,6 +1,7 @@
 package io.dynamo.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.api.WriteId;
 import io.dynamo.api.document.Document;
@@ -21,6 +22,15 @@ class DocumentFormatTest {
 
         assertThat(Document.CODEC.decode(golden)).isEqualTo(merged);
         assertThat(merged.sum("/coins")).isEqualTo(303);
+    }
+
+    @Test
+    void document_ofTheFormatBeforeLists_isRefused() {
+        byte[] bytes = Document.CODEC.encode(Document.EMPTY);
+        bytes[2] = 2;
+
+        assertThatThrownBy(() -> Document.CODEC.decode(bytes))
+                .hasMessageContaining("format is 2; this version reads 3");
     }
 
     private static Document written(Document document, int writer) {

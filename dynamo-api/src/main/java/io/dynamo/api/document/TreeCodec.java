@@ -16,10 +16,10 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * Encodes a document in format 2. Numbers are zigzag varints, and all entries are in ascending order.
+ * Encodes a document in format 3. Numbers are zigzag varints, and all entries are in ascending order.
  *
  * <pre>
- * document  = 0xD0 0x0C 2 settled generation count dot* count slot* count deduction*
+ * document  = 0xD0 0x0C 3 settled generation count dot* count slot* count deduction*
  * dot       = actor counter (millis - settled) (generation - its own)
  * slot      = text count cell* base count share*
  * cell      = reference (rank - that of the cell before) text
@@ -35,7 +35,8 @@ import java.util.function.Supplier;
 final class TreeCodec {
     // No UTF-8 text begins like this.
     private static final short MAGIC = (short) 0xD00C;
-    private static final int FORMAT = 2;
+    // Also covers how dynamo-json stores records in paths and values (ADR 0054).
+    private static final int FORMAT = 3;
     // Far enough below Long.MAX_VALUE that no timestamp or counter overflows.
     private static final long NUMBER_MAX = 1L << 61;
 

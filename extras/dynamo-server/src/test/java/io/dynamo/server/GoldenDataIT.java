@@ -18,6 +18,7 @@ import io.dynamo.backup.Backup;
 import io.dynamo.backup.Restore;
 import io.dynamo.internal.Library;
 import io.dynamo.json.Counters;
+import io.dynamo.json.Id;
 import io.dynamo.json.Records;
 import io.dynamo.json.Sum;
 import java.io.IOException;
@@ -53,6 +54,13 @@ class GoldenDataIT {
     private static final Instant FUTURE = Instant.parse("9000-01-01T00:00:00Z");
 
     record Player(String name, @Sum long coins, Set<String> badges) {}
+
+    record Task(@Id String id, @Sum int votes) {}
+
+    record Board(List<String> log, List<Task> tasks) {}
+
+    private static final Board BOARD =
+            new Board(List.of("b", "c", "a", "b"), List.of(new Task("y", 3), new Task("x", 1)));
 
     @BeforeAll
     static void currentVersion_hasItsFiles(@TempDir Path data) throws IOException {
@@ -103,7 +111,7 @@ class GoldenDataIT {
     private static void assertContents(Dynamo node) {
         assertThat(node.admin().stores())
                 .extracting(StoreView::name)
-                .containsExactlyInAnyOrder("notes", "flags", "players", "visits");
+                .containsExactlyInAnyOrder("notes", "flags", "players", "visits", "boards");
         assertThat(notes(node).keys()).containsExactlyInAnyOrder("siblings", "{alice}1");
         assertThat(notes(node).get("siblings").siblings()).containsExactlyInAnyOrder("one", "two");
         assertThat(notes(node).get("deleted").value()).isEmpty();
@@ -114,6 +122,7 @@ class GoldenDataIT {
         assertThat(flags(node).get("large").value()).contains(LARGE);
         assertThat(players(node).get("alice")).contains(new Player("Alice", 5, Set.of("founder")));
         assertThat(visits(node).get("home")).isEqualTo(42);
+        assertThat(boards(node).get("team")).contains(BOARD);
     }
 
     private static void assertUpdatesCount(Dynamo node) {
@@ -122,6 +131,10 @@ class GoldenDataIT {
 
         assertThat(players(node).get("alice")).contains(new Player("Alicia", 7, Set.of("veteran")));
         assertThat(visits(node).get("home")).isEqualTo(43);
+
+        Board changed = new Board(List.of("b", "d", "c", "b"), List.of(new Task("x", 2), new Task("z", 0)));
+        boards(node).put("team", changed);
+        assertThat(boards(node).get("team")).contains(changed);
     }
 
     private static void write(Path release, Path data) throws IOException {
@@ -139,6 +152,7 @@ class GoldenDataIT {
             flags(a).put("large", LARGE);
             players(a).put("alice", new Player("Alice", 3, Set.of("founder", "novice")));
             visits(a).add("home", 40);
+            boards(a).put("team", new Board(List.of("b", "a", "b"), List.of(new Task("x", 1), new Task("y", 1))));
         }
         // The restart turns the log into table and blob files. The following writes stay in the log.
         try (LocalCluster cluster = open(2, data)) {
@@ -148,6 +162,7 @@ class GoldenDataIT {
             flags(b).put("mode", "on");
             players(b).update("alice", old -> new Player(old.name(), old.coins() + 2, Set.of("founder")));
             visits(b).add("home", 2);
+            boards(b).put("team", BOARD);
             Backup.of(b).writeTo(release.resolve(BACKUP));
         }
         try (FileSystem zip = FileSystems.newFileSystem(release.resolve(DIRECTORIES), Map.of("create", "true"))) {
@@ -169,6 +184,10 @@ class GoldenDataIT {
 
     private static Records<Player> players(Dynamo node) {
         return Records.open(node, "players", new Player("", 0, Set.of()));
+    }
+
+    private static Records<Board> boards(Dynamo node) {
+        return Records.open(node, "boards", new Board(List.of(), List.of()));
     }
 
     private static Counters visits(Dynamo node) {
