@@ -4,8 +4,8 @@ import io.dynamo.api.document.Document;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeSet;
 
 /**
@@ -38,15 +38,20 @@ final class DocumentRestore {
     }
 
     private Document change(Document draft, Document current, Document saved, String parent) {
-        Set<String> names = new TreeSet<>(saved.children(parent));
+        NavigableSet<String> names = new TreeSet<>(saved.children(parent));
         names.addAll(current.children(parent));
-        for (String name : names) {
+        int changesBefore = added.size();
+        for (String name : names.descendingSet()) {
             String path = Document.path(parent, name);
             Optional<String> value = saved.get(path);
             if (!value.equals(current.get(path))) {
                 written.put(path, value);
             }
-            boolean differs = written.containsKey(path) || saved.sum(path) != current.sum(path);
+            // A list's marker comes last. Every change in the list must set it again (ADR 0068).
+            boolean marksChange = name.isEmpty()
+                    && added.size() > changesBefore
+                    && value.orElse("").startsWith("list");
+            boolean differs = marksChange || written.containsKey(path) || saved.sum(path) != current.sum(path);
             if (differs) {
                 draft = value.isPresent() ? draft.set(path, value.get()) : draft.remove(path);
                 draft = draft.add(path, saved.sum(path));
