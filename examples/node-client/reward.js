@@ -21,6 +21,8 @@ async function reward() {
     changes: [
       { path: '/coins', increment: 5 },
       { path: '/badges', addElement: JSON.stringify('gold') },
+      { path: '/games', ensureList: '' },
+      { path: '/games', addElement: JSON.stringify('chess') },
       { path: '/lastReward', set: JSON.stringify({ game: 'chess' }) },
       { path: '/claim', remove: true },
     ],

@@ -6,6 +6,7 @@ import io.dynamo.api.Option;
 import io.dynamo.api.Plugins;
 import io.dynamo.api.RequestOptions;
 import io.dynamo.api.RequestOptions.Verb;
+import io.dynamo.api.Store;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.ValueException;
 import io.dynamo.api.document.Document;
@@ -105,15 +106,16 @@ final class DocumentsService extends DocumentsGrpc.DocumentsImplBase {
             // A tiny field takes about twice as many bytes in a document as in JSON.
             heap.cover(2L * request.getSerializedSize());
             Option[] options = options(call, request.getCluster(), request.getStore(), request.getOptions());
+            Store<Document> store = node.documents(request.getStore());
             PatchResponse.Builder response = PatchResponse.newBuilder();
             UnaryOperator<Optional<Document>> apply = old -> {
-                Patch patch = json.patch(old.orElse(Document.EMPTY), node.valueBytesMax());
+                Patch patch = json.patch(old.orElse(Document.EMPTY), node.valueBytesMax(), Stores.millis(store));
                 request.getChangesList().forEach(change -> apply(patch, change));
                 // Before the write, so that nothing is stored that cannot be shown.
                 response.setJson(patch.show());
                 return Optional.of(patch.document());
             };
-            return Stores.reserving(heap, node.documents(request.getStore()))
+            return Stores.reserving(heap, store)
                     .update(request.getKey(), apply, options)
                     .exceptionallyCompose(DocumentsService::restated)
                     .thenApply(changed -> response.build());
@@ -178,9 +180,10 @@ final class DocumentsService extends DocumentsGrpc.DocumentsImplBase {
             case ADD_ELEMENT -> patch.addElement(path, change.getAddElement());
             case REMOVE_ELEMENT -> patch.removeElement(path, change.getRemoveElement());
             case INCREMENT -> patch.increment(path, change.getIncrement());
+            case ENSURE_LIST -> patch.ensureList(path, change.getEnsureList());
             case CHANGE_NOT_SET ->
                 throw new IllegalArgumentException("the change of " + path
-                        + " is empty; allowed: set, remove, add_element, remove_element or increment");
+                        + " is empty; allowed: set, remove, add_element, remove_element, increment or ensure_list");
         }
     }
 

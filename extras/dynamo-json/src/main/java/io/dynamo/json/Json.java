@@ -57,8 +57,8 @@ public final class Json {
     }
 
     /**
-     * Renders a document as a JSON object, without needing the class that wrote it. Sets become arrays, and sums become
-     * numbers.
+     * Renders a document as a JSON object, without needing the class that wrote it. Lists and sets become arrays, and
+     * sums become numbers.
      *
      * @return one line, with names sorted
      */

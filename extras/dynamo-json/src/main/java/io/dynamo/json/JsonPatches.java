@@ -17,7 +17,7 @@ public final class JsonPatches implements JsonDocuments {
     }
 
     @Override
-    public Patch patch(Document document, int valueBytesMax) {
-        return new JsonPatch(document, valueBytesMax);
+    public Patch patch(Document document, int valueBytesMax, long millis) {
+        return new JsonPatch(document, valueBytesMax, millis);
     }
 }

@@ -101,7 +101,7 @@ record ListEdit(Shape.Edit edit, Node stored, @Nullable String id, List<Item> it
                     edit.split(target.path(), values.get(i).asObject().without(List.of(field, "")));
                 }
                 String path = field != null ? target.child("").path() : target.path();
-                edit.changed = edit.changed.setDefault(path, item.position().toString());
+                edit.setDefault(path, item.position().toString());
             }
         }
         Node converted = edit.changed.node(stored.path());

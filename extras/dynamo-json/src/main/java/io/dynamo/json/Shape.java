@@ -42,6 +42,9 @@ sealed interface Shape {
     final class Edit {
         final long millis;
         Document changed;
+        /** Gets each path and text, so that a patch can stop before it writes too much. */
+        BiConsumer<String, String> beforeWrite = (path, text) -> {};
+
         private final Document original;
         private @Nullable Node root;
         private final Map<String, String> defaults = new LinkedHashMap<>();
@@ -68,12 +71,22 @@ sealed interface Shape {
          * conversion neither overwrites a change nor doubles a number.
          */
         void split(String path, JsonNode value) {
-            changed = changed.setDefault(path, value.isObject() ? Document.BRANCH : Jackson.text(value));
+            setDefault(path, value.isObject() ? Document.BRANCH : Jackson.text(value));
             value.forEachEntry((name, member) -> split(Document.path(path, name), member));
         }
 
         void set(Node stored, String value) {
-            changed = changed.set(stored.path(), value);
+            set(stored.path(), value);
+        }
+
+        void set(String path, String value) {
+            beforeWrite.accept(path, value);
+            changed = changed.set(path, value);
+        }
+
+        void setDefault(String path, String value) {
+            beforeWrite.accept(path, value);
+            changed = changed.setDefault(path, value);
         }
 
         void remove(Node stored) {
@@ -127,7 +140,7 @@ sealed interface Shape {
 
         /** Defaults come last, so that the parent of a real change is not a default. */
         Document finish() {
-            defaults.forEach((path, value) -> changed = changed.setDefault(path, value));
+            defaults.forEach(this::setDefault);
             return changed;
         }
     }

@@ -34,6 +34,9 @@ final class StoredForm {
     /** JavaScript reads such numbers exactly, and 500 concurrent changes across the whole range still fit a long. */
     private static final long SUM_MAX = (1L << 53) - 1;
 
+    /** The most names that a path of a document can have. */
+    private static final int DEPTH_MAX = 64;
+
     private static final Pattern LITERAL = Pattern.compile("-?[1-9]\\d{0,18}|0|true|false|null");
 
     private StoredForm() {}
@@ -42,7 +45,7 @@ final class StoredForm {
     static JsonNode read(Document document, String path) {
         String text = path.isEmpty() ? Document.BRANCH : document.get(path).orElse(null);
         // A patch may read a number many times, so do not copy the paths that may lie hidden below it.
-        return Document.BRANCH.equals(text) || SET.equals(text)
+        return Document.BRANCH.equals(text) || SET.equals(text) || isList(document, path)
                 ? read(document.node(path), MissingNode.getInstance())
                 : value(text, document.sum(path), MissingNode.getInstance());
     }
@@ -119,6 +122,14 @@ final class StoredForm {
 
     static boolean isObject(Node node) {
         return Document.BRANCH.equals(node.value()) && !StoredList.isList(node);
+    }
+
+    /** Copies the content of the path only if it has a marker. */
+    static boolean isList(Document document, String path) {
+        return document.get(path).isPresent()
+                && path.chars().filter(c -> c == '/').count() < DEPTH_MAX
+                && document.get(path + "/").orElse("").startsWith(StoredList.marker(null))
+                && StoredList.isList(document.node(path));
     }
 
     static boolean isSet(Document document, String path) {

@@ -143,6 +143,19 @@ class DocumentsServiceIT {
     }
 
     @Test
+    void list_isCreatedAndEditedById() {
+        patch("lists", "k", at("/a").setEnsureList("id"), at("/a").setAddElement("{\"id\":7}"));
+
+        assertThat(patch(
+                        "lists",
+                        "k",
+                        at("/a").setAddElement("{\"id\":3}"),
+                        at("/a/7/n").setIncrement(1)))
+                .isEqualTo("{'a':[{'id':7,'n':1},{'id':3}]}");
+        assertRefused(() -> patch("lists", "k", at("/a").setEnsureList("")), "INVALID_ARGUMENT", "is stored as");
+    }
+
+    @Test
     void element_thatJavaWroteWithAFraction_isRemovedAsAWholeNumber() {
         record Ratios(Set<Double> all) {}
         Records.open(node, "ratios", new Ratios(Set.of())).update("k", r -> new Ratios(Set.of(1.0, 1.5)));
@@ -209,7 +222,7 @@ class DocumentsServiceIT {
                 Arguments.of(at("/list/0/tags").setRemoveElement("1"), "needs an object, but /list = [1]"),
                 Arguments.of(at("/name").setRemove(false), "remove = false; allowed: true"),
                 Arguments.of(at("/name").setIncrement(1), "needs a whole number"),
-                Arguments.of(at("/list").setAddElement("2"), "needs a set, but /list = [1]"),
+                Arguments.of(at("/list").setAddElement("2"), "(see ensure_list), but /list = [1]"),
                 Arguments.of(at("/list").setRemoveElement("1"), "needs a set"),
                 Arguments.of(at("/coins").setIncrement(Long.MAX_VALUE), "allowed: -9007199254740991 to"));
     }
@@ -335,53 +348,14 @@ class DocumentsServiceIT {
     }
 
     private static List<DocumentChange.Builder> oddChanges() {
-        List<String> paths = List.of(
-                "/new",
-                "/set",
-                "/set/1",
-                "/n",
-                "/list/0",
-                "",
-                "/",
-                "//",
-                "/~",
-                "/~01",
-                "/\0",
-                "/語",
-                "/a".repeat(63),
-                "/a".repeat(64),
-                "/".repeat(70_000),
-                "/" + "x".repeat(70_000));
-        List<String> values = List.of(
-                "",
-                "null",
-                "{}",
-                "[]",
-                "set",
-                "NaN",
-                "-0.0",
-                "1e999999999",
-                "1e-2147483647",
-                "100e2147483647",
-                "1e9999999999",
-                "9".repeat(1_000),
-                "9".repeat(999) + "e9",
-                "[" + "9".repeat(996) + "e-1001]",
-                "9".repeat(900_000),
-                "\"\\ud800\"",
-                "{\"\\ud800\":1}",
-                "{\"\":{\"~/\":1}}",
-                "[{\"" + "x".repeat(70_000) + "\":1}]",
-                "[".repeat(400) + "]".repeat(400),
-                "[".repeat(70_000),
-                "{\"a\":".repeat(399) + 1 + "}".repeat(399));
         List<DocumentChange.Builder> changes = new ArrayList<>();
-        for (String path : paths) {
-            values.forEach(value -> changes.addAll(
+        for (String path : OddJson.PATHS) {
+            OddJson.VALUES.forEach(value -> changes.addAll(
                     List.of(at(path).setSet(value), at(path).setAddElement(value), at(path).setRemoveElement(value))));
             Stream.of(0L, -1L, Long.MAX_VALUE, Long.MIN_VALUE)
                     .forEach(amount -> changes.add(at(path).setIncrement(amount)));
             changes.addAll(List.of(at(path), at(path).setRemove(true), at(path).setRemove(false)));
+            changes.add(at(path).setEnsureList("id"));
         }
         return changes;
     }
@@ -397,13 +371,16 @@ class DocumentsServiceIT {
                     "k" + i,
                     at("/set").setAddElement("1"),
                     at("/n").setIncrement(1),
+                    at("/log").setEnsureList(""),
+                    at("/tasks").setEnsureList("id"),
+                    at("/tasks").setAddElement("{\"id\":1}"),
                     at("/list").setSet("[1]"));
             try {
                 expected = patch("odd", "k" + i, change);
             } catch (StatusRuntimeException e) {
                 assertThat(e).as(() -> change.toString()).hasMessageStartingWith("INVALID_ARGUMENT");
             }
-            // No value above is a valid string, and text that cannot be parsed is shown as one.
+            // No odd value is a valid string, and text that cannot be parsed is shown as one.
             assertThat(get("odd", "k" + i)).isEqualTo(expected).doesNotContain(":'", "['");
         }
     }

@@ -13,6 +13,7 @@ import io.dynamo.api.admin.StoreView;
 import io.dynamo.client.DynamoClient;
 import io.dynamo.core.embedded.EmbeddedNode;
 import io.dynamo.json.Counters;
+import io.dynamo.json.Records;
 import io.dynamo.server.CommandLineCluster.Run;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
@@ -137,6 +138,14 @@ class DataCommandsIT {
                 "put --raw likes copy - --connect " + cluster.seed(), raw.toByteArray(), new ByteArrayOutputStream());
         assertThat(List.of(likes.get("post"), likes.get("other"), likes.get("copy")))
                 .containsExactly(7L, 0L, 7L);
+    }
+
+    @Test
+    void list_showsAsAnArrayInItsOrder() {
+        record Rolls(List<Integer> all) {}
+        Records.open(node, "rolls", new Rolls(List.of())).put("k", new Rolls(List.of(6, 1, 6)));
+
+        assertThat(cluster.run("get rolls k")).isEqualTo(done("{\"all\":[6,1,6]}\n"));
     }
 
     private static Run done(String out) {

@@ -60,8 +60,9 @@ class NodeJsClientIT {
                 assertThat(reward("bob")).contains("before nothing");
                 players.update("bob", p -> new Player("Bob", p.coins() + 1, Set.of(), null));
                 assertThat(reward("bob"))
-                        .contains(
-                                "before {'badges':[],'claim':null,'coins':6,'lastReward':{'game':'chess'},'name':'Bob'}");
+                        .contains("before {'badges':[],'claim':null,'coins':6,'games':['chess'],"
+                                + "'lastReward':{'game':'chess'},'name':'Bob'}")
+                        .contains("'games':['chess','chess']");
             }
         }
     }
