@@ -237,6 +237,7 @@ final class ExpiryChecker {
     private void judgeWinner(String key, List<Version> returned, Version known, CausalContext context) {
         for (Version shown : returned) {
             if (known.winsOver(shown)
+                    && !hasWonTie(shown, known)
                     && isExecutedOnce(shown)
                     && !isFarAhead(known, shown)
                     && !mayBeReplaced(key, known, context)
@@ -264,6 +265,12 @@ final class ExpiryChecker {
             }
         }
         return false;
+    }
+
+    /** Two retried writes may have the same timestamp. A coordinator that executes both keeps the second. */
+    private boolean hasWonTie(Version version, Version other) {
+        return version.timestamp() == other.timestamp()
+                && ledger.firstRecordOf(version).isReplaced(other.dot());
     }
 
     private boolean isFarAhead(Version version, Version other) {

@@ -122,6 +122,24 @@ class ExpiryCheckerTest {
     }
 
     @Test
+    void lastWriteWins_withEqualTimestamps_theWriteThatReplacedTheOtherWins() {
+        written(LWW_KEY, 1, 7, LIFE);
+        Version later = new Version(
+                new Dot(ACTOR, 1),
+                7,
+                0,
+                new WriteId(1, 0),
+                TestValues.of(LWW_KEY, 0).getBytes(StandardCharsets.UTF_8));
+        ledger.enter("a", LWW_KEY, VersionSet.of(seen, List.of(later)));
+        judge.judge(LWW_KEY, List.of(0), seen, time.now());
+        assertThat(violations).isEmpty();
+
+        written(LWW_KEY, 2, 7, LIFE);
+        judge.judge(LWW_KEY, List.of(0), seen.with(new Dot(ACTOR, 3)), time.now());
+        assertThat(violations).singleElement().asString().contains("although #2");
+    }
+
+    @Test
     void wrongLifetime_isFound() {
         judge.judgeLifetime(KEY, List.of(written(KEY, 0, 1, LIFE)), LIFE, time.now());
         assertThat(violations).isEmpty();
