@@ -18,12 +18,14 @@ import io.dynamo.tests.check.CallChecker;
 import io.dynamo.tests.check.CallEvent;
 import io.dynamo.tests.check.CallEvent.Consistency;
 import io.dynamo.tests.check.CallEvent.Content;
+import io.dynamo.tests.check.ListChecker.Element;
 import io.dynamo.tests.check.WriteEvent.Outcome;
 import io.dynamo.tests.sim.Step.Call;
 import io.dynamo.tests.sim.Step.Method;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -32,8 +34,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -53,14 +55,21 @@ final class Application {
     private final Map<String, ApplicationKey> keys = new TreeMap<>();
     private int waiting;
 
-    record Order(Set<Integer> items, @Sum long count, @Sum long balance) {
+    record Order(Set<Integer> items, @Sum long count, @Sum long balance, List<String> tags, List<Element> tasks) {
 
-        static final Order EMPTY = new Order(Collections.emptySet(), 0, 0);
+        static final Order EMPTY = new Order(Collections.emptySet(), 0, 0, List.of(), List.of());
 
-        Order with(int number) {
+        // The JSON of a record lacks the lists if only the previous release has written it.
+        Order {
+            tags = Objects.requireNonNullElse(tags, List.of());
+            tasks = Objects.requireNonNullElse(tasks, List.of());
+        }
+
+        Order with(int number, List<String> newTags, List<Element> newTasks) {
             Set<Integer> more = new TreeSet<>(items);
             more.add(number);
-            return new Order(more, count + amount(number), number == 0 ? CallChecker.BALANCE : balance);
+            return new Order(
+                    more, count + amount(number), number == 0 ? CallChecker.BALANCE : balance, newTags, newTasks);
         }
 
         Content content() {
@@ -68,7 +77,7 @@ final class Application {
         }
     }
 
-    /** The class of the previous release. Its puts must preserve the field that it does not have. */
+    /** The class of the previous release. Its puts must preserve the fields that it does not have. */
     record OlderOrder(Set<Integer> items, @Sum long balance) {
         static OlderOrder of(int number) {
             return new OlderOrder(Collections.singleton(number), CallChecker.BALANCE);
@@ -82,7 +91,7 @@ final class Application {
         plan.applicationKeys().forEach(name -> keys.put(name, new ApplicationKey(cluster, checker, name)));
     }
 
-    private static long amount(int number) {
+    static long amount(int number) {
         return 1L << (2 * number);
     }
 
@@ -146,7 +155,22 @@ final class Application {
         });
     }
 
-    List<String> judge() {
+    /** Compacts the record that has had the most writes. */
+    void compactLists() {
+        keys.values().forEach(ApplicationKey::closeWatch);
+        keys.values().stream()
+                .filter(key -> key.name.startsWith(RECORDS))
+                .max(Comparator.comparingInt(ApplicationKey::writes))
+                .ifPresent(key -> new CompactionPhase(cluster, checker, plan.seed(), key).run());
+    }
+
+    List<String> judgeLists() {
+        return keys.values().stream()
+                .flatMap(key -> key.lists.violations.stream())
+                .toList();
+    }
+
+    List<String> judgeCalls() {
         return keys.values().stream().flatMap(key -> key.calls.check().stream()).toList();
     }
 
@@ -156,6 +180,25 @@ final class Application {
 
     /** The part of a call that concerns one key. {@code number} counts the writes of that key. */
     private record Part(String name, ApplicationKey key, int number, CallEvent event) {}
+
+    private Order change(Part part, Order old) {
+        return plan.features().contains(Feature.LISTS)
+                ? part.key.lists.change(old, part.number, 0, plan.seed())
+                : old.with(part.number, old.tags, old.tasks);
+    }
+
+    private Content readBack(Part part, Order written) {
+        if (plan.features().contains(Feature.LISTS)) {
+            checker.occurred(Feature.LISTS);
+            part.key.lists.readBack(part.number, written);
+        }
+        return written.content();
+    }
+
+    private static Content checked(Part part, Order found) {
+        part.key.lists.read(found);
+        return found.content();
+    }
 
     /** One call with all its attempts. */
     private final class Invocation {
@@ -240,27 +283,33 @@ final class Application {
             return switch (call.method()) {
                 case GET ->
                     orders.get(only.name, all)
-                            .thenAccept(order ->
-                                    returned(only, order.orElse(Order.EMPTY).content()));
+                            .thenAccept(order -> returned(only, checked(only, order.orElse(Order.EMPTY))));
                 case UPDATE ->
-                    orders.update(only.name, old -> old.with(only.number), all)
-                            .thenAccept(order -> returned(only, order.content()));
+                    orders.update(only.name, old -> change(only, old), all)
+                            .thenAccept(order -> returned(only, readBack(only, order)));
                 case UPDATE_IF_PRESENT ->
-                    orders.updateIfPresent(only.name, old -> old.with(only.number), all)
+                    orders.updateIfPresent(only.name, old -> change(only, old), all)
                             .thenAccept(order -> {
                                 only.event.writes(order.isPresent() ? adds(only.number) : 0, 0);
-                                returned(only, order.orElse(Order.EMPTY).content());
+                                returned(
+                                        only,
+                                        order.map(found -> readBack(only, found))
+                                                .orElse(Content.NONE));
                             });
                 case PUT -> older.put(only.name, OlderOrder.of(only.number), all);
                 case PUT_ALL ->
                     older.putAll(parts.stream().map(part -> Map.entry(part.name, OlderOrder.of(part.number))), all)
                             .thenAccept(result -> failures = result.failures());
-                case DELETE -> orders.delete(only.name, all);
+                case DELETE -> {
+                    only.key.lists.deleting();
+                    yield orders.delete(only.name, all);
+                }
                 case GET_ALL ->
                     orders.getAll(call.keys(), all)
-                            .thenAccept(found -> returnedAll(found.entrySet().stream(), Order::content));
+                            .thenAccept(found -> returnedAll(found.entrySet().stream(), Application::checked));
                 case SCAN ->
-                    orders.scan("", parts.size(), all).thenAccept(found -> returnedAll(found.stream(), Order::content));
+                    orders.scan("", parts.size(), all)
+                            .thenAccept(found -> returnedAll(found.stream(), Application::checked));
                 default -> throw new IllegalArgumentException(call.describe());
             };
         }
@@ -279,10 +328,10 @@ final class Application {
         private CompletionStage<?> onValues(Part only, Option... all) {
             AsyncStore<String> values =
                     node.store(VALUES, Codec.utf8(), Reconciler.siblings()).async();
-            Function<ReadResult<String>, Content> siblings =
-                    read -> Content.of(read.siblings().stream().map(Integer::valueOf), 0, 0);
+            BiFunction<Part, ReadResult<String>, Content> siblings =
+                    (part, read) -> Content.of(read.siblings().stream().map(Integer::valueOf), 0, 0);
             return switch (call.method()) {
-                case GET -> values.get(only.name, all).thenAccept(read -> returned(only, siblings.apply(read)));
+                case GET -> values.get(only.name, all).thenAccept(read -> returned(only, siblings.apply(only, read)));
                 case PUT -> values.put(only.name, "" + only.number, all);
                 case DELETE -> values.delete(only.name, all);
                 case PUT_ALL ->
@@ -301,12 +350,13 @@ final class Application {
             };
         }
 
-        private <V> void returnedAll(Stream<Map.Entry<String, V>> entries, Function<V, Content> convert) {
-            Map<String, Content> found = new TreeMap<>();
-            entries.forEach(entry -> found.put(entry.getKey(), convert.apply(entry.getValue())));
-            parts.stream()
-                    .filter(part -> !failures.containsKey(part.name))
-                    .forEach(part -> returned(part, found.getOrDefault(part.name, Content.NONE)));
+        private <V> void returnedAll(Stream<Map.Entry<String, V>> entries, BiFunction<Part, V, Content> convert) {
+            Map<String, V> found = new TreeMap<>();
+            entries.forEach(entry -> found.put(entry.getKey(), entry.getValue()));
+            parts.stream().filter(part -> !failures.containsKey(part.name)).forEach(part -> {
+                V value = found.get(part.name);
+                returned(part, value == null ? Content.NONE : convert.apply(part, value));
+            });
         }
 
         private void returned(Part part, Content found) {

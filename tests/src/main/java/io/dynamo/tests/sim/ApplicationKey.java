@@ -6,10 +6,12 @@ import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.Dot;
 import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
+import io.dynamo.json.Json;
 import io.dynamo.testkit.internal.VirtualCluster;
 import io.dynamo.tests.check.CallChecker;
 import io.dynamo.tests.check.CallChecker.DataLoss;
 import io.dynamo.tests.check.CallEvent.Content;
+import io.dynamo.tests.sim.Application.Order;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -20,11 +22,12 @@ import org.jspecify.annotations.Nullable;
 /** Holds the checker and the watch of one key of the {@link Application}, and finds its marks in the stored versions. */
 final class ApplicationKey implements CallChecker.Evidence {
 
+    final String name;
     final CallChecker calls;
+    final OrderLists lists;
 
     private final VirtualCluster cluster;
     private final InvariantChecker checker;
-    private final String name;
     private final boolean isPlain;
     private final Map<Dot, Long> marks = new TreeMap<>();
     private @Nullable Watcher<Document> watcher;
@@ -37,10 +40,15 @@ final class ApplicationKey implements CallChecker.Evidence {
         this.name = name;
         this.isPlain = name.startsWith(Application.VALUES);
         this.calls = new CallChecker(name, this, checker.history.exemptions);
+        this.lists = new OrderLists(name, checker.history.exemptions);
     }
 
     int nextNumber() {
         return writes++;
+    }
+
+    int writes() {
+        return writes;
     }
 
     void watch(boolean losesWakeUps) {
@@ -50,8 +58,22 @@ final class ApplicationKey implements CallChecker.Evidence {
             observe();
             watched = content(read.value().orElse(Document.EMPTY));
             calls.notified(watched, cluster.scheduler().nowNanos());
+            if (name.startsWith(Application.RECORDS)) {
+                // As JSON, which is how other languages see the lists.
+                read.value()
+                        .map(Json::of)
+                        .map(Codec.utf8()::encode)
+                        .map(Json.codec(Order.class)::decode)
+                        .ifPresent(lists::read);
+            }
         });
         watcher = started;
+    }
+
+    void closeWatch() {
+        if (watcher != null) {
+            watcher.close();
+        }
     }
 
     void awaitWatch(Content expected) {

@@ -8,6 +8,10 @@ import java.util.Set;
 public enum Feature {
     /** Updates of records. */
     RECORDS,
+    /** Inserts, removals, moves and edits in the lists of those records. */
+    LISTS,
+    /** Compaction of the CRDT metadata of a record with lists, at the end of the run. */
+    COMPACTION,
     /** Adds to counters. */
     COUNTERS,
     /** {@code Store.put} by key, and {@code Records.put} by an older release of the application. */
@@ -47,8 +51,9 @@ public enum Feature {
 
     private double probability() {
         return switch (this) {
+            case LISTS -> 0.9;
             case RECORDS, PARTITIONS, SPARE_NODES -> 0.7;
-            case MEMBERSHIP_CHANGES, ZONES, CLOCK_JUMPS, SNAPSHOTS -> 0.3;
+            case MEMBERSHIP_CHANGES, ZONES, CLOCK_JUMPS, SNAPSHOTS, COMPACTION -> 0.3;
             default -> 0.5;
         };
     }

@@ -167,7 +167,12 @@ public final class Simulation {
         }
         new ConvergencePhase(cluster, checker, plan).run(watchers, application::readAll);
         List<String> violations = checker.judge();
-        violations.addAll(application.judge());
+        violations.addAll(application.judgeCalls());
+        if (plan.features().containsAll(List.of(Feature.LISTS, Feature.COMPACTION)) && violations.isEmpty()) {
+            watchers.forEach(WatchChecker::close);
+            application.compactLists();
+        }
+        violations.addAll(application.judgeLists());
         return new Report(
                 plan.seed(),
                 violations,

@@ -130,6 +130,10 @@ final class WatchChecker {
         return value == null ? "" : new String(value, StandardCharsets.UTF_8);
     }
 
+    void close() {
+        watcher.close();
+    }
+
     /** Waits until the watcher has what a read of all owners shows. Nobody may write meanwhile. */
     void awaitLastState() {
         List<String> expected = open(cluster)

@@ -105,6 +105,10 @@ public final class Watcher<V> {
         });
     }
 
+    void close() {
+        Objects.requireNonNull(watch).close();
+    }
+
     /** Suspends the process. */
     public void pause(Duration time) {
         runtime.pauseUntil(scheduler.nowNanos() + time.toNanos());

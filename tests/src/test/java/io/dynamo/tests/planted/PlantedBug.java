@@ -27,6 +27,7 @@ record PlantedBug(String name, List<Patch> patches, List<String> breaks, String 
                         MembershipBugs.ALL,
                         PurgeBugs.ALL,
                         DocumentBugs.ALL,
+                        ListBugs.ALL,
                         BatchBugs.ALL,
                         WatchBugs.ALL)
                 .flatMap(List::stream)

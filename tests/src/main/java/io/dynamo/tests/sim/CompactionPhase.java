@@ -1,0 +1,100 @@
+package io.dynamo.tests.sim;
+
+import io.dynamo.api.DynamoException;
+import io.dynamo.api.Option;
+import io.dynamo.api.document.Document;
+import io.dynamo.json.Records;
+import io.dynamo.testkit.internal.VirtualCluster;
+import io.dynamo.tests.sim.Application.Order;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Compacts the CRDT metadata that a run has left in a record with lists. One owner misses the compaction, and changes its
+ * own copy of the lists meanwhile.
+ */
+final class CompactionPhase {
+
+    /** Each new task has a vote, and this many old adds trigger a compaction. */
+    private static final int TASKS = 17;
+
+    /** Longer than the low watermark lags behind the clocks. */
+    private static final Duration SUSPENSION = Duration.ofMinutes(15);
+
+    private static final Duration RECONNECTION = Duration.ofSeconds(4);
+
+    private final VirtualCluster cluster;
+    private final InvariantChecker checker;
+    private final long seed;
+    private final ApplicationKey key;
+    private final List<String> owners;
+    private long marks;
+
+    CompactionPhase(VirtualCluster cluster, InvariantChecker checker, long seed, ApplicationKey key) {
+        this.cluster = cluster;
+        this.checker = checker;
+        this.seed = seed;
+        this.key = key;
+        this.owners = checker.disks.owners(key.name);
+    }
+
+    void run() {
+        try {
+            if (owners.size() > 1) {
+                compact(owners.get(0), owners.get(1));
+            }
+        } catch (DynamoException e) {
+            key.lists.violations.add("HEAL " + key.name + ": a call around the compaction failed: " + e);
+        }
+    }
+
+    private void compact(String compacting, String isolated) {
+        update(compacting, owners.size(), TASKS, () -> {});
+        long startMillis = cluster.clock().millis();
+        // First the members agree on a low watermark, and then they wait for the writes in flight.
+        suspend();
+        suspend();
+        update(compacting, 1, 0, () -> cluster.isolate(isolated));
+        update(isolated, 1, 0, () -> {});
+        cluster.repairLinks();
+        cluster.run(RECONNECTION);
+        Option[] fromAll = {Option.r(owners.size()), Option.pr(owners.size())};
+        Order merged = orders(isolated).get(Disks.keyOf(key.name), fromAll).orElse(Order.EMPTY);
+        key.lists.read(merged);
+        if (merged.count() != marks) {
+            key.lists.violations.add("I1 " + key.name + ": the compaction has left " + merged.count() + " of " + marks);
+        }
+        cluster.open(compacting)
+                .store(Application.RECORDS, Document.CODEC, Document.RECONCILER)
+                .get(Disks.keyOf(key.name), fromAll)
+                .value()
+                .filter(document -> document.settledMillis() > startMillis)
+                .ifPresent(document -> checker.occurred(Feature.COMPACTION));
+    }
+
+    /** Lets time pass without events. */
+    private void suspend() {
+        cluster.ids().forEach(id -> cluster.pause(id, SUSPENSION));
+        cluster.run(SUSPENSION.plus(RECONNECTION));
+    }
+
+    private void update(String node, int quorum, int insertsMin, Runnable afterRead) {
+        int number = key.nextNumber();
+        Order written = orders(node)
+                .update(
+                        Disks.keyOf(key.name),
+                        old -> {
+                            afterRead.run();
+                            return key.lists.change(old, number, insertsMin, seed);
+                        },
+                        Option.r(quorum),
+                        Option.w(quorum),
+                        Option.expiresAfter(Duration.ofDays(1)));
+        key.lists.readBack(number, written);
+        marks |= written.count();
+    }
+
+    private Records<Order> orders(String node) {
+        return Records.open(cluster.open(node), Application.RECORDS, Order.EMPTY);
+    }
+}
