@@ -54,13 +54,30 @@ final class Draft {
     private void create(String path, String value, long rank) {
         if (!tree.isPresent(path)) {
             create(Tree.parent(path), Document.BRANCH, rank);
+            renewAncestors(path);
             Slot slot = tree.slot(path);
             tree.put(path, new Slot(List.of(new Cell(dot, rank, value)), slot.base(), slot.shares()));
         }
     }
 
+    /**
+     * Adds a default to each ancestor that has survived a delete. An earlier delete that this update has not seen may still
+     * remove their other cells, and the change would then be hidden as if its parent had been removed.
+     */
+    private void renewAncestors(String path) {
+        for (String up = Tree.parent(path); tree.generation > 0 && !up.isEmpty(); up = Tree.parent(up)) {
+            Slot slot = tree.slot(up);
+            List<Cell> cells = new ArrayList<>(slot.cells());
+            if (!cells.isEmpty() && cells.stream().allMatch(cell -> cell.dot().generation() < tree.generation)) {
+                cells.add(0, new Cell(dot, Math.min(-wallMillis, cells.get(0).rank() - 1), Document.BRANCH));
+                tree.put(up, new Slot(cells, slot.base(), slot.shares()));
+            }
+        }
+    }
+
     void add(String path, long amount) {
         create(Tree.parent(path), Document.BRANCH, wallMillis);
+        renewAncestors(path);
         Slot slot = tree.slot(path);
         Share own = slot.shareOf(dot.actor());
         List<Share> shares = new ArrayList<>(slot.shares());

@@ -102,6 +102,16 @@ class ListMergeTest {
     }
 
     @Test
+    void append_thatSawOnlyTheLaterOfTwoDeletes_survivesBoth() {
+        Document other = writers.stamp(Document.EMPTY.set("/name", "1"));
+        Document earlier = writers.stamp(merge(start, other).clear());
+        Document later = writers.stamp(other.clear());
+        Document appended = writers.change(merge(start, later), NEW, b -> b.tags.add("x"));
+
+        assertThat(read(merge(appended, earlier)).tags).containsExactly("x");
+    }
+
+    @Test
     void changes_besideADelete_surviveAsLists() {
         Document merged = merge(writers.stamp(start.clear()), writers.change(start, NEW, b -> {
             b.tags.add("x");
