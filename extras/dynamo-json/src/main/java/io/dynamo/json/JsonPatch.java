@@ -58,7 +58,7 @@ final class JsonPatch implements JsonDocuments.Patch {
     }
 
     private void write(String path, JsonNode value) {
-        edit.set(path, value.isObject() ? Document.BRANCH : Jackson.text(value));
+        edit.set(path, value.isObject() ? Document.BRANCH : StoredForm.undeclared(value));
         value.forEachEntry((name, member) -> write(Document.path(path, name), member));
     }
 

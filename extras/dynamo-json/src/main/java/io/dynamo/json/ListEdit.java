@@ -27,6 +27,7 @@ import tools.jackson.databind.JsonNode;
  * @param id the field that identifies an element; null if its value does
  */
 record ListEdit(Shape.Edit edit, Node stored, @Nullable String id, List<Item> items) {
+    private static final String WHOLE = "one value (@Whole, or an array)";
 
     /** Begins a change. Converts a set or a whole array, and refuses a list that has another form. */
     static ListEdit open(Shape.Edit edit, Node stored, @Nullable String id) {
@@ -35,12 +36,15 @@ record ListEdit(Shape.Edit edit, Node stored, @Nullable String id, List<Item> it
             return clear(edit, stored, id);
         }
         if (!Objects.equals(id, list.id()) && (StoredList.isList(stored) || list.id() != null)) {
-            throw refusal(stored, describe(id));
+            throw refusal(stored, describe(list.id()), describe(id));
         }
         // Every change sets the marker, so that it survives a concurrent delete together with the change.
         edit.set(stored.child(""), StoredList.marker(id));
         ListEdit opened = new ListEdit(edit, stored, id, list.items());
-        boolean isUniform = list.items().size() == stored.children().size() - 1
+        boolean isUniform = list.items().size()
+                        == stored.children().stream()
+                                .filter(child -> !child.name().isEmpty())
+                                .count()
                 && StoredList.wholeArray(stored).isEmpty()
                 && list.items().stream().allMatch(item -> Objects.equals(id, item.id()));
         return isUniform ? opened : opened.convert();
@@ -63,14 +67,25 @@ record ListEdit(Shape.Edit edit, Node stored, @Nullable String id, List<Item> it
     static void checkReplaceable(Node stored) {
         if (StoredForm.isObject(stored)) {
             stored.children().forEach(ListEdit::checkReplaceable);
-        } else if (StoredList.isList(stored) && stored.children().size() > 1) {
-            throw refusal(stored, "one value (@Whole, or an array)");
+        } else if (StoredList.isList(stored) && !StoredList.of(stored).items().isEmpty()) {
+            throw refusal(stored, describe(StoredList.of(stored).id()), WHOLE);
         }
     }
 
-    private static IllegalStateException refusal(Node stored, String declared) {
-        return new IllegalStateException(stored.path() + " is stored as "
-                + describe(StoredList.of(stored).id())
+    /** Refuses to convert the elements that were declared as one value or as a set. */
+    static void checkConvertible(Node stored, @Nullable String id) {
+        if (id != null && StoredForm.isSet(stored) && !stored.children().isEmpty()) {
+            throw refusal(stored, "a set (a Set, or add_element without ensure_list)", describe(id));
+        }
+        if (!StoredList.isList(stored)
+                && !StoredForm.isUndeclared(stored)
+                && !StoredList.wholeArray(stored).isEmpty()) {
+            throw refusal(stored, WHOLE, describe(id));
+        }
+    }
+
+    private static IllegalStateException refusal(Node stored, String form, String declared) {
+        return new IllegalStateException(stored.path() + " is stored as " + form
                 + ", and cannot be changed as " + declared
                 + ": declare it as it is stored, or move its elements to a new field");
     }
@@ -98,7 +113,10 @@ record ListEdit(Shape.Edit edit, Node stored, @Nullable String id, List<Item> it
                 edit.remove(stored.child(item.name()));
                 String field = names.containsKey(i) ? id : item.id();
                 if (field != null) {
-                    edit.split(target.path(), values.get(i).asObject().without(List.of(field, "")));
+                    edit.split(
+                            target.path(),
+                            values.get(i).asObject().without(List.of(field, "")),
+                            StoredForm::undeclared);
                 }
                 String path = field != null ? target.child("").path() : target.path();
                 edit.setDefault(path, item.position().toString());
@@ -158,9 +176,10 @@ record ListEdit(Shape.Edit edit, Node stored, @Nullable String id, List<Item> it
                         + "; allowed: a distinct @Id for each element");
             }
             Node node = item != null ? item.content() : unusedChild(wanted.get(i), counts);
-            if (item == null || item.position().compareTo(positions[i]) != 0) {
-                boolean isRecord = item != null ? item.isRecord() : id != null;
-                edit.set(isRecord ? node.child("") : node, positions[i].toString());
+            if (item == null) {
+                edit.set(id != null ? node.child("") : node, positions[i].toString());
+            } else if (item.position().compareTo(positions[i]) != 0) {
+                edit.set(item.id() != null ? node.child(item.id()) : node, positions[i].toString());
             }
             if (item == null || ids.containsKey(i)) {
                 writer.accept(node, after.get(i));

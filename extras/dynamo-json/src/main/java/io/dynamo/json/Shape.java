@@ -13,6 +13,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JavaType;
@@ -70,9 +71,9 @@ sealed interface Shape {
          * Stores a formerly whole value member by member. The members are defaults and not sums, so a concurrent
          * conversion neither overwrites a change nor doubles a number.
          */
-        void split(String path, JsonNode value) {
-            setDefault(path, value.isObject() ? Document.BRANCH : Jackson.text(value));
-            value.forEachEntry((name, member) -> split(Document.path(path, name), member));
+        void split(String path, JsonNode value, Function<JsonNode, String> text) {
+            setDefault(path, value.isObject() ? Document.BRANCH : text.apply(value));
+            value.forEachEntry((name, member) -> split(Document.path(path, name), member, text));
         }
 
         void set(Node stored, String value) {
@@ -130,7 +131,7 @@ sealed interface Shape {
                 set(stored, Document.BRANCH);
                 String whole = stored.value();
                 if (before.isObject() && whole != null && whole.startsWith("{")) {
-                    split(stored.path(), StoredForm.parse(whole));
+                    split(stored.path(), StoredForm.parse(whole), Jackson::text);
                     members.accept(changed.node(stored.path()), before);
                 } else {
                     members.accept(stored, MissingNode.getInstance());
@@ -401,9 +402,11 @@ sealed interface Shape {
             if (after.isNull()) {
                 edit.replace(stored, before, "null");
             } else if (!before.isArray() || !Jackson.hasSameText(before, after)) {
-                ListEdit list = before.isArray() && !after.isEmpty()
-                        ? ListEdit.open(edit, stored, id)
-                        : ListEdit.clear(edit, stored, id);
+                boolean keepsElements = before.isArray() && !after.isEmpty();
+                if (keepsElements) {
+                    ListEdit.checkConvertible(stored, id);
+                }
+                ListEdit list = keepsElements ? ListEdit.open(edit, stored, id) : ListEdit.clear(edit, stored, id);
                 list.write(after, this::roundTrip, writer(edit, stored, before));
             } else if (stored.value() == null) {
                 edit.keep(stored.child(""), StoredList.marker(id));

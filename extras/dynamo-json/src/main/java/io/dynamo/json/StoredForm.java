@@ -144,6 +144,15 @@ final class StoredForm {
                 : SET.equals(node.value()) && !StoredList.isList(node);
     }
 
+    /** Returns the text of a value from a writer without a class. A trailing space lets any class convert an array. */
+    static String undeclared(JsonNode value) {
+        return Jackson.text(value) + (value.isArray() && !value.isEmpty() ? " " : "");
+    }
+
+    static boolean isUndeclared(Node node) {
+        return String.valueOf(node.value()).endsWith(" ");
+    }
+
     static boolean isAbsent(JsonNode value) {
         return value.isMissingNode() || value.isNull();
     }

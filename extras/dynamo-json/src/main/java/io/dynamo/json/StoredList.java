@@ -19,6 +19,7 @@ import tools.jackson.databind.node.MissingNode;
  * /tags/      = list         /tasks/            = list:id
  * /tags/"a"   = position     /tasks/id="7"/     = position
  * /tags/"a"#1 = position     /tasks/id="7"/text = "scout"
+ *                            /tasks/id="7"/id   = position after a move
  * </pre>
  *
  * @param id the field that identifies an element; null if its value does
@@ -80,6 +81,12 @@ record StoredList(@Nullable String id, List<Item> items) {
                                 isRecord(child) || String.valueOf(child.value()).startsWith(Position.PREFIX));
     }
 
+    /** Only an insert writes a record's first position. So the fields that were edited beside a delete are no element. */
+    private static boolean isElement(Node child) {
+        Node position = Document.BRANCH.equals(child.value()) ? child.child("") : child;
+        return !child.name().isEmpty() && position.value() != null;
+    }
+
     private static boolean isRecord(Node child) {
         return Document.BRANCH.equals(child.value()) && child.name().indexOf('=') > 0;
     }
@@ -104,7 +111,7 @@ record StoredList(@Nullable String id, List<Item> items) {
     /** Also reads a set, or an array that is one value. */
     static StoredList of(Node node) {
         List<Item> items = new ArrayList<>();
-        node.children().stream().filter(child -> !child.name().isEmpty()).forEach(child -> items.add(item(child)));
+        node.children().stream().filter(StoredList::isElement).forEach(child -> items.add(item(child)));
         Map<String, Integer> counts = new HashMap<>();
         // A path for each element of a whole array could take far more memory than the array.
         Node pathless = new Node("", "", null, 0, node.children());
@@ -128,7 +135,7 @@ record StoredList(@Nullable String id, List<Item> items) {
         // Writers of different forms may have inserted the same element.
         items.removeIf(item -> {
             String name = id == null || id.equals(item.id) ? null : name(id, item.json());
-            return name != null && pathless.child(name).value() != null;
+            return name != null && isElement(pathless.child(name));
         });
         items.sort(Comparator.comparing(Item::position).thenComparing(Item::name));
         return new StoredList(id, items);
@@ -148,7 +155,9 @@ record StoredList(@Nullable String id, List<Item> items) {
         fields.add(withValue(child.child(id), name.substring(id.length() + 1)));
         fields.sort(Comparator.comparing(Node::name));
         Node content = new Node(child.path(), name, Document.BRANCH, 0, fields);
-        return new Item(content, Position.parse(child.child("").value()), id);
+        String moved = child.child(id).value();
+        return new Item(
+                content, Position.parse(moved != null ? moved : child.child("").value()), id);
     }
 
     private static Node withValue(Node node, String text) {

@@ -64,7 +64,7 @@ class ListClassChangeTest {
         assertHas(stored, "a", "b");
         assertThat(change(stored, other, all -> {})).isEqualTo(stored);
         assertHas(add(change(stored, other, List::clear), other, "x"), "x");
-        if (other.equals(list) || (list.equals(BY_VALUE) && other.equals(SET))) {
+        if (isSameForm(list, other)) {
             assertHas(merge(add(stored, other, "x"), change(stored, list, all -> all.remove(plain("a")))), "b", "x");
             assertHas(merge(add(stored, list, "x"), change(stored, other, all -> all.remove(plain("a")))), "b", "x");
         } else {
@@ -93,22 +93,35 @@ class ListClassChangeTest {
         }
     }
 
-    @Test
-    void conversions_ofAWholeListOrASet_keepEveryInsert_andDoubleNoSum() {
-        for (Record old : List.of(WHOLE, SET)) {
-            Document stored = add(Document.EMPTY, old, "a", "b");
-            for (Record list : LISTS) {
-                Document merged = merge(add(stored, old, "x"), merge(add(stored, list, "y"), add(stored, list, "z")));
-                assertHas(merged, "a", "b", "x", "y", "z");
-                assertHas(change(merged, list, all -> all.remove(plain("a"))), "b", "x", "y", "z");
-            }
-            Document voted = writers.race(
-                    stored,
-                    BY_ID,
-                    r -> r.all.set(0, new Keyed("a", "new", 6)),
-                    r -> r.all.set(0, new Keyed("a", "a", 6)));
-            assertThat(read(voted, BY_ID)).containsExactly(new Plain("a", "new", 7), plain("b"));
+    @ParameterizedTest
+    @MethodSource("pairs")
+    void otherStoredForm_isEmptiedByAList_butNotChanged(Record list, Record other) {
+        Document stored = add(Document.EMPTY, other, "a", "b");
+
+        assertHas(add(change(stored, list, List::clear), list, "x"), "x");
+        if (isSameForm(list, other)) {
+            assertHas(merge(add(stored, other, "x"), change(stored, list, all -> all.remove(plain("a")))), "b", "x");
+            assertHas(merge(add(stored, list, "x"), change(stored, other, all -> all.remove(plain("a")))), "b", "x");
+        } else {
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> add(stored, list, "x"))
+                    .withMessageStartingWith("/all is stored as ");
         }
+    }
+
+    @Test
+    void conversions_ofAnArrayFromAPatch_keepEveryInsert_andDoubleNoSum() {
+        JsonPatch patch = new JsonPatch(Document.EMPTY, 1_000, 0);
+        patch.set("/all", Jackson.MAPPER.writeValueAsString(List.of(plain("a"), plain("b"))));
+        Document stored = writers.stamp(patch.document());
+        for (Record list : LISTS) {
+            Document merged = merge(add(stored, WHOLE, "x"), merge(add(stored, list, "y"), add(stored, list, "z")));
+            assertHas(merged, "a", "b", "x", "y", "z");
+            assertHas(change(merged, list, all -> all.remove(plain("a"))), "b", "x", "y", "z");
+        }
+        Document voted = writers.race(
+                stored, BY_ID, r -> r.all.set(0, new Keyed("a", "new", 6)), r -> r.all.set(0, new Keyed("a", "a", 6)));
+        assertThat(read(voted, BY_ID)).containsExactly(new Plain("a", "new", 7), plain("b"));
     }
 
     @Test
@@ -119,13 +132,17 @@ class ListClassChangeTest {
     }
 
     @Test
-    void wholeRecordAroundAList_isConvertedOnce_andThenRefused() {
+    void wholeAroundAList_isNeitherRemovedNorAdded() {
         record Older(@Whole ByValue part, String name) {}
         record Newer(ById part) {}
         Older older = new Older(BY_VALUE, "");
         Consumer<Newer> vote = r -> r.part.all.set(0, new Keyed("a", "a", 6));
         Document whole = writers.change(Document.EMPTY, older, r -> r.part.all.add(plain("a")));
-        Document merged = writers.race(whole, new Newer(BY_ID), vote, vote);
+        assertThatIllegalStateException()
+                .isThrownBy(() -> writers.change(whole, new Newer(BY_ID), vote))
+                .withMessageStartingWith("/part/all is stored as one value");
+        Document list = writers.change(Document.EMPTY, new Newer(BY_ID), r -> r.part.all.add(new Keyed("a", "a", 5)));
+        Document merged = writers.race(list, new Newer(BY_ID), vote, vote);
 
         Document renamed = writers.update(merged, older, r -> new Older(r.part, "x"));
         assertThat(writers.read(renamed, older).part.all).containsExactly(new Plain("a", "a", 7));
@@ -162,8 +179,7 @@ class ListClassChangeTest {
             for (int step = 0; step < 20; step++) {
                 Document stored =
                         merge(history.get(random.nextInt(history.size())), history.get(random.nextInt(history.size())));
-                boolean isFixed = StoredList.isList(stored.node("/all"))
-                        && !read(stored, WHOLE).isEmpty();
+                boolean isFixed = !read(stored, WHOLE).isEmpty();
                 Record form = isFixed ? owner(stored) : FORMS.get(random.nextInt(FORMS.size()));
                 List<Plain> wanted = read(stored, form);
                 wanted.removeIf(each -> random.nextInt(4) == 0);
@@ -177,7 +193,14 @@ class ListClassChangeTest {
         }
     }
 
+    private static boolean isSameForm(Record list, Record other) {
+        return other.equals(list) || (list.equals(BY_VALUE) && other.equals(SET));
+    }
+
     private static Record owner(Document stored) {
+        if (!StoredList.isList(stored.node("/all"))) {
+            return StoredForm.isSet(stored, "/all") ? SET : WHOLE;
+        }
         return LISTS.get(Arrays.asList(null, "id", "code")
                 .indexOf(StoredList.of(stored.node("/all")).id()));
     }

@@ -112,19 +112,20 @@ class ListMergeTest {
     }
 
     @Test
-    void changes_besideADelete_surviveAsLists() {
+    void delete_winsOverEditsAndMoves_butNotOverInserts() {
         Document merged = merge(writers.stamp(start.clear()), writers.change(start, NEW, b -> {
             b.tags.add("x");
             b.tasks.set(1, new Task("B", "!", 0));
             b.tasks.set(2, new Task("C", "", 1));
+            b.tasks.add(b.tasks.remove(0));
+            b.tasks.add(new Task("E", "", 0));
         }));
 
-        assertThat(Json.of(merged).replace('"', '\''))
-                .isEqualTo("{'tags':['x'],'tasks':[{'id':'B','text':'!'},{'id':'C','votes':1}]}");
+        assertThat(Json.of(merged).replace('"', '\'')).isEqualTo("{'tags':['x'],'tasks':[{'id':'E','text':''}]}");
         for (Document stored :
                 List.of(merged, writers.stamp(merged.remove("/tags/").remove("/tasks/")))) {
-            assertThat(read(writers.change(stored, NEW, b -> b.tasks.add(1, new Task("E", "", 0)))))
-                    .hasToString("Board[tags=[x], tasks=[B!0, E0, Cnull1], point=[]]");
+            assertThat(read(writers.change(stored, NEW, b -> b.tasks.add(new Task("C", "", 0)))))
+                    .hasToString("Board[tags=[x], tasks=[E0, C0], point=[]]");
         }
     }
 
@@ -161,7 +162,8 @@ class ListMergeTest {
         assertThat(Json.of(merged).replace('"', '\''))
                 .isEqualTo("{'byDay':{'':[1,2]},'items':[{'id':0,'items':[{'id':1,'items':[]},{'id':2,'items':[]}]}],"
                         + "'pairs':[[1,1],[2,2]],'rows':[[0,1],[0,2]]}");
-        assertThat(Json.of(merge(merged, writers.stamp(stored.clear())))).isEqualTo(Json.of(merged));
+        assertThat(Json.of(merge(merged, writers.stamp(stored.clear()))).replace('"', '\''))
+                .isEqualTo("{'byDay':{'':[1,2]},'items':[],'pairs':[[1,1],[2,2]],'rows':[[0,1],[0,2]]}");
     }
 
     @Test

@@ -102,10 +102,17 @@ class ListPatchTest {
     }
 
     @Test
-    void edit_besideADelete_leavesAnArrayWithItsElement() {
+    void edit_besideADelete_leavesAnEmptyList() {
         Document merged = merge(writers.stamp(start.clear()), patch(start, "inc /tasks/a/votes"));
 
-        assertThat(json(patch(merged, "inc /tasks/a/votes"))).isEqualTo("{'tasks':[{'id':'a','votes':2}]}");
+        assertThat(json(merged)).isEqualTo("{'tasks':[]}");
+        assertThat(json(patch(merged, "add /tasks {'id':'a'}"))).isEqualTo("{'tasks':[{'id':'a'}]}");
+    }
+
+    @Test
+    void editOfAMissingList_besideItsCreation_addsNoElement() {
+        assertThat(json(merge(start, patch(Document.EMPTY, "inc /tasks/z/votes"))))
+                .isEqualTo(json(start));
     }
 
     @Test

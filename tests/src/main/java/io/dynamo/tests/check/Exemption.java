@@ -29,8 +29,7 @@ public enum Exemption {
     SESSION_EXPIRED,
     /** The removal of a sum takes an old add that its read has missed, while the document is being compacted. */
     REMOVAL_BESIDE_COMPACTION,
-    /** A removed element of a list remains without its old content, because it was edited or moved beside a delete of the key. */
-    ELEMENT_BESIDE_DELETE,
+
     /** A key has more siblings than its limit, because several coordinators each applied the limit. */
     SIBLINGS_MERGED_BEYOND_LIMIT,
     /** A node whose storage has failed refuses a write, because no other coordinator reaches W nodes. */

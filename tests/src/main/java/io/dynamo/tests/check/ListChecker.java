@@ -27,11 +27,10 @@ import java.util.function.Predicate;
 public final class ListChecker {
 
     private final boolean hasIds;
-    private final Exemptions exemptions;
+
     private final Consumer<String> violated;
     private final Map<Long, Update> updates = new TreeMap<>();
     private final Set<List<Placement>> orders = new LinkedHashSet<>();
-    private boolean mayBeDeleted;
 
     /** An element. In a list without ids, {@code id} is its value and the other fields are 0. A vote is a mark. */
     public record Element(@Id String id, int title, @Sum long votes) {}
@@ -39,15 +38,10 @@ public final class ListChecker {
     /** An element with the latest updates that have inserted or moved it. They determine its position. */
     private record Placement(String id, List<Update> updates) {}
 
-    public ListChecker(boolean hasIds, Exemptions exemptions, Consumer<String> violated) {
+    public ListChecker(boolean hasIds, Consumer<String> violated) {
         this.hasIds = hasIds;
-        this.exemptions = exemptions;
-        this.violated = violated;
-    }
 
-    /** Records that a delete of the key begins. */
-    public void deleting() {
-        mayBeDeleted = true;
+        this.violated = violated;
     }
 
     /** Records a run of an update's function, which has found the marks {@code seen}. It replaces any earlier run. */
@@ -78,6 +72,7 @@ public final class ListChecker {
     private static final class Update {
         final long mark;
         final long seen;
+        final List<Element> before;
         final List<Element> after;
         final Set<String> inserted = new TreeSet<>();
         final Set<String> removed = new TreeSet<>();
@@ -88,6 +83,7 @@ public final class ListChecker {
         Update(long mark, long seen, List<Element> before, List<Element> after) {
             this.mark = mark;
             this.seen = seen;
+            this.before = before;
             this.after = after;
             List<String> from =
                     ids(before).stream().filter(ids(after)::contains).toList();
@@ -118,10 +114,6 @@ public final class ListChecker {
             return inserted.contains(id) || moved.contains(id);
         }
 
-        boolean edits(String id) {
-            return !inserted.contains(id) && (moved.contains(id) || voted.contains(id) || titles.containsKey(id));
-        }
-
         @Override
         public String toString() {
             return "update " + mark + " after " + seen + ": " + ids(after);
@@ -147,7 +139,7 @@ public final class ListChecker {
                     report("repeats " + element.id);
                 } else if (isRequired(element.id)) {
                     checkFields(element);
-                } else if (!exemptions.applies(Exemption.ELEMENT_BESIDE_DELETE, mayRemain(element))) {
+                } else {
                     report("shows the removed or unwritten " + element);
                 }
             }
@@ -163,34 +155,12 @@ public final class ListChecker {
             }
         }
 
-        /** With an id, a removal wins over a concurrent move. Without one, a move is another insert. */
-        private boolean isIntact(String id) {
+        /** With an id, a removal or delete wins over a concurrent move. Without one, a move is another insert. */
+        private boolean isRequired(String id) {
             return hasIds
                     ? !select(update -> update.inserted.contains(id)).isEmpty()
                             && removals(id).isEmpty()
                     : !latest(id, update -> update.places(id)).isEmpty();
-        }
-
-        /** A delete of the key does not cancel a concurrent edit. */
-        private boolean isRequired(String id) {
-            return isIntact(id)
-                    || (!select(update -> update.edits(id)).isEmpty()
-                            && updates.values().stream().noneMatch(update -> update.removed.contains(id)));
-        }
-
-        /** An edit beside a delete may also outlast a removal, but never with content that was removed or deleted. */
-        private boolean mayRemain(Element element) {
-            String id = element.id;
-            List<Update> removals = removals(id);
-            boolean isDeleted = select(update -> update.inserted.contains(id)).isEmpty();
-            return hasIds
-                    && mayBeDeleted
-                    && updates.values().stream()
-                            .filter(update -> update.edits(id))
-                            .anyMatch(
-                                    edit -> isDeleted || removals.stream().anyMatch(removal -> !removal.hasSeen(edit)))
-                    && (element.votes & ~votes(id)) == 0
-                    && (element.title == 0 || titles(id).contains(element.title));
         }
 
         private void checkFields(Element element) {
@@ -204,7 +174,7 @@ public final class ListChecker {
         }
 
         private long votes(String id) {
-            return unseenBy(removals(id), select(update -> update.voted.contains(id))).stream()
+            return unseenBy(erasures(id), select(update -> update.voted.contains(id))).stream()
                     .mapToLong(update -> update.mark)
                     .sum();
         }
@@ -215,10 +185,9 @@ public final class ListChecker {
                     .toList();
         }
 
-        /** Leaves out what a delete has left of an element, as that may have lost its position. */
         List<Placement> placements() {
             return ids(list).stream()
-                    .filter(this::isIntact)
+                    .filter(this::isRequired)
                     .map(id -> new Placement(id, latest(id, update -> update.places(id))))
                     .toList();
         }
@@ -251,7 +220,14 @@ public final class ListChecker {
         /** Returns the writes of one part of an element that were neither overwritten nor removed. */
         private List<Update> latest(String id, Predicate<Update> writesPart) {
             List<Update> writes = select(writesPart);
-            return unseenBy(removals(id), unseenBy(writes, writes));
+            return unseenBy(erasures(id), unseenBy(writes, writes));
+        }
+
+        /** An edit that has lost to a delete is erased by the next change of the list. */
+        private List<Update> erasures(String id) {
+            return select(update -> update.removed.contains(id)
+                    || (!update.before.equals(update.after)
+                            && !ids(update.before).contains(id)));
         }
 
         private List<Update> removals(String id) {

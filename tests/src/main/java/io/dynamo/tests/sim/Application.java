@@ -300,10 +300,7 @@ final class Application {
                 case PUT_ALL ->
                     older.putAll(parts.stream().map(part -> Map.entry(part.name, OlderOrder.of(part.number))), all)
                             .thenAccept(result -> failures = result.failures());
-                case DELETE -> {
-                    only.key.lists.deleting();
-                    yield orders.delete(only.name, all);
-                }
+                case DELETE -> orders.delete(only.name, all);
                 case GET_ALL ->
                     orders.getAll(call.keys(), all)
                             .thenAccept(found -> returnedAll(found.entrySet().stream(), Application::checked));

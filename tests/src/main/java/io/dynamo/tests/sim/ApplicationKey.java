@@ -40,7 +40,7 @@ final class ApplicationKey implements CallChecker.Evidence {
         this.name = name;
         this.isPlain = name.startsWith(Application.VALUES);
         this.calls = new CallChecker(name, this, checker.history.exemptions);
-        this.lists = new OrderLists(name, checker.history.exemptions);
+        this.lists = new OrderLists(name);
     }
 
     int nextNumber() {

@@ -1,7 +1,6 @@
 package io.dynamo.tests.sim;
 
 import io.dynamo.testkit.internal.SeededRandom;
-import io.dynamo.tests.check.Exemptions;
 import io.dynamo.tests.check.ListChecker;
 import io.dynamo.tests.check.ListChecker.Element;
 import io.dynamo.tests.sim.Application.Order;
@@ -23,10 +22,10 @@ final class OrderLists {
     private final ListChecker tags;
     private final ListChecker tasks;
 
-    OrderLists(String name, Exemptions exemptions) {
+    OrderLists(String name) {
         this.name = name;
-        this.tags = new ListChecker(false, exemptions, what -> violations.add("LIST " + name + ": /tags " + what));
-        this.tasks = new ListChecker(true, exemptions, what -> violations.add("LIST " + name + ": /tasks " + what));
+        this.tags = new ListChecker(false, what -> violations.add("LIST " + name + ": /tags " + what));
+        this.tasks = new ListChecker(true, what -> violations.add("LIST " + name + ": /tasks " + what));
     }
 
     /** Applies the write with this number. It inserts at least {@code insertsMin} elements into each list. */
@@ -69,11 +68,6 @@ final class OrderLists {
             list.add(random.below(list.size() + 1), new Element(SHARED, number + 1, mark));
         }
         return list;
-    }
-
-    void deleting() {
-        tags.deleting();
-        tasks.deleting();
     }
 
     void read(Order order) {

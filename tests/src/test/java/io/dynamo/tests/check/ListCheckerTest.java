@@ -16,7 +16,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 class ListCheckerTest {
 
-    private final Exemptions exemptions = new Exemptions();
     private final List<String> violations = new ArrayList<>();
 
     @ParameterizedTest
@@ -82,36 +81,19 @@ class ListCheckerTest {
     }
 
     @Test
-    void delete_leavesExactlyTheConcurrentChanges() {
+    void delete_leavesExactlyTheConcurrentInserts() {
         ListChecker checker = history(true, "a b c x", "a:5 b c");
-        checker.deleting();
-
-        checker.read(6, list("a:5 x"));
-        assertViolations();
 
         checker.read(6, list("x"));
-        checker.read(6, list("a:5 b x"));
-        assertViolations("lacks", "shows");
-        assertThat(exemptions.counts()).isEmpty();
-    }
-
-    @Test
-    void removedElement_besideADelete_isExemptOnlyWithTheConcurrentEdit() {
-        ListChecker checker = history(true, "c", "a:5 b c");
-        checker.deleting();
-
-        checker.read(4, list("a:5"));
         assertViolations();
-        assertThat(exemptions.counts()).containsOnlyKeys(Exemption.ELEMENT_BESIDE_DELETE);
 
-        checker.read(4, list("a:5:1"));
-        checker.read(4, list("a:6"));
-        checker.read(4, list("b"));
-        assertViolations("shows", "shows", "shows");
+        checker.read(6, list("a:5"));
+        checker.read(6, list("b x"));
+        assertViolations("shows", "lacks", "shows");
     }
 
     private ListChecker history(boolean hasIds, String one, String other) {
-        ListChecker checker = new ListChecker(hasIds, exemptions, violations::add);
+        ListChecker checker = new ListChecker(hasIds, violations::add);
         checker.changed(1, 0, List.of(), list("a b c"));
         checker.changed(2, 1, list("a b c"), list(one));
         checker.changed(4, 1, list("a b c"), list(other));
