@@ -62,7 +62,7 @@ final class DocumentBugs {
                     .inProfile("swarm")
                     .failsTest("RemainsTest", "read_ofManySiblingsAndLargeRemains_isNoLargerThanWhatIsStored"),
             named("a watch overlooks the remains of a deleted document")
-                    .in("WatchLoop", "read.remains().forEach(sha::update);", "")
+                    .in("KeyReader", "read.remains().forEach(sha::update);", "")
                     .inProfile("swarm")
                     .failsTest("RemainsTest", "watch_seesADelete_thatChangesOnlyTheRemains"),
             named("the floor of documents waits for clocks that were set back")

@@ -16,7 +16,7 @@ final class WatchBugs {
                     .breaks("WATCH")
                     .inProfile("swarm"),
             PlantedBug.named("a watch reads one replica, without a session")
-                    .in("WatchLoop", "get(Option.session(session))", "get(Option.r(1))")
+                    .in("KeyReader", "get(Option.session(session))", "get(Option.r(1))")
                     .breaks("BACK")
                     .inProfile("regions")
                     .failsTest("MovingWatcherTest", "deletedValue_staysAway_afterASiteThatNeverHadIt"));
