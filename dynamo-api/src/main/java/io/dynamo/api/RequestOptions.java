@@ -55,6 +55,8 @@ public record RequestOptions(
         KEYS("keys", "r pr askAll"),
         /** Reads the entries with a prefix. */
         SCAN("scan", "r pr askAll after"),
+        /** Watches the keys with a prefix. */
+        WATCH_GROUP("watchGroup", "r pr askAll"),
         /** Reads many keys. */
         GET_ALL("getAll", "r pr askAll"),
         /** Replaces the values of many keys. */

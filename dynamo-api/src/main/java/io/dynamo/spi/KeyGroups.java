@@ -5,6 +5,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the group of a key. Nodes and clients place a key by its group, so that the keys of a group share a partition. */
 public final class KeyGroups {
+    /** The size at which a long poll on a group ends its page of changes. The last change may exceed it. */
+    public static final int CHANGE_PAGE_BYTES = 8 << 10;
+
     private KeyGroups() {}
 
     /**

@@ -323,9 +323,11 @@ final class RingCache {
 
     /** Returns the same nodes as {@link #nodesFor}, with the nearest owners that are up as the choices. */
     Route route(String store, String key, boolean takesTurns) {
-        if (!settings.followsRing()) {
-            return new Route(anyNodes(), 0);
-        }
+        return settings.followsRing() ? preferred(store, key, takesTurns) : new Route(anyNodes(), 0);
+    }
+
+    /** Returns the route along a key's preference list, even if the client otherwise sends its requests to any node. */
+    Route preferred(String store, String key, boolean takesTurns) {
         ClientRing known = known();
         List<Address> nodes = new ArrayList<>(known.preferenceList(key));
         int owners = Math.min(nodes.size(), replicasOf(store));

@@ -1,6 +1,5 @@
 package io.dynamo.client;
 
-import io.dynamo.api.Context;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.client.mapping.ErrorMapper;
 import io.dynamo.client.proto.Failure;
@@ -15,14 +14,14 @@ import java.util.concurrent.TimeUnit;
  * Sends one wait to one node. Unlike a {@link FailoverCall} it asks no second node, and neither its silence nor its answer
  * counts towards the node's health. The read that follows it finds a node that works. Thread-safe.
  */
-record WaitCall(CompletableFuture<Context> result) implements Calls.Listener<WaitResponse> {
+record WaitCall(CompletableFuture<WaitResponse> result) implements Calls.Listener<WaitResponse> {
 
     /** Time for the answer to a wait that lasts to its end. */
     private static final long GRACE_MILLIS = 1_000;
 
     /** Starts a wait. Cancelling the future ends it on the node too. */
-    static CompletableFuture<Context> start(Calls calls, Address node, WaitRequest request) {
-        CompletableFuture<Context> result = new CompletableFuture<>();
+    static CompletableFuture<WaitResponse> start(Calls calls, Address node, WaitRequest request) {
+        CompletableFuture<WaitResponse> result = new CompletableFuture<>();
         long nanos = TimeUnit.MILLISECONDS.toNanos(request.getTimeoutMillis() + GRACE_MILLIS);
         Runnable cancel = calls.begin(node, KeyValueGrpc.getWaitMethod(), request, nanos, new WaitCall(result));
         var unused = result.whenComplete((newer, failure) -> cancel.run());
@@ -34,7 +33,7 @@ record WaitCall(CompletableFuture<Context> result) implements Calls.Listener<Wai
 
     @Override
     public void onNext(WaitResponse response) {
-        result.complete(Context.ofBytes(response.getContext().toByteArray()));
+        result.complete(response);
     }
 
     @Override

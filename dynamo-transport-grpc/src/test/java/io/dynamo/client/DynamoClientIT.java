@@ -41,6 +41,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -73,27 +74,18 @@ class DynamoClientIT {
 
     @Test
     void allMethods_refuseNull_withTheParametersName() {
-        Map<Class<?>, Object> samples = Map.of(
-                String.class,
-                "k",
-                Object.class,
-                "value",
-                int.class,
-                1,
-                Collection.class,
-                List.of(),
-                Stream.class,
-                Stream.empty(),
-                Context.class,
-                Context.none(),
-                Codec.class,
-                Codec.utf8(),
-                Reconciler.class,
-                Reconciler.siblings(),
-                Consumer.class,
-                (Consumer<Object>) read -> {},
-                UnaryOperator.class,
-                UnaryOperator.identity());
+        Map<Class<?>, Object> samples = Map.ofEntries(
+                Map.entry(String.class, "k"),
+                Map.entry(Object.class, "value"),
+                Map.entry(int.class, 1),
+                Map.entry(Collection.class, List.of()),
+                Map.entry(Stream.class, Stream.empty()),
+                Map.entry(Context.class, Context.none()),
+                Map.entry(Codec.class, Codec.utf8()),
+                Map.entry(Reconciler.class, Reconciler.siblings()),
+                Map.entry(Consumer.class, (Consumer<Object>) read -> {}),
+                Map.entry(UnaryOperator.class, UnaryOperator.identity()),
+                Map.entry(BiConsumer.class, (BiConsumer<Object, Object>) (key, read) -> {}));
         Store<String> store = texts("nulls");
         assertThat(NullArguments.notRefused(Store.class, store, samples)).isEmpty();
         assertThat(NullArguments.notRefused(AsyncStore.class, store.async(), samples))

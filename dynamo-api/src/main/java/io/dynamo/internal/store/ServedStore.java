@@ -47,6 +47,17 @@ record ServedStore(Environment environment, ByteStore bytes, String name, Execut
     }
 
     @Override
+    public CompletableFuture<GroupChanges> awaitGroup(String prefix, int rank, long cursor, long nanos) {
+        CompletableFuture<GroupChanges> wait = bytes.awaitGroup(prefix, rank, cursor, nanos);
+        return Failures.cancelling(wait, wait.whenCompleteAsync((changes, failure) -> {}, answers));
+    }
+
+    @Override
+    public CompletableFuture<Siblings> getAnnounced(String key, Context announced, RequestOptions options, long leftNanos) {
+        return read(Verb.GET, key, options, () -> bytes.getAnnounced(key, announced, options, leftNanos));
+    }
+
+    @Override
     public CompletableFuture<WriteResult> write(String key, Write write, RequestOptions options, long leftNanos) {
         Verb verb = write.value() == null ? Verb.DELETE : Verb.PUT;
         Operation<WriteResult> put = new Operation<>(environment, bytes, name, verb, key, options) {

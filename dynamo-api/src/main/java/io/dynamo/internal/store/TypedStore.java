@@ -20,6 +20,7 @@ import io.dynamo.internal.operation.Operation;
 import io.dynamo.internal.operation.StoreHandle;
 import io.dynamo.internal.operation.TypedReadResult;
 import io.dynamo.internal.update.StoreWriter;
+import io.dynamo.internal.watch.GroupWatch;
 import io.dynamo.internal.watch.KeyWatch;
 import io.dynamo.spi.ByteStore;
 import io.dynamo.spi.ByteStore.Scanned;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -120,6 +122,15 @@ final class TypedStore<V> implements Store<V> {
                 ? converting
                 : new KeyWatch.Listener<V, ReadResult<V>>(read -> read, Objects.requireNonNull(listener, "listener"));
         return new KeyWatch<>(stores.watches, store, required(key, options), typed).start(options);
+    }
+
+    @Override
+    public Watch watchGroup(String prefix, BiConsumer<String, ReadResult<V>> listener, Option... options) {
+        required(Objects.requireNonNull(prefix, "prefix"), options);
+        GroupWatch.Listener<V, ?> typed = listener instanceof GroupWatch.Listener<V, ?> converting
+                ? converting
+                : new GroupWatch.Listener<V, ReadResult<V>>((key, read) -> read, Objects.requireNonNull(listener, "listener"));
+        return new GroupWatch<>(stores.watches, store, prefix, typed, options).start();
     }
 
     @Override

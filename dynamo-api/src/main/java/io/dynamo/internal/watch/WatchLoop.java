@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * to which loop.
  */
 final class WatchLoop {
-    private static final long PACE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    static final long PACE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final StoreHandle<?> store;
     private final NodeRuntime runtime;

@@ -35,7 +35,7 @@ public final class Watches {
     /** A slower read gives up its turn, so that a distant or dead owner does not delay the watches of other keys. */
     private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    // WatchLoop maintains these three, under the lock of this object.
+    // WatchLoop maintains these three, under the lock of this object. A GroupLoop also counts as a loop.
     final Map<KeyWatch<?, ?>, WatchLoop> loopOf = new HashMap<>();
     final Map<WatchLoop.Position, WatchLoop> loopAt = new HashMap<>();
     int loops;

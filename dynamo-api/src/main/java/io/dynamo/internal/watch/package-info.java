@@ -1,4 +1,4 @@
-/** Implements watches with long polls and quorum reads (ADR 0059). Depends on {@code operation}. */
+/** Implements watches with long polls and quorum reads (ADRs 0059 and 0069). Depends on {@code operation}. */
 @NullMarked
 package io.dynamo.internal.watch;
 

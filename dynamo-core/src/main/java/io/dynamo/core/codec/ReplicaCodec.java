@@ -22,6 +22,7 @@ import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaResponse;
+import io.dynamo.core.wire.ReplicaProtocol.GroupChangesResponse;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
@@ -67,6 +68,16 @@ final class ReplicaCodec {
                             .setIsKnown(get.isKnown())),
                     Wire.Envelope::getGetReplicaResponse,
                     in -> new GetReplicaResponse(set(in.getSet()), dot(in.getMinted()), in.getIsKnown())),
+            Row.of(
+                    MessageCase.GROUP_CHANGES_RESPONSE,
+                    GroupChangesResponse.class,
+                    (out, page) -> out.setGroupChangesResponse(Wire.GroupChangesResponse.newBuilder()
+                            .setCursor(page.cursor())
+                            .setIsReset(page.isReset())
+                            .addAllChanges(map(page.changes(), ReplicaCodec::encodeChange))),
+                    Wire.Envelope::getGroupChangesResponse,
+                    in -> new GroupChangesResponse(
+                            in.getCursor(), in.getIsReset(), map(in.getChangesList(), ReplicaCodec::decodeChange))),
             Row.of(
                     MessageCase.PUT_REPLICA,
                     PutReplicaRequest.class,
@@ -178,6 +189,18 @@ final class ReplicaCodec {
 
     private ReplicaCodec() {}
 
+    private static Wire.GroupChangesResponse.Change encodeChange(GroupChangesResponse.Change change) {
+        return Wire.GroupChangesResponse.Change.newBuilder()
+                .setKey(change.key())
+                .setContext(wrap(change.context()))
+                .setTimestamp(change.timestamp())
+                .build();
+    }
+
+    private static GroupChangesResponse.Change decodeChange(Wire.GroupChangesResponse.Change in) {
+        return new GroupChangesResponse.Change(in.getKey(), context(in.getContext()), in.getTimestamp());
+    }
+
     private static Wire.GetReplicaRequest.Builder encode(GetReplicaRequest get) {
         Wire.GetReplicaRequest.Builder out =
                 Wire.GetReplicaRequest.newBuilder().setStore(get.store()).setKey(wrap(get.key()));
@@ -186,6 +209,7 @@ final class ReplicaCodec {
                         out.setRepeated(true).setIdMillis(id.epochMillis()).setIdRandom(id.random()));
         get.newerThan().ifPresent(seen -> out.setNewerThan(wrap(seen)));
         get.known().ifPresent(digest -> out.setKnown(wrap(digest)));
+        get.cursor().ifPresent(out::setCursor);
         return out;
     }
 
@@ -195,7 +219,8 @@ final class ReplicaCodec {
                 in.getKey().toByteArray(),
                 in.getRepeated() ? Optional.of(new WriteId(in.getIdMillis(), in.getIdRandom())) : Optional.empty(),
                 in.hasNewerThan() ? Optional.of(context(in.getNewerThan())) : Optional.empty(),
-                in.getKnown().isEmpty() ? Optional.empty() : Optional.of(Fields.digest(in.getKnown())));
+                in.getKnown().isEmpty() ? Optional.empty() : Optional.of(Fields.digest(in.getKnown())),
+                in.hasCursor() ? Optional.of(in.getCursor()) : Optional.empty());
     }
 
     private static Wire.CoordinatePutRequest.Builder encode(CoordinatePutRequest put) {

@@ -7,6 +7,7 @@ import io.dynamo.core.peer.Peer;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.VersionSet;
+import io.dynamo.core.wire.Message.Response;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaResponse;
 import io.dynamo.spi.NodeRuntime.Cancellable;
@@ -32,7 +33,7 @@ import java.util.function.Predicate;
  */
 public final class ChangeWaits {
     private static final int WAITS_MAX = 100_000;
-    private static final int WAKES_PER_TASK_MAX = 64;
+    static final int WAKES_PER_TASK_MAX = 64;
     private static final Duration CHECK = Duration.ofSeconds(1);
     private static final long HEDGE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long CANCEL_MICROS = TimeUnit.MILLISECONDS.toMicros(100);
@@ -58,8 +59,22 @@ public final class ChangeWaits {
         return services.lane().offer(task, services.settings().limits().laneQueueMax() / 4);
     }
 
+    boolean isFull() {
+        return count.get() >= WAITS_MAX;
+    }
+
+    /** Returns whether the node has room for another wait. If not, fails the wait. */
+    public boolean admits(StoredKey key, CompletableFuture<?> result) {
+        if (isFull()) {
+            result.completeExceptionally(new OverloadedException(
+                    "long poll for " + key + ": this node already has " + WAITS_MAX + " long polls open: retry later",
+                    CHECK));
+        }
+        return !result.isDone();
+    }
+
     private void endSoon(Object id) {
-        runSoon(() -> end(id, CausalContext.EMPTY));
+        runSoon(() -> end(id));
     }
 
     private void runSoon(Runnable task) {
@@ -80,12 +95,6 @@ public final class ChangeWaits {
             long nanos,
             boolean isForClient,
             CompletableFuture<CausalContext> result) {
-        if (count.get() >= WAITS_MAX) {
-            result.completeExceptionally(new OverloadedException(
-                    "long poll for " + key + ": this node already has " + WAITS_MAX + " long polls open: retry later",
-                    CHECK));
-            return;
-        }
         PreferenceList list = PreferenceList.of(services.routing(), key.store(), key.partition());
         Peer first = nearestOwner(list, peer -> true).orElse(services.self());
         awaitAt(first, key, seen, nanos, result);
@@ -105,7 +114,7 @@ public final class ChangeWaits {
 
     private void alsoAwaitAt(
             Peer owner, StoredKey key, CausalContext seen, long nanos, CompletableFuture<CausalContext> result) {
-        if (result.isDone() || count.get() >= WAITS_MAX) {
+        if (result.isDone() || isFull()) {
             return;
         }
         CompletableFuture<CausalContext> second = new CompletableFuture<>();
@@ -120,34 +129,51 @@ public final class ChangeWaits {
 
     private void awaitAt(
             Peer owner, StoredKey key, CausalContext seen, long nanos, CompletableFuture<CausalContext> result) {
-        boolean wasUp = owner.isUp();
-        long placement = services.routing().digest();
-        BooleanSupplier isMisplaced =
-                () -> owner.isUp() != wasUp || services.routing().digest() != placement;
         if (owner.isSelf()) {
-            add(result, key, nanos, isMisplaced, result::complete);
+            add(result, key, nanos, misplacement(owner), result::complete);
             hold(result, key, seen);
         } else {
             var request = new GetReplicaRequest(
-                    key.store(), key.key(), Optional.empty(), Optional.of(seen), Optional.empty());
-            long id = services.requests()
-                    .listen(response -> end(
-                            result,
-                            response instanceof GetReplicaResponse get
-                                    ? get.set().context()
-                                    : CausalContext.EMPTY));
-            add(result, key, nanos, isMisplaced, news -> {
-                services.requests().stopListening(id);
-                if (!result.complete(news)) {
-                    // It was cancelled, or answered elsewhere. The owner replaces its wait by this short one.
-                    owner.send(id, CANCEL_MICROS, request);
-                }
-            });
-            owner.send(id, Math.max(1, TimeUnit.NANOSECONDS.toMicros(nanos)), request);
+                    key.store(), key.key(), Optional.empty(), Optional.of(seen), Optional.empty(), Optional.empty());
+            Consumer<Response> listener = response -> end(
+                    result,
+                    response instanceof GetReplicaResponse get ? get.set().context() : CausalContext.EMPTY);
+            forward(result, key, nanos, owner, request, listener, result::complete);
         }
+        endOnCancel(result);
+    }
+
+    /** Returns a check of whether an owner has gone down or returned, or the placement has changed. */
+    BooleanSupplier misplacement(Peer owner) {
+        boolean wasUp = owner.isUp();
+        long placement = services.routing().digest();
+        return () -> owner.isUp() != wasUp || services.routing().digest() != placement;
+    }
+
+    /** Adds a wait at another node. {@code complete} returns false if it was cancelled, or answered elsewhere. */
+    void forward(
+            Object id,
+            StoredKey key,
+            long nanos,
+            Peer owner,
+            GetReplicaRequest request,
+            Consumer<Response> listener,
+            Predicate<CausalContext> complete) {
+        long requestId = services.requests().listen(listener);
+        add(id, key, nanos, misplacement(owner), news -> {
+            services.requests().stopListening(requestId);
+            if (!complete.test(news)) {
+                // The owner replaces its wait by this short one.
+                owner.send(requestId, CANCEL_MICROS, request);
+            }
+        });
+        owner.send(requestId, Math.max(1, TimeUnit.NANOSECONDS.toMicros(nanos)), request);
+    }
+
+    void endOnCancel(CompletableFuture<?> result) {
         // A future that is cancelled already runs this at once.
         var unused = result.whenComplete((news, cancelled) -> {
-            if (cancelled != null) {
+            if (result.isCancelled()) {
                 endSoon(result);
             }
         });
@@ -155,8 +181,8 @@ public final class ChangeWaits {
 
     /** Holds the wait of another node, and answers only with news. A full node ignores it, and the watch polls. */
     public void serve(Caller caller, StoredKey key, CausalContext seen) {
-        end(caller.id(), CausalContext.EMPTY);
-        if (count.get() < WAITS_MAX) {
+        end(caller.id());
+        if (!isFull()) {
             add(caller.id(), key, TimeUnit.MICROSECONDS.toNanos(caller.timeoutMicros()), () -> false, news -> {
                 if (!news.isEmpty()) {
                     caller.reply(new GetReplicaResponse(VersionSet.of(news, List.of())));
@@ -166,7 +192,7 @@ public final class ChangeWaits {
         }
     }
 
-    private void add(Object id, StoredKey key, long nanos, BooleanSupplier isMisplaced, Consumer<CausalContext> ended) {
+    void add(Object id, StoredKey key, long nanos, BooleanSupplier isMisplaced, Consumer<CausalContext> ended) {
         Runnable timeout = () -> endSoon(id);
         byId.put(id, new Wait(key, services.runtime().schedule(nanos, timeout), isMisplaced, ended));
         count.incrementAndGet();
@@ -214,7 +240,7 @@ public final class ChangeWaits {
                 .filter(wait -> wait.getValue().isMisplaced().getAsBoolean())
                 .map(Map.Entry::getKey)
                 .toList()
-                .forEach(id -> end(id, CausalContext.EMPTY));
+                .forEach(this::end);
         isChecking = !byId.isEmpty();
         if (isChecking) {
             services.lane().schedule(CHECK.toNanos(), this::check);
@@ -223,7 +249,11 @@ public final class ChangeWaits {
 
     /** Ends all waits, as the node closes. */
     public void close() {
-        List.copyOf(byId.keySet()).forEach(id -> end(id, CausalContext.EMPTY));
+        List.copyOf(byId.keySet()).forEach(this::end);
+    }
+
+    void end(Object id) {
+        end(id, CausalContext.EMPTY);
     }
 
     private void end(Object id, CausalContext news) {

@@ -124,7 +124,8 @@ final class ReadRequest extends QuorumRequest {
     @Override
     Message.Request message(ReplicaCall call) {
         Optional<Digest> known = large == null ? Optional.empty() : Optional.of(Digest.of(key.bytes(), large));
-        return new GetReplicaRequest(store.name(), key.key(), Optional.ofNullable(repeated), Optional.empty(), known);
+        return new GetReplicaRequest(
+                store.name(), key.key(), Optional.ofNullable(repeated), Optional.empty(), known, Optional.empty());
     }
 
     @Override

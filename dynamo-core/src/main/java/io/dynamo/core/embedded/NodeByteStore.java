@@ -27,6 +27,7 @@ import io.dynamo.core.versioning.Slice;
 import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.versioning.WriteCommand;
+import io.dynamo.core.wire.ReplicaProtocol.GroupChangesResponse;
 import io.dynamo.core.wire.ReplicaProtocol.ScanRequest.Detail;
 import io.dynamo.internal.operation.Failures;
 import io.dynamo.spi.ByteStore;
@@ -37,10 +38,12 @@ import io.dynamo.spi.ByteStore.Scanned;
 import io.dynamo.spi.ByteStore.Sibling;
 import io.dynamo.spi.ByteStore.Siblings;
 import io.dynamo.spi.ByteStore.Write;
+import io.dynamo.spi.KeyGroups;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -98,12 +101,26 @@ final class NodeByteStore implements ByteStore {
 
     @Override
     public CompletableFuture<Siblings> get(String key, RequestOptions options, long leftNanos) {
+        return read(key, options.session(), options, leftNanos);
+    }
+
+    @Override
+    public CompletableFuture<Siblings> getAnnounced(
+            String key, Context announced, RequestOptions options, long leftNanos) {
+        byte[] keyBytes = bytes(key);
+        String scope = scope(store, node.stores().generation(store));
+        ContextTokens.Seen news = tokens.open(announced, scope, keyBytes);
+        Context seen = options.session().isNone() ? news : SessionTokens.unwrap(options.session(), false);
+        Context session = joined(scope, keyBytes, tokens.open(seen, scope, keyBytes), news.causal());
+        return read(key, session, options, leftNanos);
+    }
+
+    private CompletableFuture<Siblings> read(String key, Context token, RequestOptions options, long leftNanos) {
         byte[] keyBytes = bytes(key);
         checkMode();
         long generation = node.stores().generation(store);
-        SessionGuarantee session = options.session().isNone()
-                ? SessionGuarantee.NONE
-                : sessions.of(options.session(), store, generation, keyBytes);
+        SessionGuarantee session =
+                token.isNone() ? SessionGuarantee.NONE : sessions.of(token, store, generation, keyBytes);
         ReadPlan plan = resolver.read(options, leftNanos, session);
         return converted(node.get(store, keyBytes, plan), read -> siblings(generation, keyBytes, read), () -> {});
     }
@@ -159,11 +176,33 @@ final class NodeByteStore implements ByteStore {
         String scope = scope(store, node.stores().generation(store));
         ContextTokens.Seen known = tokens.open(SessionTokens.unwrap(seen, false), scope, keyBytes);
         CompletableFuture<CausalContext> wait = node.awaitChange(store, keyBytes, known.causal(), nanos, isForClient);
-        return Failures.cancelling(wait, wait.thenApply(news -> {
-            // A young session makes the read insist on it. That is futile if the owner has purged a part of it.
-            long timestamp =
-                    news.covers(known.causal()) ? HybridClock.at(node.clock().micros()) : known.highestTimestamp();
-            return news.isEmpty() ? seen : tokens.context(scope, keyBytes, news.join(known.causal()), timestamp);
+        return Failures.cancelling(
+                wait, wait.thenApply(news -> news.isEmpty() ? seen : joined(scope, keyBytes, known, news)));
+    }
+
+    /** Returns the session of a read that must include both what a watch has seen and what an owner has announced. */
+    private Context joined(String scope, byte[] key, ContextTokens.Seen known, CausalContext news) {
+        // A young session makes the read insist on it. That is futile if the owner has purged a part of it.
+        long timestamp =
+                news.covers(known.causal()) ? HybridClock.at(node.clock().micros()) : known.highestTimestamp();
+        return tokens.context(scope, key, news.join(known.causal()), timestamp);
+    }
+
+    @Override
+    public CompletableFuture<GroupChanges> awaitGroup(String prefix, int rank, long cursor, long nanos) {
+        if (KeyGroups.of(bytes(prefix)) == null) {
+            throw new IllegalArgumentException("prefix '" + prefix + "' must begin with a group, such as {room-7}");
+        }
+        sessions.checkSupported(store);
+        String scope = scope(store, node.stores().generation(store));
+        var wait = node.awaitGroup(node.place(store, bytes(prefix)), rank, cursor, nanos, isForClient);
+        return Failures.cancelling(wait, wait.thenApply(page -> {
+            Map<String, Context> contexts = new LinkedHashMap<>();
+            for (GroupChangesResponse.Change change : page.changes()) {
+                byte[] key = change.key().getBytes(StandardCharsets.UTF_8);
+                contexts.put(change.key(), tokens.context(scope, key, change.context(), change.timestamp()));
+            }
+            return new GroupChanges(page.cursor(), page.isReset(), contexts);
         }));
     }
 

@@ -27,12 +27,7 @@ final class SessionTokens {
      * entries of ended incarnations may have been pruned.
      */
     SessionGuarantee of(Context token, String store, long generation, byte[] key) {
-        if (settings.store(store).clockTruncation().isPresent()) {
-            throw new IllegalArgumentException("option session cannot be used with store " + store + ": with stores."
-                    + store + ".clock-truncation = "
-                    + settings.store(store).clockTruncation().orElseThrow()
-                    + " a read cannot tell whether it has all writes of its session; remove the option or the setting");
-        }
+        checkSupported(store);
         ContextTokens.Seen seen = tokens.open(unwrap(token, false), ContextTokens.scope(store, generation), key);
         long lifetimeStartMillis =
                 wallMillis.getAsLong() - settings.requests().sessionLifetime().toMillis();
@@ -43,6 +38,16 @@ final class SessionTokens {
                 > wallMillis.getAsLong() + settings.requests().clockSkewMax().toMillis();
         boolean isExpired = (newestMillis != 0 && newestMillis < lifetimeStartMillis) || isFromTheFuture;
         return new SessionGuarantee(seen.causal(), isExpired, lifetimeStartMillis);
+    }
+
+    /** Throws if the reads of a store cannot have a session. */
+    void checkSupported(String store) {
+        if (settings.store(store).clockTruncation().isPresent()) {
+            throw new IllegalArgumentException("option session cannot be used with store " + store + ": with stores."
+                    + store + ".clock-truncation = "
+                    + settings.store(store).clockTruncation().orElseThrow()
+                    + " a read cannot tell whether it has all writes of its session; remove the option or the setting");
+        }
     }
 
     /** Selects a part of an {@link OverwrittenContext}. A context that this process has made is not encoded for that. */

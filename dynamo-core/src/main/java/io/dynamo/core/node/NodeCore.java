@@ -48,6 +48,7 @@ import io.dynamo.core.wire.MembershipProtocol.ProbeResponse;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
+import io.dynamo.core.wire.ReplicaProtocol.GroupChangesResponse;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
 import io.dynamo.core.wire.ReplicaProtocol.ScanRequest;
 import io.dynamo.internal.operation.Failures;
@@ -217,12 +218,23 @@ public final class NodeCore {
     public CompletableFuture<CausalContext> awaitChange(
             String store, byte[] key, CausalContext seen, long nanos, boolean isForClient) {
         StoredKey placed = place(store, key);
-        CompletableFuture<CausalContext> result = new CompletableFuture<>();
+        return longPoll(placed, (lane, result) -> lane.waits().await(placed, seen, nanos, isForClient, result));
+    }
+
+    /** Waits for commits under a prefix, after a cursor in the change log of the owner with the given rank. */
+    public CompletableFuture<GroupChangesResponse> awaitGroup(
+            StoredKey prefix, int rank, long cursor, long nanos, boolean isForClient) {
+        return longPoll(
+                prefix, (lane, result) -> lane.groups().await(prefix, rank, cursor, nanos, isForClient, result));
+    }
+
+    private <T> CompletableFuture<T> longPoll(StoredKey placed, BiConsumer<NodeLane, CompletableFuture<T>> start) {
+        CompletableFuture<T> result = new CompletableFuture<>();
         NodeLane lane = lanes.of(placed.partition());
         boolean isQueued = lane.waits().offer(() -> {
             // A cancelled wait counts towards no limit, so a flood of them must not cost reads.
-            if (!result.isCancelled() && isOpen(result)) {
-                lane.waits().await(placed, seen, nanos, isForClient, result);
+            if (!result.isCancelled() && isOpen(result) && lane.waits().admits(placed, result)) {
+                start.accept(lane, result);
             }
         });
         if (!isQueued) {
@@ -377,7 +389,7 @@ public final class NodeCore {
         }
         NodeLane lane = lanes.of(to.partition());
         Runnable task = serving(caller, envelope, to, request);
-        if (request instanceof GetReplicaRequest get && get.newerThan().isPresent()) {
+        if (request instanceof GetReplicaRequest get && get.isWait()) {
             countDropped(lane.waits().offer(task));
         } else {
             offer(lane, caller, request, task);

@@ -3,6 +3,7 @@ package io.dynamo.core.node;
 import io.dynamo.core.antientropy.AntiEntropy;
 import io.dynamo.core.coordinator.ChangeWaits;
 import io.dynamo.core.coordinator.Coordinator;
+import io.dynamo.core.coordinator.GroupWaits;
 import io.dynamo.core.handoff.Handoff;
 import io.dynamo.core.peer.LaneRouting;
 import io.dynamo.core.peer.LaneServices;
@@ -18,6 +19,7 @@ import io.dynamo.core.tombstone.PurgeLane;
  * @param data this node's data of these partitions
  * @param coordinator coordinates client requests
  * @param waits holds the waits of watches
+ * @param groups holds the waits of group watches
  * @param handoff delivers hints and missed writes
  * @param handlers serve requests of other nodes
  * @param antiEntropy compares partitions with their other owners
@@ -30,6 +32,7 @@ record NodeLane(
         LaneData data,
         Coordinator coordinator,
         ChangeWaits waits,
+        GroupWaits groups,
         Handoff handoff,
         RequestHandlers handlers,
         AntiEntropy antiEntropy,

@@ -9,6 +9,7 @@ import io.dynamo.core.antientropy.RedundancyCheck;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.coordinator.ChangeWaits;
 import io.dynamo.core.coordinator.Coordinator;
+import io.dynamo.core.coordinator.GroupWaits;
 import io.dynamo.core.coordinator.PutPace;
 import io.dynamo.core.handoff.Handoff;
 import io.dynamo.core.handoff.HintQuota;
@@ -50,6 +51,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -69,6 +71,7 @@ final class NodeLanes implements Lanes {
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     final AtomicInteger waitCount = new AtomicInteger();
+    private final AtomicLong watchedPrefixBytes = new AtomicLong();
     private final NodeServices node;
     private final Links links;
     private final StorePolicies policies;
@@ -112,7 +115,7 @@ final class NodeLanes implements Lanes {
         Supplier<RecordCache> caches = RecordCache.forLanes(node.engine(), limits.cacheBytesMax(), host.isVirtual());
         int count = Math.min(LANES_MAX, Math.min(host.lanes(), node.partitions()));
         for (int number = 0; number < count; number++) {
-            lanes.add(lane(number, limit, caches.get(), members));
+            lanes.add(lane(number, count, limit, caches.get(), members));
         }
         this.redundancy = new RedundancyCheck(lanes.get(0).services());
         partitionsIn(KeySpace.WRITE_IDS)
@@ -122,7 +125,8 @@ final class NodeLanes implements Lanes {
         this.hasHints = !withHints.isEmpty();
     }
 
-    private NodeLane lane(int number, OperationLimit limit, RecordCache cache, Function<Actor, String> members) {
+    private NodeLane lane(
+            int number, int count, OperationLimit limit, RecordCache cache, Function<Actor, String> members) {
         LaneRouting routing = new LaneRouting(links.routing());
         ReplicaLookup owners = new ReplicaLookup(routing);
         Replica replica = new Replica(node, owners, cache, members);
@@ -146,12 +150,17 @@ final class NodeLanes implements Lanes {
         data.handoffs().whenInDoubt(() -> lane.executeLater(() -> recountHints(lanes.get(number))));
         RequestHandlers handlers = new RequestHandlers();
         ChangeWaits waits = new ChangeWaits(services, waitCount);
-        replica.onCommit(waits::committed);
-        new ReplicaRequestHandler(services, data.handoffs(), coordinator, waits).register(handlers);
+        GroupWaits groups = new GroupWaits(services, waits, watchedPrefixBytes, count);
+        replica.onCommit(key -> {
+            waits.committed(key);
+            groups.committed(key);
+        });
+        new ReplicaRequestHandler(services, data.handoffs(), coordinator, waits, groups).register(handlers);
         antiEntropy.register(handlers);
         purge.register(handlers);
         OwnedPartitions owned = new OwnedPartitions(antiEntropy, purge);
-        return new NodeLane(services, routing, data, coordinator, waits, handoff, handlers, antiEntropy, purge, owned);
+        return new NodeLane(
+                services, routing, data, coordinator, waits, groups, handoff, handlers, antiEntropy, purge, owned);
     }
 
     HintQuota hints() {

@@ -12,6 +12,7 @@ import io.dynamo.api.inspect.NodeEvent.RequestServed;
 import io.dynamo.core.coordinator.ChangeWaits;
 import io.dynamo.core.coordinator.CoordinatedWrite;
 import io.dynamo.core.coordinator.Coordinator;
+import io.dynamo.core.coordinator.GroupWaits;
 import io.dynamo.core.coordinator.WritePlan;
 import io.dynamo.core.datadir.MetaKey;
 import io.dynamo.core.datadir.MetaStore;
@@ -72,6 +73,7 @@ final class ReplicaRequestHandler {
     private final PendingHandoffs handoffs;
     private final Coordinator coordinator;
     private final ChangeWaits waits;
+    private final GroupWaits groups;
     private final ReplicaLookup owners;
     private final LaneServices services;
     // Forwarded writes that are pending or were refused. The network may deliver a request twice. If the first copy was
@@ -89,11 +91,17 @@ final class ReplicaRequestHandler {
         }
     }
 
-    ReplicaRequestHandler(LaneServices services, PendingHandoffs handoffs, Coordinator coordinator, ChangeWaits waits) {
+    ReplicaRequestHandler(
+            LaneServices services,
+            PendingHandoffs handoffs,
+            Coordinator coordinator,
+            ChangeWaits waits,
+            GroupWaits groups) {
         this.replica = services.replica();
         this.handoffs = handoffs;
         this.coordinator = coordinator;
         this.waits = waits;
+        this.groups = groups;
         this.owners = services.owners();
         this.services = services;
     }
@@ -130,6 +138,10 @@ final class ReplicaRequestHandler {
     }
 
     private void get(Caller caller, StoredKey key, GetReplicaRequest request) {
+        if (request.cursor().isPresent()) {
+            groups.serve(caller, key, request.cursor().get());
+            return;
+        }
         if (request.newerThan().isPresent()) {
             waits.serve(caller, key, request.newerThan().get());
             return;

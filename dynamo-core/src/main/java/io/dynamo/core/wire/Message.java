@@ -54,6 +54,7 @@ public sealed interface Message {
     /** The response to a request. The id of that request is in the {@link Envelope}. */
     sealed interface Response extends Message
             permits ReplicaProtocol.GetReplicaResponse,
+                    ReplicaProtocol.GroupChangesResponse,
                     ReplicaProtocol.PutReplicaResponse,
                     ReplicaProtocol.BatchReplicaResponse,
                     ReplicaProtocol.CoordinatePutResponse,

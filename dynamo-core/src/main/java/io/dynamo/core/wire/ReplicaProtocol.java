@@ -23,6 +23,8 @@ public final class ReplicaProtocol {
      * @param newerThan makes it a wait: the replica answers when it has a version that this context lacks, with its own
      *     context and no versions. It replaces a wait with the same request id
      * @param known the digest of versions that the coordinator has already, and need not be sent
+     * @param cursor makes it a wait for changes of the keys that begin with {@code key}, which is answered by a {@link
+     *     GroupChangesResponse}. It is not a message of its own, because an older node would drop that silently
      */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
     public record GetReplicaRequest(
@@ -30,13 +32,40 @@ public final class ReplicaProtocol {
             byte[] key,
             Optional<WriteId> repeated,
             Optional<CausalContext> newerThan,
-            Optional<Digest> known)
+            Optional<Digest> known,
+            Optional<Long> cursor)
             implements Message.KeyRequest {
 
         /** Creates a plain read. */
         public GetReplicaRequest(String store, byte[] key) {
-            this(store, key, Optional.empty(), Optional.empty(), Optional.empty());
+            this(store, key, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
         }
+
+        /** Creates a wait for changes under a prefix. */
+        public static GetReplicaRequest ofGroup(String store, byte[] prefix, long cursor) {
+            return new GetReplicaRequest(
+                    store, prefix, Optional.empty(), Optional.empty(), Optional.empty(), Optional.of(cursor));
+        }
+
+        public boolean isWait() {
+            return newerThan.isPresent() || cursor.isPresent();
+        }
+    }
+
+    /**
+     * Returns a page of the keys under a prefix that a replica has committed after a cursor (ADR 0069).
+     *
+     * @param cursor the cursor for the next request
+     * @param isReset whether the request's cursor is not in the replica's log, so that any key may have changed
+     */
+    public record GroupChangesResponse(long cursor, boolean isReset, List<GroupChangesResponse.Change> changes)
+            implements Message.Response {
+        public GroupChangesResponse {
+            changes = List.copyOf(changes);
+        }
+
+        /** A key, with the context and the highest timestamp of its record. */
+        public record Change(String key, CausalContext context, long timestamp) {}
     }
 
     /**

@@ -96,13 +96,13 @@ class MessageCodecTest {
 
     private static final long INCARNATION = 0x2122_2324_2526_2728L;
     private static final Path GOLDEN = Path.of("src", "test", "resources", "golden", "messages.txt");
-    private static final byte[] KEY = "cart-1".getBytes(StandardCharsets.UTF_8);
+    static final byte[] KEY = "cart-1".getBytes(StandardCharsets.UTF_8);
     private static final Actor ACTOR = new Actor(1, 2, 3);
-    private static final Dot DOT = new Dot(ACTOR, 5);
-    private static final WriteId ID = new WriteId(1_700_000_000_000L, 42);
-    private static final CausalContext SEEN =
+    static final Dot DOT = new Dot(ACTOR, 5);
+    static final WriteId ID = new WriteId(1_700_000_000_000L, 42);
+    static final CausalContext SEEN =
             CausalContext.EMPTY.with(new Dot(ACTOR, 1)).with(DOT);
-    private static final VersionSet SET =
+    static final VersionSet SET =
             VersionSet.of(SEEN, List.of(new Version(DOT, 77, 0, ID, new byte[] {1, 2, 3}), tombstone()));
 
     private static Version tombstone() {
@@ -184,8 +184,9 @@ class MessageCodecTest {
         samples.add(ofAValueThatExpires());
         List.of(ofThoseWhoForget(), ofThoseOnAnOlderCopy(), ofThoseWhoTellOfOthers())
                 .forEach(samples::addAll);
-        List.of(ofRepeatedWrites(), ofClusterStates(), ofMoves()).forEach(samples::addAll);
+        List.of(ReadSamples.ofKeys(), ofClusterStates(), ofMoves()).forEach(samples::addAll);
         addAdministration(samples);
+        samples.addAll(ReadSamples.ofGroups());
         return samples;
     }
 
@@ -213,16 +214,6 @@ class MessageCodecTest {
                         "host:7101",
                         true),
                 new GossipMessage(1, 2, Map.of("b", new Address("host", 7102))));
-    }
-
-    private static List<Message> ofRepeatedWrites() {
-        return List.of(
-                new GetReplicaRequest("carts", KEY, Optional.of(ID), Optional.empty(), Optional.empty()),
-                new GetReplicaResponse(SET, Optional.of(DOT), false),
-                new GetReplicaRequest(
-                        "carts", KEY, Optional.empty(), Optional.of(CausalContext.EMPTY), Optional.empty()),
-                new GetReplicaRequest("carts", KEY, Optional.empty(), Optional.empty(), Optional.of(new Digest(1, 2))),
-                new GetReplicaResponse(VersionSet.EMPTY, Optional.empty(), true));
     }
 
     private static List<Message> ofThoseWhoTellOfOthers() {

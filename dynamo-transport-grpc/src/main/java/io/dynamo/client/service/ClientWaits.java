@@ -2,12 +2,15 @@ package io.dynamo.client.service;
 
 import com.google.protobuf.ByteString;
 import io.dynamo.api.Context;
+import io.dynamo.api.InvalidContextException;
 import io.dynamo.api.OverloadedException;
 import io.dynamo.client.mapping.ErrorMapper;
 import io.dynamo.client.proto.WaitRequest;
 import io.dynamo.client.proto.WaitResponse;
 import io.dynamo.internal.operation.Failures;
 import io.dynamo.proto.Mode;
+import io.dynamo.spi.ByteStore;
+import io.dynamo.spi.KeyGroups;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.HashMap;
@@ -48,19 +51,21 @@ final class ClientWaits {
 
     void serve(WaitRequest request, StreamObserver<WaitResponse> answer) {
         Object connection = answer instanceof CallsService.Streamed ? null : AdmittedCall.CONNECTION.get();
-        long bytes = AdmittedCall.CALL_BYTES + REQUEST_COPIES * request.getSerializedSize();
+        // One commit can answer all polls on a group at once, so each reserves room for its response.
+        long responseBytes = request.hasCursor() ? KeyGroups.CHANGE_PAGE_BYTES : 0;
+        long bytes = AdmittedCall.CALL_BYTES + responseBytes + REQUEST_COPIES * request.getSerializedSize();
         String refusal = enter(connection, bytes);
         if (refusal != null) {
             answer.onError(ErrorMapper.ofRead(new OverloadedException(refusal, Duration.ofMillis(MILLIS_DEFAULT))));
             return;
         }
-        CompletableFuture<Context> wait = Failures.attempt(() -> await(request));
+        CompletableFuture<WaitResponse> wait = Failures.attempt(() -> await(request));
         if (answer instanceof CallsService.Streamed<?> streamed) {
             streamed.work = wait;
         } else {
             io.grpc.Context.current().addListener(ended -> wait.cancel(false), Runnable::run);
         }
-        var unused = wait.thenApply(ClientWaits::response).whenComplete((response, failure) -> {
+        var unused = wait.whenComplete((response, failure) -> {
             leave(connection, bytes);
             if (!wait.isCancelled()) {
                 RemoteServices.reply(answer, response, failure);
@@ -68,14 +73,34 @@ final class ClientWaits {
         });
     }
 
-    private CompletableFuture<Context> await(WaitRequest request) {
+    private CompletableFuture<WaitResponse> await(WaitRequest request) {
         long millis = request.hasTimeoutMillis() ? Integer.toUnsignedLong(request.getTimeoutMillis()) : MILLIS_DEFAULT;
         if (millis < 1 || millis > MILLIS_MAX) {
             throw new IllegalArgumentException("timeout_millis = " + millis + "; allowed: 1 to " + MILLIS_MAX);
         }
+        long nanos = TimeUnit.MILLISECONDS.toNanos(millis);
+        ByteStore store = services.store(request.getCluster(), request.getStore(), Mode.MODE_UNSPECIFIED);
+        if (request.hasCursor()) {
+            var changes = store.awaitGroup(request.getKey(), request.getRank(), request.getCursor(), nanos);
+            return Failures.cancelling(changes, changes.thenApply(ClientWaits::groupResponse));
+        }
         Context seen = Context.ofBytes(request.getContext().toByteArray());
-        return services.store(request.getCluster(), request.getStore(), Mode.MODE_UNSPECIFIED)
-                .awaitChange(request.getKey(), seen, TimeUnit.MILLISECONDS.toNanos(millis));
+        CompletableFuture<Context> newer = store.awaitChange(request.getKey(), seen, nanos);
+        return Failures.cancelling(newer, newer.thenApply(ClientWaits::response));
+    }
+
+    private static WaitResponse groupResponse(ByteStore.GroupChanges changes) {
+        WaitResponse.Builder response = WaitResponse.newBuilder().setCursor(changes.cursor());
+        response.setReset(changes.isReset());
+        changes.contexts().forEach((key, context) -> {
+            try {
+                response.putChanges(key, ByteString.copyFrom(context.toBytes()));
+            } catch (InvalidContextException tooLarge) {
+                // The cursor must get past this key. The scan that follows reports the problem.
+                response.setReset(true);
+            }
+        });
+        return response.build();
     }
 
     private static WaitResponse response(Context newer) {

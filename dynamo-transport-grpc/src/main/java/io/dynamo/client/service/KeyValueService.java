@@ -73,8 +73,11 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
                                 .setCompleteBeforeMillis(read.beforeMillis())
                                 .build());
             }
-            return store.get(request.getKey(), options, leftNanos)
-                    .thenApply(read -> ApiMapper.siblings(read, node.ringDigest()));
+            Context announced = Context.ofBytes(request.getAnnounced().toByteArray());
+            var found = announced.isNone()
+                    ? store.get(request.getKey(), options, leftNanos)
+                    : store.getAnnounced(request.getKey(), announced, options, leftNanos);
+            return found.thenApply(read -> ApiMapper.siblings(read, node.ringDigest()));
         });
     }
 

@@ -34,7 +34,7 @@ class ClientWaitsTest {
         services.open((ClientService) Proxy.newProxyInstance(
                 ClientService.class.getClassLoader(),
                 new Class<?>[] {ClientService.class, ByteStore.class},
-                (node, method, arguments) -> method.getName().equals("awaitChange") ? hold() : node));
+                (node, method, arguments) -> method.getName().startsWith("await") ? hold() : node));
     }
 
     @Test
@@ -60,6 +60,18 @@ class ClientWaitsTest {
         held.get(1).completeExceptionally(new IllegalStateException("closed"));
         send(waits, "y", SMALL, 3);
         assertThat(held).hasSize(5);
+    }
+
+    @Test
+    void groupWaits_alsoCountTheirResponses() {
+        send(
+                new ClientWaits(services, 32 << 10),
+                "x",
+                SMALL.toBuilder().setCursor(0).build(),
+                4);
+
+        assertThat(held).hasSize(3);
+        assertThat(failures).singleElement().asString().contains("RESOURCE_EXHAUSTED");
     }
 
     @Test

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.function.LongConsumer;
+import java.util.function.ObjLongConsumer;
 import java.util.function.UnaryOperator;
 
 /**
@@ -104,6 +105,15 @@ public final class Counters {
     public Watch watch(String key, LongConsumer listener, Option... options) {
         Objects.requireNonNull(listener, "listener");
         return records.watch(key, counter -> listener.accept(total(counter)), options);
+    }
+
+    /**
+     * Watches all counters whose keys begin with a prefix; see {@link Records#watchGroup}. The listener receives the
+     * key and its total, which is 0 after a delete or expiry.
+     */
+    public Watch watchGroup(String prefix, ObjLongConsumer<String> listener, Option... options) {
+        Objects.requireNonNull(listener, "listener");
+        return records.watchGroup(prefix, (key, counter) -> listener.accept(key, total(counter)), options);
     }
 
     /** {@return a non-blocking view of these counters} */

@@ -10,11 +10,13 @@ import io.dynamo.api.Store;
 import io.dynamo.api.Watch;
 import io.dynamo.api.document.Document;
 import io.dynamo.internal.store.Stores;
+import io.dynamo.internal.watch.GroupWatch;
 import io.dynamo.internal.watch.KeyWatch;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -217,6 +219,18 @@ public final class Records<R extends Record> {
     public Watch watch(String key, Consumer<Optional<R>> listener, Option... options) {
         Objects.requireNonNull(listener, "listener");
         return store.watch(key, new KeyWatch.Listener<>(read -> mapper.read(key, read), listener), options);
+    }
+
+    /**
+     * Watches all records whose keys begin with a prefix; see {@link Store#watchGroup}. A value that cannot be mapped
+     * to the record class is skipped and reported by {@link Watch#problem()}.
+     *
+     * @param prefix the beginning of the keys; it must begin with a whole group, such as <code>{room-7}</code>
+     * @param listener gets the key and what {@link #get} would return, which is empty after a delete or expiry
+     */
+    public Watch watchGroup(String prefix, BiConsumer<String, Optional<R>> listener, Option... options) {
+        Objects.requireNonNull(listener, "listener");
+        return store.watchGroup(prefix, new GroupWatch.Listener<>((key, read) -> mapper.read(key, read), listener), options);
     }
 
     /** {@return a non-blocking view of these records} */

@@ -10,9 +10,10 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Prints the value of a key and each new one, until a line cannot be written. */
+/** Prints the value of a key, or of each key under a prefix, and each new one, until a line cannot be written. */
 @Command(
         name = "watch",
         description = {
@@ -20,18 +21,25 @@ import picocli.CommandLine.Parameters;
             "Prints one line per value, as scan does, with tabs between siblings."
                     + " An empty line means that the key has no value."
         },
-        footer = {"%nExamples:", "  dynamo watch players alice", "  dynamo watch likes post-7 | jq .count"})
+        footer = {"%nExamples:", "  dynamo watch players alice", "  dynamo watch likes post-7 | jq .count", "  dynamo watch presence --prefix '{room-7}'"})
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class WatchCommand extends DataCommand {
 
-    @Parameters(index = "1", paramLabel = "KEY", description = "The key.")
+    @Parameters(index = "1", paramLabel = "KEY", description = "The key, or with --prefix the prefix.")
     private String key;
+
+    @Option(names = "--prefix", description = "Watches all keys under a prefix that begins with a {group}. Each line starts with the key.")
+    private boolean isPrefix;
 
     private @Nullable List<String> shown;
 
     @Override
     @SuppressWarnings("try") // the watch is only closed
     void run(Store<byte[]> store) throws IOException {
+        if (isPrefix) {
+            watchGroup(store);
+            return;
+        }
         BlockingQueue<ReadResult<byte[]>> latest = new ArrayBlockingQueue<>(1);
         try (Watch unused = store.watch(key, read -> {
             latest.clear();
@@ -40,6 +48,24 @@ final class WatchCommand extends DataCommand {
             while (true) {
                 print(lines(latest.take()));
             }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    @SuppressWarnings("try") // the watch is only closed
+    private void watchGroup(Store<byte[]> store) throws IOException {
+        BlockingQueue<IOException> failure = new ArrayBlockingQueue<>(1);
+        try (Watch unused = store.watchGroup(key, (changed, read) -> {
+            StringBuilder line = new StringBuilder(escaped(changed.getBytes(StandardCharsets.UTF_8)));
+            lines(read).forEach(value -> line.append('\t').append(value));
+            try {
+                dynamo.output.write((line + "\n").getBytes(StandardCharsets.UTF_8));
+            } catch (IOException e) {
+                failure.offer(e);
+            }
+        })) {
+            throw failure.take();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -52,7 +52,7 @@ class WatchCommandIT {
         Store<String> notes = node.store("notes", Codec.utf8(), Reconciler.siblings());
         notes.put("k", "green\ntea", Context.none());
 
-        try (BufferedReader out = watch("notes")) {
+        try (BufferedReader out = watch("notes k")) {
             assertThat(out.readLine()).isEqualTo("green\\ntea");
             notes.put("k", "milk", Context.none());
             assertThat(out.readLine()).isIn("green\\ntea\tmilk", "milk\tgreen\\ntea");
@@ -72,7 +72,7 @@ class WatchCommandIT {
         PrintStream before = System.err;
         ByteArrayOutputStream log = new ByteArrayOutputStream();
         System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));
-        try (BufferedReader out = watch("likes")) {
+        try (BufferedReader out = watch("likes k")) {
             assertThat(out.readLine()).isEqualTo("{\"count\":7}");
             cluster.nodes().kill("a");
             patiently("the problem")
@@ -87,13 +87,35 @@ class WatchCommandIT {
         }
     }
 
-    private BufferedReader watch(String store) throws IOException {
+    @Test
+    void watchOfAPrefix_printsKeysWithTheirValues_untilItsOutputIsClosed() throws IOException {
+        Store<String> notes = node.store("notes", Codec.utf8(), Reconciler.siblings());
+        notes.put("{g}a\tb", "tea");
+
+        try (BufferedReader out = watch("notes --prefix {g}")) {
+            assertThat(out.readLine()).isEqualTo("{g}a\\tb\ttea");
+            notes.put("{other}c", "elsewhere");
+            notes.put("{g}c", "");
+            assertThat(out.readLine()).isEqualTo("{g}c\t");
+            notes.delete("{g}c");
+            assertThat(out.readLine()).isEqualTo("{g}c");
+        }
+        notes.put("{g}d", "unread");
+        assertThat(exitCode).succeedsWithin(ChildProcess.MAX_WAIT).isEqualTo(1);
+        assertThat(err.toString()).isEmpty();
+
+        watch("notes --prefix g").close();
+        assertThat(exitCode).succeedsWithin(ChildProcess.MAX_WAIT).isNotEqualTo(0);
+        assertThat(err.toString()).contains("group");
+    }
+
+    private BufferedReader watch(String arguments) throws IOException {
         Pipe pipe = Pipe.open();
         exitCode = thread.submit(() -> {
             try (OutputStream out = Channels.newOutputStream(pipe.sink())) {
                 return Main.commandLine(InputStream.nullInputStream(), out)
                         .setErr(new PrintWriter(err))
-                        .execute("--connect", cluster.seed(), "watch", store, "k");
+                        .execute(("--connect " + cluster.seed() + " watch " + arguments).split(" "));
             }
         });
         return new BufferedReader(Channels.newReader(pipe.source(), StandardCharsets.UTF_8));

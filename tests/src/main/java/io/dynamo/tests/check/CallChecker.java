@@ -5,6 +5,8 @@ import io.dynamo.tests.check.CallEvent.Content;
 import io.dynamo.tests.check.WriteEvent.Outcome;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -33,7 +35,7 @@ public final class CallChecker {
     private final Evidence evidence;
     private final Exemptions exemptions;
     private final List<CallEvent> calls = new ArrayList<>();
-    private final List<CallEvent> notifications = new ArrayList<>();
+    private final Map<String, List<CallEvent>> notificationsByWatch = new TreeMap<>();
     private final List<String> violations = new ArrayList<>();
 
     /** Reports what clocks and faults did to the key. */
@@ -71,12 +73,14 @@ public final class CallChecker {
         return call;
     }
 
-    /** Adds what the watch of the key passed to its listener. */
-    public void notified(Content content, long nowNanos) {
+    /** Adds what the named watch passed to its listener. */
+    public void notified(String watch, Content content, long nowNanos) {
         // Its read may have begun at any time.
-        notifications.add(add(new CallEvent("watch", Consistency.SLOPPY, 0, 0)
-                .returned(content)
-                .ended(Outcome.OK, nowNanos)));
+        notificationsByWatch
+                .computeIfAbsent(watch, first -> new ArrayList<>())
+                .add(add(new CallEvent(watch, Consistency.SLOPPY, 0, 0)
+                        .returned(content)
+                        .ended(Outcome.OK, nowNanos)));
     }
 
     /** Returns the violations of a complete history, each beginning with the invariant and the key. */
@@ -87,7 +91,7 @@ public final class CallChecker {
                 checkMarks(read);
             }
         }
-        checkWatch();
+        notificationsByWatch.values().forEach(this::checkWatch);
         return violations;
     }
 
@@ -215,7 +219,7 @@ public final class CallChecker {
                         || mayMiss(put, first, FIRST_ADD));
     }
 
-    private void checkWatch() {
+    private void checkWatch(List<CallEvent> notifications) {
         long previous = 0;
         long seen = 0;
         for (CallEvent read : notifications) {

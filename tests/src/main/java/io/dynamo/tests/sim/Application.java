@@ -105,6 +105,10 @@ final class Application {
         });
     }
 
+    ApplicationKey key(String name) {
+        return Objects.requireNonNull(keys.get(name));
+    }
+
     void start() {
         for (Call call : plan.steps(Call.class)) {
             waiting++;
@@ -214,7 +218,7 @@ final class Application {
             this.call = call;
             this.node = node;
             for (String name : call.keys()) {
-                ApplicationKey key = Objects.requireNonNull(keys.get(call.store() + "/" + name));
+                ApplicationKey key = key(call.store() + "/" + name);
                 int number = call.method().storesValue() ? key.nextNumber() : -1;
                 String description = call.action() + (number < 0 ? "" : " #" + number) + " on " + node.id();
                 CallEvent event = new CallEvent(description, consistency, began.nanos(), key.onAllOwners());

@@ -1,6 +1,7 @@
 package io.dynamo.tests.sim;
 
 import io.dynamo.api.Codec;
+import io.dynamo.api.ReadResult;
 import io.dynamo.api.document.Document;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.Dot;
@@ -54,20 +55,29 @@ final class ApplicationKey implements CallChecker.Evidence {
     void watch(boolean losesWakeUps) {
         Watcher<Document> started = new Watcher<>(
                 cluster.scheduler(), "watcher of " + name, losesWakeUps, () -> WatchChecker.open(cluster));
-        started.start(Disks.storeOf(name), Document.CODEC, Document.RECONCILER, Disks.keyOf(name), read -> {
-            observe();
-            watched = content(read.value().orElse(Document.EMPTY));
-            calls.notified(watched, cluster.scheduler().nowNanos());
-            if (name.startsWith(Application.RECORDS)) {
-                // As JSON, which is how other languages see the lists.
-                read.value()
-                        .map(Json::of)
-                        .map(Codec.utf8()::encode)
-                        .map(Json.codec(Order.class)::decode)
-                        .ifPresent(lists::read);
-            }
-        });
+        started.start(
+                Disks.storeOf(name),
+                Document.CODEC,
+                Document.RECONCILER,
+                Disks.keyOf(name),
+                read -> watched = notified("watch", read));
         watcher = started;
+    }
+
+    /** Checks what a watch of this key, or of its group, has passed to its listener. */
+    Content notified(String watch, ReadResult<Document> read) {
+        observe();
+        Content content = content(read.value().orElse(Document.EMPTY));
+        calls.notified(watch, content, cluster.scheduler().nowNanos());
+        if (name.startsWith(Application.RECORDS)) {
+            // As JSON, which is how other languages see the lists.
+            read.value()
+                    .map(Json::of)
+                    .map(Codec.utf8()::encode)
+                    .map(Json.codec(Order.class)::decode)
+                    .ifPresent(lists::read);
+        }
+        return content;
     }
 
     void closeWatch() {

@@ -64,7 +64,7 @@ final class DotLedger {
             coordinationChecker.forwarded(from, to, envelope.request(), put, nameOf(put.store(), put.key()));
         } else if (message instanceof CoordinatePutResponse answer) {
             coordinationChecker.answered(from, to, envelope.request(), answer);
-        } else if (message instanceof GetReplicaRequest get && get.newerThan().isEmpty()) {
+        } else if (message instanceof GetReplicaRequest get && !get.isWait()) {
             coordinationChecker.looked(from, nameOf(get.store(), get.key()));
         } else if (message instanceof PutReplicaRequest put) {
             // The node that creates a version is the first to send or store it.

@@ -24,6 +24,8 @@ public enum Feature {
     PURGING,
     /** Watches of single keys. */
     WATCHES,
+    /** Watches of a group, into which most keys of the run move. */
+    GROUP_WATCHES,
     /** {@code putAll}, {@code getAll} and scans. */
     BULK,
     /** Nodes that join, leave, move or are removed. */
@@ -54,6 +56,7 @@ public enum Feature {
             case LISTS -> 0.9;
             case RECORDS, PARTITIONS, SPARE_NODES -> 0.7;
             case MEMBERSHIP_CHANGES, ZONES, CLOCK_JUMPS, SNAPSHOTS, COMPACTION -> 0.3;
+            case GROUP_WATCHES -> 0.4;
             default -> 0.5;
         };
     }

@@ -45,15 +45,19 @@ record Plan(
 
     /** Draws the plan of a predefined profile. */
     static Plan named(long seed, String name) {
-        Plan base = draw(seed, Profiles.named(name, seed));
-        if (!name.equals(Profiles.SWARM)) {
-            return base;
-        }
-        Set<Feature> features = Feature.draw(seed);
+        return name.equals(Profiles.SWARM) ? swarm(seed, Feature.draw(seed)) : draw(seed, Profiles.named(name, seed));
+    }
+
+    /** Draws the plan of the default profile with the given features. */
+    static Plan swarm(long seed, Set<Feature> features) {
+        Plan base = draw(seed, Profiles.combining(features, seed));
         long endNanos = features.contains(Feature.PURGING) ? LONG_RUN_NANOS : SHORT_RUN_NANOS;
         List<Step> steps = base.spreadUntil(endNanos);
         ApplicationPlan.addCalls(seed, features, endNanos, steps);
         addFeatureFaults(new SeededRandom(seed, "features"), features, endNanos, steps);
+        if (features.contains(Feature.GROUP_WATCHES)) {
+            steps.replaceAll(step -> step.withKeys(GroupWatches::rename));
+        }
         return new Plan(seed, base.profile, features, steps, seed, endNanos);
     }
 

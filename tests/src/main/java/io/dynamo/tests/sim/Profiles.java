@@ -20,6 +20,7 @@ final class Profiles {
     private static final int N_MAX = 5;
     // Watches keep reading after the faults, when no operation may be refused.
     private static final int WATCHES_MAX = 17;
+    private static final int GROUP_READS_MAX = 32;
 
     /** The default setting of users. */
     private static final Duration REPAIR_USUAL = Duration.ofSeconds(60);
@@ -51,11 +52,17 @@ final class Profiles {
         };
     }
 
+    static SimulationProfile combining(Set<Feature> features, long seed) {
+        return new Profiles(seed).swarm(features);
+    }
+
     /** Adds a random cluster, network and set of fault kinds to the features. */
     private SimulationProfile swarm(Set<Feature> features) {
         boolean isPurging = features.contains(Feature.PURGING);
         SimulationProfile.Shape shape = shape(features.contains(Feature.SPARE_NODES), !random.happens(0.15));
-        SimulationProfile.Bounds bounds = bounds(features.contains(Feature.WATCHES))
+        int watchReads = (features.contains(Feature.WATCHES) ? WATCHES_MAX : 0)
+                + (features.contains(Feature.GROUP_WATCHES) ? GROUP_READS_MAX : 0);
+        SimulationProfile.Bounds bounds = bounds(watchReads)
                 .repairing(healing.happens(0.25) ? REPAIR_USUAL : Duration.ofMillis(healing.between(3_000, 20_000)));
         if (isPurging) {
             bounds = bounds.purging(Duration.ofMillis(random.between(500, 4_000)))
@@ -136,10 +143,10 @@ final class Profiles {
     }
 
     /** Draws limits that are sometimes low enough for clients to reach them. */
-    private SimulationProfile.Bounds bounds(boolean hasWatches) {
+    private SimulationProfile.Bounds bounds(int watchReads) {
         return new SimulationProfile.Bounds(
                 random.happens(0.15) ? 1 + random.below(6) : 100,
-                random.happens(0.1) ? 1 + random.below(4) + (hasWatches ? WATCHES_MAX : 0) : 10_000);
+                random.happens(0.1) ? 1 + random.below(4) + watchReads : 10_000);
     }
 
     private SimulationProfile directed(EnumSet<FaultKind> kinds) {
@@ -191,7 +198,7 @@ final class Profiles {
         return base.with(new SimulationProfile.Shape(3 + returning.below(4), 3, r, w, 1 + returning.below(4), true, 0))
                 .with(new SimulationProfile.Workload(
                         work.clients(), work.operations(), 1 + returning.below(40), work.lastWriteWins()))
-                .with(bounds(false).repairing(healing.happens(0.3) ? repairEvery() : Duration.ZERO));
+                .with(bounds(0).repairing(healing.happens(0.3) ? repairEvery() : Duration.ZERO));
     }
 
     private Duration repairEvery() {

@@ -152,6 +152,8 @@ public final class Simulation {
         application.start();
         nemesis.start();
         ownSteps.accept(clients);
+        GroupWatches groups = new GroupWatches(cluster, checker, plan, application);
+        groups.openUnderFaults();
         if (!cluster.runUntil(
                 () -> application.hasBegunAllCalls() && clients.stream().allMatch(SimulatedClient::isDone),
                 RUN_LIMIT)) {
@@ -165,7 +167,11 @@ public final class Simulation {
         if (plan.profile().equals(SimulationProfile.calm()) && checker.failures > 0) {
             checker.violated("CALM " + checker.failures + " operations failed without any fault");
         }
-        new ConvergencePhase(cluster, checker, plan).run(watchers, application::readAll);
+        new ConvergencePhase(cluster, checker, plan).run(watchers, () -> {
+            application.readAll();
+            groups.awaitLastStates();
+        });
+        groups.finish();
         List<String> violations = checker.judge();
         violations.addAll(application.judgeCalls());
         if (plan.features().containsAll(List.of(Feature.LISTS, Feature.COMPACTION)) && violations.isEmpty()) {

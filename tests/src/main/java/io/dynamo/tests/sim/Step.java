@@ -4,6 +4,7 @@ import io.dynamo.testkit.internal.FaultKind;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /** One planned step of a simulation. All its random details are drawn from its number. */
 sealed interface Step {
@@ -13,6 +14,11 @@ sealed interface Step {
 
     /** Returns the step in words. */
     String describe();
+
+    /** Returns the same step on other keys. */
+    default Step withKeys(UnaryOperator<String> rename) {
+        return this;
+    }
 
     /** The kinds of operations. */
     enum Verb {
@@ -32,6 +38,11 @@ sealed interface Step {
 
         Operation at(long otherNanos) {
             return new Operation(number, client, verb, store, key, otherNanos);
+        }
+
+        @Override
+        public Step withKeys(UnaryOperator<String> rename) {
+            return new Operation(number, client, verb, store, rename.apply(key), atNanos);
         }
 
         Operation with(Verb other) {
@@ -73,6 +84,11 @@ sealed interface Step {
     /** A call of the application. It waits for no other call. A lifetime of 0 leaves the expiry to the method. */
     record Call(int number, Method method, String store, List<String> keys, long lifetimeMillis, long atNanos)
             implements Step {
+
+        @Override
+        public Step withKeys(UnaryOperator<String> rename) {
+            return new Call(number, method, store, keys.stream().map(rename).toList(), lifetimeMillis, atNanos);
+        }
 
         String action() {
             return method.name().toLowerCase(Locale.ROOT).replace('_', ' ')

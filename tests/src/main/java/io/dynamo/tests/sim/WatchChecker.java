@@ -29,13 +29,11 @@ final class WatchChecker {
     private final String name;
     private final String store;
     private final String key;
-    private final Reconciler<String> reconciler;
     private List<String> shown = List.of();
     // The contexts of all calls so far.
     private CausalContext seen = CausalContext.EMPTY;
 
-    private WatchChecker(
-            VirtualCluster cluster, InvariantChecker checker, Plan plan, Watcher<String> watcher, String name) {
+    WatchChecker(VirtualCluster cluster, InvariantChecker checker, Plan plan, Watcher<String> watcher, String name) {
         this.cluster = cluster;
         this.checker = checker;
         this.plan = plan;
@@ -43,8 +41,20 @@ final class WatchChecker {
         this.name = name;
         this.store = name.substring(0, name.indexOf('/'));
         this.key = name.substring(store.length() + 1);
-        this.reconciler = store.equals(VirtualCluster.LWW_STORE) ? Reconciler.lastWriteWins() : Reconciler.siblings();
-        watcher.start(store, Codec.utf8(), reconciler, key, this::called);
+    }
+
+    static Reconciler<String> reconciler(String store) {
+        return store.equals(VirtualCluster.LWW_STORE) ? Reconciler.lastWriteWins() : Reconciler.siblings();
+    }
+
+    private WatchChecker watchKey() {
+        watcher.start(store, Codec.utf8(), reconciler(store), key, read -> {
+            called(read);
+            if (!read.siblings().isEmpty()) {
+                checker.occurred(Feature.WATCHES);
+            }
+        });
+        return this;
     }
 
     /** Starts the watchers of a plan, each on one of its keys. */
@@ -54,7 +64,8 @@ final class WatchChecker {
         List<WatchChecker> all = new ArrayList<>();
         if (!keys.isEmpty()) {
             for (Watcher<String> watcher : Watcher.<String>of(plan.seed(), cluster.scheduler(), () -> open(cluster))) {
-                all.add(new WatchChecker(cluster, checker, plan, watcher, keys.get(random.below(keys.size()))));
+                all.add(new WatchChecker(cluster, checker, plan, watcher, keys.get(random.below(keys.size())))
+                        .watchKey());
             }
         }
         return all;
@@ -67,7 +78,7 @@ final class WatchChecker {
                 .toList();
     }
 
-    private void called(ReadResult<String> read) {
+    void called(ReadResult<String> read) {
         CausalContext context = ((ContextTokens.Seen) read.context()).causal();
         checker.expiry.observe(name);
         VersionSet stored = stored();
@@ -90,9 +101,6 @@ final class WatchChecker {
                                         >= plan.profile().shape().w())) {
             checker.violated("BACK " + name + ": " + watcher + " got " + read.siblings() + " after " + shown + " at "
                     + cluster.now().toMillis() + " ms, from " + read.answered() + "; the members store " + stored);
-        }
-        if (!read.siblings().isEmpty()) {
-            checker.occurred(Feature.WATCHES);
         }
         shown = read.siblings();
         seen = seen.join(context);
@@ -138,7 +146,7 @@ final class WatchChecker {
     void awaitLastState() {
         List<String> expected = open(cluster)
                 .get(0)
-                .store(store, Codec.utf8(), reconciler)
+                .store(store, Codec.utf8(), reconciler(store))
                 .get(key, Option.r(plan.profile().shape().n()))
                 .siblings();
         if (!cluster.runUntil(() -> shown.equals(expected) && watcher.isHealthy(), checker.watchLimit())) {

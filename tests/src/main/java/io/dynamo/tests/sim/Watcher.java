@@ -17,6 +17,7 @@ import io.dynamo.internal.operation.OperationLimit;
 import io.dynamo.internal.store.Stores;
 import io.dynamo.spi.ByteStore;
 import io.dynamo.spi.ByteStore.CompleteRead;
+import io.dynamo.spi.ByteStore.GroupChanges;
 import io.dynamo.spi.ByteStore.Page;
 import io.dynamo.spi.ByteStore.Scanned;
 import io.dynamo.spi.ByteStore.Siblings;
@@ -26,9 +27,13 @@ import io.dynamo.testkit.internal.VirtualClock;
 import io.dynamo.testkit.internal.VirtualRuntime;
 import io.dynamo.testkit.internal.VirtualScheduler;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -78,13 +83,7 @@ public final class Watcher<V> {
     /** Lets time pass until the listener has its first value. An exception of the listener ends the run. */
     public void start(
             String storeName, Codec<V> codec, Reconciler<V> reconciler, String key, Consumer<ReadResult<V>> listener) {
-        Stores stores = new Stores(
-                runtime,
-                new OperationLimit(100, "client.in-flight", () -> {}),
-                runtime::wallMillis,
-                this::fail,
-                AnyNode::new);
-        Store<V> store = stores.open(storeName, codec, reconciler);
+        Store<V> store = stores().open(storeName, codec, reconciler);
         for (int tries = 1; watch == null; tries++) {
             try {
                 watch = store.watch(key, listener.andThen(read -> last = read));
@@ -94,6 +93,37 @@ public final class Watcher<V> {
                 }
             }
         }
+    }
+
+    /** Makes one attempt to watch a group, and lets time pass until the listener has the existing keys. */
+    void startGroup(
+            String storeName,
+            Codec<V> codec,
+            Reconciler<V> reconciler,
+            String prefix,
+            BiConsumer<String, ReadResult<V>> listener) {
+        watch = stores().open(storeName, codec, reconciler).watchGroup(prefix, listener);
+    }
+
+    private Stores stores() {
+        return new Stores(
+                runtime,
+                new OperationLimit(100, "client.in-flight", () -> {}),
+                runtime::wallMillis,
+                this::fail,
+                AnyNode::new);
+    }
+
+    String name() {
+        return name;
+    }
+
+    boolean losesWakeUps() {
+        return losesWakeUps;
+    }
+
+    boolean hasStarted() {
+        return watch != null;
     }
 
     private void fail(String warning, @Nullable Throwable cause) {
@@ -136,6 +166,7 @@ public final class Watcher<V> {
     private final class AnyNode implements ByteStore {
         private final String store;
         private final StoreMode mode;
+        private final Map<Integer, DynamoNode> homeByRank = new TreeMap<>();
 
         AnyNode(String store, StoreMode mode) {
             this.store = store;
@@ -159,12 +190,40 @@ public final class Watcher<V> {
                     : call(nanos, node -> node.awaitChange(key, seen, nanos));
         }
 
-        private <T> CompletableFuture<T> call(long nanos, Function<ByteStore, CompletableFuture<T>> request) {
+        @Override
+        public CompletableFuture<Siblings> getAnnounced(
+                String key, Context announced, RequestOptions options, long leftNanos) {
+            return call(leftNanos, node -> node.getAnnounced(key, announced, options, leftNanos));
+        }
+
+        @Override
+        public CompletableFuture<GroupChanges> awaitGroup(String prefix, int rank, long cursor, long nanos) {
+            if (losesWakeUps) {
+                boolean isFirst = cursor == 0;
+                return runtime.delay(isFirst ? 0 : nanos)
+                        .thenApply(over -> new GroupChanges(1, isFirst, Collections.emptyMap()));
+            }
+            // A cursor is valid at one owner only. With another node for each wait, every answer would be a reset.
+            DynamoNode home = homeByRank.compute(
+                    rank,
+                    (same, old) -> old != null && nodes.get().contains(old) && !random.happens(0.05) ? old : anyNode());
+            return call(home, nanos, node -> node.awaitGroup(prefix, rank, cursor, nanos));
+        }
+
+        private @Nullable DynamoNode anyNode() {
             List<DynamoNode> open = nodes.get();
-            CompletableFuture<T> answer = open.isEmpty()
+            return open.isEmpty() ? null : open.get(random.below(open.size()));
+        }
+
+        private <T> CompletableFuture<T> call(long nanos, Function<ByteStore, CompletableFuture<T>> request) {
+            return call(anyNode(), nanos, request);
+        }
+
+        private <T> CompletableFuture<T> call(
+                @Nullable DynamoNode node, long nanos, Function<ByteStore, CompletableFuture<T>> request) {
+            CompletableFuture<T> answer = node == null
                     ? new CompletableFuture<>()
-                    : request.apply(((EmbeddedNode) open.get(random.below(open.size())))
-                                    .serve(store, mode, runtime.answers()))
+                    : request.apply(((EmbeddedNode) node).serve(store, mode, runtime.answers()))
                             .copy();
             var timer = runtime.schedule(
                     nanos + RESERVE_NANOS, () -> answer.completeExceptionally(new UnavailableException("no answer")));
@@ -194,7 +253,7 @@ public final class Watcher<V> {
         @Override
         public CompletableFuture<Page<Scanned>> scan(
                 String prefix, byte[] page, RequestOptions options, long leftNanos) {
-            throw new UnsupportedOperationException();
+            return call(leftNanos, node -> node.scan(prefix, page, options, leftNanos));
         }
     }
 }

@@ -100,7 +100,7 @@ class CallCheckerTest implements CallChecker.Evidence {
 
     @Test
     void watchThatGoesBack_isFound() {
-        List.of(ADDED, Content.NONE, ADDED).forEach(content -> checker.notified(content, ++nowNanos));
+        List.of(ADDED, Content.NONE, ADDED).forEach(content -> checker.notified("watch", content, ++nowNanos));
         assertViolations("BACK", "BACK");
     }
 

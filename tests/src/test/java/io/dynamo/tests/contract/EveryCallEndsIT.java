@@ -36,8 +36,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.ObjLongConsumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -201,13 +203,15 @@ class EveryCallEndsIT {
             String key = name + "-" + fault.name().toLowerCase(Locale.ROOT).replace('_', '-');
             Stream<String> endlessKeys = Stream.iterate(0, i -> i + 1).map(i -> key + i);
             return switch (type.getSimpleName()) {
-                case "String", "Object" -> key;
+                case "String", "Object" -> method.getName().equals("watchGroup") ? "{" + key + "}" : key;
                 case "int", "long" -> 1;
                 case "Record" -> new Note("");
                 case "Dynamo" -> dynamo;
                 case "Context" -> Context.none();
                 case "UnaryOperator" -> UnaryOperator.identity();
                 case "Consumer" -> (Consumer<Object>) value -> {};
+                case "BiConsumer" -> (BiConsumer<Object, Object>) (each, value) -> {};
+                case "ObjLongConsumer" -> (ObjLongConsumer<Object>) (each, value) -> {};
                 case "LongConsumer" -> (LongConsumer) value -> {};
                 case "Collection" -> endlessKeys.limit(1_000).toList();
                 case "Stream" ->

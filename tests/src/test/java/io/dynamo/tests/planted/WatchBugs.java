@@ -19,5 +19,17 @@ final class WatchBugs {
                     .in("KeyReader", "get(Option.session(session))", "get(Option.r(1))")
                     .breaks("BACK")
                     .inProfile("regions")
-                    .failsTest("MovingWatcherTest", "deletedValue_staysAway_afterASiteThatNeverHadIt"));
+                    .failsTest("MovingWatcherTest", "deletedValue_staysAway_afterASiteThatNeverHadIt"),
+            PlantedBug.named("a group watch ignores the keys that a rescan lacks")
+                    .in("GroupLoop", "missing.forEach(keys::check);", "")
+                    .breaks("WATCH")
+                    .failsTest("MovingWatcherTest", "deletedKeyOfAGroup_withoutWakeUps_goesAndStaysAway"),
+            PlantedBug.named("a group watch forgets deleted keys")
+                    .in("GroupKeys", "deleted.put(key.name, key);", "")
+                    .breaks("BACK")
+                    .failsTest("MovingWatcherTest", "deletedKeyOfAGroup_withoutWakeUps_goesAndStaysAway"),
+            PlantedBug.named("a group watch believes every rescan")
+                    .in("GroupKeys", "key.isReading || !isBelieved", "key.isReading")
+                    .breaks("BACK")
+                    .failsTest("MovingWatcherTest", "deletedKeyOfAGroup_withoutWakeUps_goesAndStaysAway"));
 }

@@ -53,7 +53,7 @@ class ReadmeTest {
         Snippets runner = new Snippets(directory, page);
         Map<String, String> snippets = Snippets.of(page);
 
-        assertThat(snippets).containsOnlyKeys("embed", "strategies", "watch", "bulk", "cluster", "events");
+        assertThat(snippets).containsOnlyKeys("embed", "strategies", "watch", "group", "bulk", "cluster", "events");
         int number = 0;
         for (String snippet : snippets.values()) {
             runner.run("Snippet" + number++, snippet);
@@ -78,7 +78,7 @@ class ReadmeTest {
         assertPrintsItsComments(page, Snippets.of(page).get("releases"));
     }
 
-    /** The timeout is shorter than the minute after which the last recipe scans without a notice. */
+    /** The recipes wait without a limit for their changes. */
     @Test
     @Timeout(value = 50, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void modelling_recipesThatWatch_seeTheirChanges() throws Exception {

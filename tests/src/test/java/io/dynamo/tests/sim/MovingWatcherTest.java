@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dynamo.api.Codec;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.Option;
+import io.dynamo.api.ReadResult;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.testkit.internal.VirtualCluster;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 /** Moves a watcher between three sites that are cut off from each other, with R = W = 1. */
 class MovingWatcherTest {
     private static final Codec<String> CODEC = Codec.utf8();
+    private static final String KEY = "{g}key";
 
     private final VirtualCluster cluster = VirtualCluster.start(
             1,
@@ -29,19 +31,31 @@ class MovingWatcherTest {
 
     @Test
     void deletedValue_staysAway_afterASiteThatNeverHadIt() {
+        assertDeletedValueStaysAway(
+                () -> watcher(false).start("notes", CODEC, Reconciler.siblings(), KEY, this::called));
+    }
+
+    @Test
+    void deletedKeyOfAGroup_withoutWakeUps_goesAndStaysAway() {
+        assertDeletedValueStaysAway(() ->
+                watcher(true).startGroup("notes", CODEC, Reconciler.siblings(), "{g}", (key, read) -> called(read)));
+    }
+
+    private Watcher<String> watcher(boolean losesWakeUps) {
+        return new Watcher<>(cluster.scheduler(), "watcher", losesWakeUps, () -> List.of(cluster.node(site)));
+    }
+
+    private void called(ReadResult<String> read) {
+        calls.add(read.value().orElse("none"));
+    }
+
+    private void assertDeletedValueStaysAway(Runnable startWatch) {
         Store<String> notes = cluster.open("a").store("notes", CODEC, Reconciler.siblings());
         cluster.isolate("c");
-        notes.put("key", "old", Option.w(2));
-        Watcher<String> watcher =
-                new Watcher<>(cluster.scheduler(), "watcher", false, () -> List.of(cluster.node(site)));
-        watcher.start(
-                "notes",
-                CODEC,
-                Reconciler.siblings(),
-                "key",
-                read -> calls.add(read.value().orElse("none")));
+        notes.put(KEY, "old", Option.w(2));
+        startWatch.run();
         cluster.isolate("b");
-        notes.delete("key");
+        notes.delete(KEY);
         // Longer than a session lasts.
         cluster.run(Duration.ofSeconds(61));
 
@@ -53,7 +67,7 @@ class MovingWatcherTest {
 
         cluster.repairLinks();
         cluster.settle();
-        notes.put("key", "new", Option.w(3));
+        notes.put(KEY, "new", Option.w(3));
         cluster.run(Watcher.LIMIT);
         assertThat(calls).containsExactly("old", "none", "new");
     }

@@ -64,6 +64,13 @@ class SimSafetyTest {
         assertThat(Simulation.run(seed, profile).violations())
                 .as("found once: %s", what)
                 .isEmpty();
+        // Most of these seeds were found without group watches, which move the keys to other nodes.
+        Set<Feature> features = Feature.draw(seed);
+        if (profile.equals(Profiles.SWARM) && features.remove(Feature.GROUP_WATCHES)) {
+            assertThat(Simulation.run(Plan.swarm(seed, features)).violations())
+                    .as("without group watches; found once: %s", what)
+                    .isEmpty();
+        }
     }
 
     /** Regression seeds: each one also has a plain test of the bug that it found. */

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -41,6 +42,7 @@ class NullArgumentsOfANodeTest {
             Map.entry(Reconciler.class, Reconciler.siblings()),
             Map.entry(UnaryOperator.class, UnaryOperator.identity()),
             Map.entry(StoreQuorum.class, new StoreQuorum("notes", 1, 1, 1)),
+            Map.entry(BiConsumer.class, (BiConsumer<Object, Object>) (key, read) -> {}),
             Map.entry(Consumer.class, (Consumer<Object>) ignored -> {}));
 
     @Test

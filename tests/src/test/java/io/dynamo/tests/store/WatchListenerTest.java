@@ -49,6 +49,25 @@ class WatchListenerTest {
     }
 
     @Test
+    void groupListener_thatIsBusy_getsTheDeleteOfItsKeyAfterwards() throws InterruptedException {
+        BlockingQueue<String> calls = new LinkedBlockingQueue<>();
+        store.watchGroup("{g}", (key, read) -> {
+            calls.add(key + read.siblings());
+            released.join();
+        });
+        store.put("{g}k", "v");
+        assertThat(calls.poll(1, TimeUnit.MINUTES)).isEqualTo("{g}k[v]");
+        CompletableFuture<String> deleted = new CompletableFuture<>();
+        store.watchGroup("{g}", (key, read) -> read.value().ifPresentOrElse(value -> {}, () -> deleted.complete(key)));
+        store.delete("{g}k");
+        assertThat(deleted).succeedsWithin(SOON);
+        assertThat(calls).isEmpty();
+
+        released.complete(null);
+        assertThat(calls.poll(1, TimeUnit.MINUTES)).isEqualTo("{g}k[]");
+    }
+
+    @Test
     void blockedListeners_doNotStopOtherWatches() throws InterruptedException {
         block(50, 50);
         CompletableFuture<String> seen = new CompletableFuture<>();

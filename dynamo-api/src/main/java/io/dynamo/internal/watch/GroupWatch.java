@@ -1,0 +1,144 @@
+package io.dynamo.internal.watch;
+
+import io.dynamo.api.Option;
+import io.dynamo.api.ReadResult;
+import io.dynamo.api.Watch;
+import io.dynamo.internal.operation.StoreHandle;
+import io.dynamo.internal.operation.TypedReadResult;
+import io.dynamo.spi.ByteStore.Siblings;
+import io.dynamo.spi.KeyGroups;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes the reads of a group's keys to one listener, one call at a time (ADR 0069). While the listener is busy, only
+ * the latest read of each key is kept. Thread-safe.
+ */
+public final class GroupWatch<V, T> extends AbstractWatch<V> {
+    private final String prefix;
+    private final Listener<V, T> listener;
+    private final GroupLoop loop;
+    // The remaining fields are guarded by this.
+    private final Map<String, Change> pending = new LinkedHashMap<>();
+    // The hash of each value that the listener has. A key without a value has no entry.
+    private final Map<String, String> shown = new LinkedHashMap<>();
+    private final Map<Object, Throwable> failures = new LinkedHashMap<>();
+    private @Nullable String decodingKey;
+    // The caller's thread makes the first calls.
+    private boolean isDelivering = true;
+
+    /** A listener of converted values. A failure of {@code convert} counts as a failed read, like one of the codec. */
+    public record Listener<V, T>(BiFunction<String, ReadResult<V>, T> convert, BiConsumer<String, T> target)
+            implements BiConsumer<String, ReadResult<V>> {
+        @Override
+        public void accept(String key, ReadResult<V> read) {
+            target.accept(key, convert.apply(key, read));
+        }
+    }
+
+    private record Change(String key, Siblings read, String hash) {}
+
+    public GroupWatch(Watches watches, StoreHandle<V> store, String prefix, Listener<V, T> listener, Option... options) {
+        super(watches, store);
+        this.prefix = prefix;
+        this.listener = listener;
+        this.loop = new GroupLoop(this, prefix, options);
+    }
+
+    /** Returns once the listener has the existing keys. */
+    public Watch start() {
+        if (KeyGroups.of(prefix.getBytes(StandardCharsets.UTF_8)) == null) {
+            throw new IllegalArgumentException(this + ": the prefix must begin with a group in braces, such as {room-7}");
+        }
+        return open(() -> {
+            loop.start();
+            deliverLater();
+        });
+    }
+
+    /** Queues a call of the listener, unless it already has these values. */
+    synchronized void offer(String key, Siblings read, String hash) {
+        Change change = new Change(key, read, hash);
+        if (isShown(change) && !key.equals(decodingKey)) {
+            // Keys that come and go must not pile up behind a slow listener.
+            pending.remove(key);
+            setFailure(key, null);
+        } else {
+            pending.put(key, change);
+            if (!isDelivering) {
+                deliverLater();
+            }
+        }
+    }
+
+    private synchronized boolean isShown(Change change) {
+        String hash = shown.get(change.key());
+        return hash == null ? change.read().values().isEmpty() : hash.equals(change.hash());
+    }
+
+    private synchronized void deliverLater() {
+        isDelivering = !pending.isEmpty() && !hasEnded();
+        if (isDelivering) {
+            store.environment().runtime.listeners().execute(() -> {
+                next().ifPresent(this::show);
+                deliverLater();
+            });
+        }
+    }
+
+    /** Makes the queued calls on this thread. Only for the thread that starts the watch. */
+    void deliverNow() {
+        for (Optional<Change> change = next(); change.isPresent(); change = next()) {
+            show(change.get());
+        }
+    }
+
+    private synchronized Optional<Change> next() {
+        Optional<Change> first = pending.values().stream().findFirst();
+        decodingKey = first.map(Change::key).orElse(null);
+        pending.remove(decodingKey);
+        return first;
+    }
+
+    private void show(Change change) {
+        String key = change.key();
+        if (isShown(change)) {
+            decoded(change);
+            return;
+        }
+        try {
+            T value = listener.convert().apply(key, new TypedReadResult<>(store, key, change.read()).checked());
+            decoded(change);
+            callListener(() -> listener.target().accept(key, value));
+        } catch (Throwable e) {
+            setFailure(key, e);
+        }
+    }
+
+    private synchronized void decoded(Change change) {
+        shown.compute(change.key(), (key, old) -> change.read().values().isEmpty() ? null : change.hash());
+        decodingKey = null;
+        setFailure(change.key(), null);
+    }
+
+    /** Records why a part of the watch has failed, or null if it has succeeded. The oldest failure is the problem. */
+    synchronized void setFailure(Object part, @Nullable Throwable failure) {
+        failures.compute(part, (same, old) -> failure);
+        setProblem(failures.values().stream().findFirst().orElse(null));
+    }
+
+    @Override
+    void release() {
+        loop.close();
+    }
+
+    @Override
+    public String toString() {
+        return "watchGroup " + store.name() + "/" + prefix;
+    }
+}

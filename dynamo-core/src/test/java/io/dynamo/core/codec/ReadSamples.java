@@ -1,0 +1,39 @@
+package io.dynamo.core.codec;
+
+import static io.dynamo.core.codec.MessageCodecTest.DOT;
+import static io.dynamo.core.codec.MessageCodecTest.ID;
+import static io.dynamo.core.codec.MessageCodecTest.KEY;
+import static io.dynamo.core.codec.MessageCodecTest.SEEN;
+import static io.dynamo.core.codec.MessageCodecTest.SET;
+import static java.util.Optional.empty;
+
+import io.dynamo.core.merkle.Digest;
+import io.dynamo.core.versioning.CausalContext;
+import io.dynamo.core.versioning.VersionSet;
+import io.dynamo.core.wire.Message;
+import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
+import io.dynamo.core.wire.ReplicaProtocol.GetReplicaResponse;
+import io.dynamo.core.wire.ReplicaProtocol.GroupChangesResponse;
+import java.util.List;
+import java.util.Optional;
+
+/** Lists the variants of reads and long polls for {@link MessageCodecTest}. */
+final class ReadSamples {
+    private ReadSamples() {}
+
+    static List<Message> ofKeys() {
+        return List.of(
+                new GetReplicaRequest("carts", KEY, Optional.of(ID), empty(), empty(), empty()),
+                new GetReplicaResponse(SET, Optional.of(DOT), false),
+                new GetReplicaRequest("carts", KEY, empty(), Optional.of(CausalContext.EMPTY), empty(), empty()),
+                new GetReplicaRequest("carts", KEY, empty(), empty(), Optional.of(new Digest(1, 2)), empty()),
+                new GetReplicaResponse(VersionSet.EMPTY, empty(), true));
+    }
+
+    static List<Message> ofGroups() {
+        return List.of(
+                GetReplicaRequest.ofGroup("carts", KEY, 0),
+                new GroupChangesResponse(5, true, List.of()),
+                new GroupChangesResponse(6, false, List.of(new GroupChangesResponse.Change("{a}1", SEEN, 77))));
+    }
+}
