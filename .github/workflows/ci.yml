@@ -18,7 +18,7 @@ jobs:
         script: >-
           ${{ fromJSON(github.event_name != 'schedule' && '["run"]' || '["setup && .ci/check-release", "nightly library",
           "nightly storage", "nightly network", "nightly simulation", "nightly processes", "nightly examples",
-          "nightly portability", "nightly coverage"]') }}
+          "nightly upgrade", "nightly portability", "nightly coverage"]') }}
     runs-on: ubuntu-latest
     # The scripts install Debian's packages, and start a container engine of their own.
     container:
@@ -32,6 +32,9 @@ jobs:
     steps:
       - run: apt-get update -q && apt-get install -q -y --no-install-recommends ca-certificates git procps
       - uses: actions/checkout@v4
+        with:
+          # The upgrade test builds an earlier commit.
+          fetch-depth: 0
       - run: git config --global --add safe.directory "$PWD"
       - if: matrix.script == 'nightly portability'
         uses: actions/setup-java@v4

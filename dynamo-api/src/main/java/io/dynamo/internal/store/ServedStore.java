@@ -53,7 +53,8 @@ record ServedStore(Environment environment, ByteStore bytes, String name, Execut
     }
 
     @Override
-    public CompletableFuture<Siblings> getAnnounced(String key, Context announced, RequestOptions options, long leftNanos) {
+    public CompletableFuture<Siblings> getAnnounced(
+            String key, Context announced, RequestOptions options, long leftNanos) {
         return read(Verb.GET, key, options, () -> bytes.getAnnounced(key, announced, options, leftNanos));
     }
 

@@ -129,7 +129,8 @@ final class TypedStore<V> implements Store<V> {
         required(Objects.requireNonNull(prefix, "prefix"), options);
         GroupWatch.Listener<V, ?> typed = listener instanceof GroupWatch.Listener<V, ?> converting
                 ? converting
-                : new GroupWatch.Listener<V, ReadResult<V>>((key, read) -> read, Objects.requireNonNull(listener, "listener"));
+                : new GroupWatch.Listener<V, ReadResult<V>>(
+                        (key, read) -> read, Objects.requireNonNull(listener, "listener"));
         return new GroupWatch<>(stores.watches, store, prefix, typed, options).start();
     }
 

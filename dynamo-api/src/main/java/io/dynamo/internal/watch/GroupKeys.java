@@ -77,7 +77,9 @@ final class GroupKeys {
     synchronized void scanned(String name, Siblings read) {
         Key key = find(name);
         boolean isSame = read.context().equals(key.reader.seen());
-        boolean isBelieved = isSame ? KeyReader.hash(read).equals(key.hash) : key.reader.seen().isNone();
+        boolean isBelieved = isSame
+                ? KeyReader.hash(read).equals(key.hash)
+                : key.reader.seen().isNone();
         if (key.isReading || !isBelieved) {
             markDue(key, RESYNC, isSame ? Context.none() : read.context());
         } else if (activate(key)) {
@@ -124,7 +126,8 @@ final class GroupKeys {
     }
 
     private CompletableFuture<?> read(Key key) {
-        return key.reader.readAnnounced(nextDue(key))
+        return key.reader
+                .readAnnounced(nextDue(key))
                 .thenAcceptAsync(read -> take(key, read), runtime.answers())
                 .exceptionally(failure -> {
                     watch.setFailure(key, failure);

@@ -84,7 +84,8 @@ final class GroupLoop {
         long nanos = Math.min(CURSOR_NANOS, store.bytes().timeoutNanos(scanOptions, false));
         var one = first.request(0, nanos);
         var other = second.request(0, nanos);
-        var either = CompletableFuture.anyOf(one.exceptionallyCompose(failure -> other), other.exceptionallyCompose(failure -> one));
+        var either = CompletableFuture.anyOf(
+                one.exceptionallyCompose(failure -> other), other.exceptionallyCompose(failure -> one));
         var both = CompletableFuture.allOf(one, other).exceptionally(failure -> null);
         return either.thenCompose(answer -> CompletableFuture.anyOf(both, runtime.delay(nanos / 2)));
     }
@@ -126,7 +127,8 @@ final class GroupLoop {
         /** Returns 0 if the owner has not answered yet. Its first answer will then cause a scan. */
         long initialCursor() {
             waiting.cancel(false);
-            return waiting.handle((changes, failure) -> failure == null ? changes.cursor() : 0L).getNow(0L);
+            return waiting.handle((changes, failure) -> failure == null ? changes.cursor() : 0L)
+                    .getNow(0L);
         }
 
         void await(long cursor) {
@@ -135,13 +137,16 @@ final class GroupLoop {
             }
             long nanos = isFailing ? watches.retryNanos() : watches.untilPollNanos(phase);
             long retryAtNanos = runtime.nanoTime() + Math.min(nanos, watches.retryNanos());
-            var unused = request(cursor, nanos).thenApplyAsync(this::take, runtime.answers()).whenComplete((reached, failure) -> {
-                setFailure(this, failure);
-                long next = failure == null ? reached : cursor;
-                // Behind a load balancer every answer may be a reset, and each costs a scan.
-boolean isFutile = next == cursor || resetsInARow > 1;
-runtime.schedule(isFutile ? retryAtNanos - runtime.nanoTime() : WatchLoop.PACE_NANOS, () -> await(next));
-            });
+            var unused = request(cursor, nanos)
+                    .thenApplyAsync(this::take, runtime.answers())
+                    .whenComplete((reached, failure) -> {
+                        setFailure(this, failure);
+                        long next = failure == null ? reached : cursor;
+                        // Behind a load balancer every answer may be a reset, and each costs a scan.
+                        boolean isFutile = next == cursor || resetsInARow > 1;
+                        runtime.schedule(
+                                isFutile ? retryAtNanos - runtime.nanoTime() : WatchLoop.PACE_NANOS, () -> await(next));
+                    });
         }
 
         private long take(GroupChanges changes) {
@@ -181,15 +186,17 @@ runtime.schedule(isFutile ? retryAtNanos - runtime.nanoTime() : WatchLoop.PACE_N
 
         void readInTurn(boolean isRetry) {
             if (!watch.hasEnded()) {
-                watches.inTurn(isRetry, () -> Failures.attempt(this::request)
-                        .thenAcceptAsync(this::take, runtime.answers())
-                        .whenComplete((done, failure) -> {
-                            if (failure == null && next.length > 0) {
-                                readInTurn(false);
-                            } else {
-                                end(failure);
-                            }
-                        }));
+                watches.inTurn(
+                        isRetry,
+                        () -> Failures.attempt(this::request)
+                                .thenAcceptAsync(this::take, runtime.answers())
+                                .whenComplete((done, failure) -> {
+                                    if (failure == null && next.length > 0) {
+                                        readInTurn(false);
+                                    } else {
+                                        end(failure);
+                                    }
+                                }));
             }
         }
 

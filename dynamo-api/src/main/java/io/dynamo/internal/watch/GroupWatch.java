@@ -43,7 +43,8 @@ public final class GroupWatch<V, T> extends AbstractWatch<V> {
 
     private record Change(String key, Siblings read, String hash) {}
 
-    public GroupWatch(Watches watches, StoreHandle<V> store, String prefix, Listener<V, T> listener, Option... options) {
+    public GroupWatch(
+            Watches watches, StoreHandle<V> store, String prefix, Listener<V, T> listener, Option... options) {
         super(watches, store);
         this.prefix = prefix;
         this.listener = listener;
@@ -53,7 +54,8 @@ public final class GroupWatch<V, T> extends AbstractWatch<V> {
     /** Returns once the listener has the existing keys. */
     public Watch start() {
         if (KeyGroups.of(prefix.getBytes(StandardCharsets.UTF_8)) == null) {
-            throw new IllegalArgumentException(this + ": the prefix must begin with a group in braces, such as {room-7}");
+            throw new IllegalArgumentException(
+                    this + ": the prefix must begin with a group in braces, such as {room-7}");
         }
         return open(() -> {
             loop.start();

@@ -83,14 +83,13 @@ final class KeyReader {
 
     /** Reads a state that is not older than the last one. */
     CompletableFuture<Siblings> read(Context session) {
-        return confirmed(get(Option.session(session)))
-                .exceptionallyCompose(failure -> {
-                    if (Failures.unwrap(failure) instanceof InvalidContextException) {
-                        return get(Option.session(Context.none())); // the store was dropped
-                    }
-                    // The owner that reported the news may have died with its only copy.
-                    return session == seen ? failedFuture(failure) : read(seen);
-                });
+        return confirmed(get(Option.session(session))).exceptionallyCompose(failure -> {
+            if (Failures.unwrap(failure) instanceof InvalidContextException) {
+                return get(Option.session(Context.none())); // the store was dropped
+            }
+            // The owner that reported the news may have died with its only copy.
+            return session == seen ? failedFuture(failure) : read(seen);
+        });
     }
 
     /** Like {@link #read}, but also includes the versions that an owner has announced, if they can be reached. */
@@ -99,12 +98,14 @@ final class KeyReader {
             return read(seen);
         }
         RequestOptions next = nextOptions();
-        return confirmed(Failures.attempt(() -> store.bytes().getAnnounced(key, announced, next, store.bytes().timeoutNanos(next, false))))
+        return confirmed(Failures.attempt(() -> store.bytes()
+                        .getAnnounced(key, announced, next, store.bytes().timeoutNanos(next, false))))
                 .exceptionallyCompose(failure -> read(seen));
     }
 
     private CompletableFuture<Siblings> confirmed(CompletableFuture<Siblings> get) {
-        return get.thenComposeAsync(read -> read.sessionExpired() ? confirm(read) : completedFuture(read), runtime.answers());
+        return get.thenComposeAsync(
+                read -> read.sessionExpired() ? confirm(read) : completedFuture(read), runtime.answers());
     }
 
     /**

@@ -230,7 +230,8 @@ public final class Records<R extends Record> {
      */
     public Watch watchGroup(String prefix, BiConsumer<String, Optional<R>> listener, Option... options) {
         Objects.requireNonNull(listener, "listener");
-        return store.watchGroup(prefix, new GroupWatch.Listener<>((key, read) -> mapper.read(key, read), listener), options);
+        return store.watchGroup(
+                prefix, new GroupWatch.Listener<>((key, read) -> mapper.read(key, read), listener), options);
     }
 
     /** {@return a non-blocking view of these records} */

@@ -21,14 +21,21 @@ import picocli.CommandLine.Parameters;
             "Prints one line per value, as scan does, with tabs between siblings."
                     + " An empty line means that the key has no value."
         },
-        footer = {"%nExamples:", "  dynamo watch players alice", "  dynamo watch likes post-7 | jq .count", "  dynamo watch presence --prefix '{room-7}'"})
+        footer = {
+            "%nExamples:",
+            "  dynamo watch players alice",
+            "  dynamo watch likes post-7 | jq .count",
+            "  dynamo watch presence --prefix '{room-7}'"
+        })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class WatchCommand extends DataCommand {
 
     @Parameters(index = "1", paramLabel = "KEY", description = "The key, or with --prefix the prefix.")
     private String key;
 
-    @Option(names = "--prefix", description = "Watches all keys under a prefix that begins with a {group}. Each line starts with the key.")
+    @Option(
+            names = "--prefix",
+            description = "Watches all keys under a prefix that begins with a {group}. Each line starts with the key.")
     private boolean isPrefix;
 
     private @Nullable List<String> shown;

@@ -13,16 +13,20 @@ final class DynamoJar {
     /** The line that {@code serve} prints when its node is open. */
     static final String OPEN = "is open; Ctrl-C stops it";
 
-    private static final Path JAR = Path.of("target", "dynamo.jar").toAbsolutePath();
+    static final Path JAR = Path.of("target", "dynamo.jar").toAbsolutePath();
 
     private DynamoJar() {}
 
     /** Returns the command, with settings as {@code NAME=VALUE} before {@code -jar}. */
     static List<String> command(List<String> settings, String... arguments) {
-        assertThat(JAR).as("mvn package makes it").exists();
+        return command(JAR, settings, arguments);
+    }
+
+    static List<String> command(Path jar, List<String> settings, String... arguments) {
+        assertThat(jar).as("mvn package makes it").exists();
         List<String> all = new ArrayList<>();
         settings.forEach(setting -> all.add("-Ddynamo." + setting));
-        all.addAll(List.of("-jar", JAR.toString()));
+        all.addAll(List.of("-jar", jar.toString()));
         all.addAll(List.of(arguments));
         return ChildProcess.java(all);
     }

@@ -22,6 +22,7 @@ final class Processes implements Cluster, AutoCloseable {
     private final Set<String> running = new ConcurrentSkipListSet<>();
     private final Map<String, Integer> ports = new ConcurrentSkipListMap<>();
     private final Map<String, List<String>> settings = new ConcurrentSkipListMap<>();
+    private final Map<String, Path> jars = new ConcurrentSkipListMap<>();
     private final Map<String, ChildProcess> processes = new ConcurrentSkipListMap<>();
     private final Map<String, NodeClient> clients = new ConcurrentSkipListMap<>();
 
@@ -59,6 +60,11 @@ final class Processes implements Cluster, AutoCloseable {
         settings.put(name, all);
     }
 
+    /** Chooses the build that a process runs from its next start on. */
+    void install(String name, Path jar) {
+        jars.put(name, jar);
+    }
+
     /** Launches processes at the same time, and waits until they serve. */
     void start(String... ids) {
         Stream.of(ids).forEach(this::launch);
@@ -70,7 +76,7 @@ final class Processes implements Cluster, AutoCloseable {
         List<String> all = new ArrayList<>(settings.get(name));
         all.addAll(List.of(further));
         List<String> command = new ArrayList<>(machines.launcher(name));
-        command.addAll(DynamoJar.command(all, "serve"));
+        command.addAll(DynamoJar.command(jars.getOrDefault(name, DynamoJar.JAR), all, "serve"));
         processes.put(name, new ChildProcess(directory, command));
         return process(name);
     }

@@ -32,8 +32,9 @@ class WatchingClientsIT {
     private static final String GROUP = "{post}";
     private static final String DELETED = GROUP + "deleted";
     private static final String EXPIRED = GROUP + "expired";
-    private static final List<String> KEYS =
-            IntStream.range(0, 50).mapToObj(i -> (i % 2 == 0 ? GROUP : "") + "k" + i).toList();
+    private static final List<String> KEYS = IntStream.range(0, 50)
+            .mapToObj(i -> (i % 2 == 0 ? GROUP : "") + "k" + i)
+            .toList();
 
     private record Watcher(String key, Watch watch, List<Long> seen) {}
 
@@ -51,27 +52,27 @@ class WatchingClientsIT {
                     DynamoClient first = DynamoClient.connect(config);
                     DynamoClient second = DynamoClient.connect(config.with("client.routing", "any"))) {
                 Counters likes = Counters.open(writer, "likes");
-likes.add(DELETED, 1, Option.w(3));
-likes.add(EXPIRED, 1, Option.w(3));
-watchAll(first);
+                likes.add(DELETED, 1, Option.w(3));
+                likes.add(EXPIRED, 1, Option.w(3));
+                watchAll(first);
                 watchAll(second);
 
                 addDuring(likes, () -> cluster.kill("a"));
                 assertWatchersCatchUp(likes, 2);
-// Node a will return with the old value.
-likes.delete(DELETED);
+                // Node a will return with the old value.
+                likes.delete(DELETED);
 
                 addDuring(likes, () -> {
                     cluster.start("a");
-likes.add(EXPIRED, 1, Option.expiresAfter(Duration.ofSeconds(2)));
-cluster.kill(IDS);
+                    likes.add(EXPIRED, 1, Option.expiresAfter(Duration.ofSeconds(2)));
+                    cluster.kill(IDS);
                     patiently("problems")
                             .until(() -> watchers.stream()
                                     .allMatch(one -> one.watch.problem().isPresent()));
                     cluster.start(IDS);
                 });
                 assertWatchersCatchUp(likes, 3);
-groups.forEach(WatchingClientsIT::assertRemovalsArrive);
+                groups.forEach(WatchingClientsIT::assertRemovalsArrive);
                 System.out.println(added + " adds, "
                         + watchers.stream().mapToInt(one -> one.seen.size()).sum() + " values shown");
             }
@@ -89,7 +90,10 @@ groups.forEach(WatchingClientsIT::assertRemovalsArrive);
 
     private void watchGroup(Counters likes) {
         Map<String, List<Long>> seen = new ConcurrentHashMap<>();
-        Watch watch = likes.watchGroup(GROUP, (key, count) -> seen.computeIfAbsent(key, first -> new CopyOnWriteArrayList<>()).add(count));
+        Watch watch = likes.watchGroup(
+                GROUP,
+                (key, count) -> seen.computeIfAbsent(key, first -> new CopyOnWriteArrayList<>())
+                        .add(count));
         assertThat(seen).isEqualTo(Map.of(DELETED, List.of(1L), EXPIRED, List.of(1L)));
         groups.add(seen);
         KEYS.stream().filter(key -> key.startsWith(GROUP)).forEach(key -> {
