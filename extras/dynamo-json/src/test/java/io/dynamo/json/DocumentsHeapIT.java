@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Calls the service {@code Documents} in a JVM whose heap holds only a few decoded documents. */
-@Tag("deep")
+@Tag("nightly")
 class DocumentsHeapIT {
     private static final int KEYS = 8;
 

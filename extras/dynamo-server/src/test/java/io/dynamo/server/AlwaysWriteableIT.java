@@ -8,7 +8,6 @@ import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.PluginConfig;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.storage.rocksdb.RocksDbStorageProvider;
-import io.dynamo.testkit.Tier;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("nightly")
 class AlwaysWriteableIT {
 
-    private static final int KILLS = Integer.getInteger("writeable.kills", Tier.size(2, 10));
+    private static final int KILLS = Integer.getInteger("writeable.kills", 10);
     private static final int N = 3;
     private static final int CLIENTS = 8;
     private static final int DOWN_MAX = 2;
@@ -52,7 +51,6 @@ class AlwaysWriteableIT {
     }
 
     @Test
-    @Tag("deep")
     void fiveProcesses_twoAcknowledgements_anyTwoDead() {
         assertAlwaysWriteable(2, "a", "b", "c", "d", "e");
     }

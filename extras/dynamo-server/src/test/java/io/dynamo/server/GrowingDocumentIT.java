@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code docs/growing.md}: its snippets in order, on free ports, and its command line in a shell. */
 @Timeout(300)
-@Tag("deep")
+@Tag("nightly")
 class GrowingDocumentIT {
 
     private static final Path REPOSITORY = Path.of("..", "..").toAbsolutePath().normalize();

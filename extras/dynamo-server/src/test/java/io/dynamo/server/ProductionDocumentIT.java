@@ -10,7 +10,6 @@ import io.dynamo.api.Store;
 import io.dynamo.client.DynamoClient;
 import io.dynamo.testkit.ChildProcess;
 import io.dynamo.testkit.FreePorts;
-import io.dynamo.testkit.Tier;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -31,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the first section of {@code docs/operations.md} in a shell, with the certificates of {@code docs/tls.md}. All hosts are this machine. */
 @Timeout(600)
-@Tag("deep")
 @Tag("nightly")
 class ProductionDocumentIT {
 
@@ -66,7 +64,7 @@ class ProductionDocumentIT {
         NODES.forEach(node -> start(node, serve));
         running.values().forEach(node -> node.awaitOutput(DynamoJar.OPEN));
         writeAsTheShop();
-        for (String node : NODES.subList(0, Tier.size(1, NODES.size()))) {
+        for (String node : NODES) {
             ops.run(beforeEachNode);
             running.get(node).stop();
             start(node, serve);

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
  * Members join, leave and are replaced under load: no value is lost or stale, and nothing is refused.
  * {@code -Dgrowing.rounds=50} repeats each change 50 times, and prints the number of operations.
  */
-@Tag("deep")
+@Tag("nightly")
 class GrowingTest extends GrowingCluster {
 
     @Test

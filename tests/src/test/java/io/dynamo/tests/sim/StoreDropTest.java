@@ -98,7 +98,7 @@ class StoreDropTest {
         cluster.ids().forEach(id -> assertOnlyTheNewStore(id, absence));
     }
 
-    @Tag("deep")
+    @Tag("nightly")
     @ParameterizedTest
     @MethodSource("seeds")
     void member_thatWasAway_bringsNothingBack_inAnyAbsence(long seed) {

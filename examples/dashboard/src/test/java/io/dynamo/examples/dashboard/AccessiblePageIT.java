@@ -11,7 +11,6 @@ import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.ReducedMotion;
-import io.dynamo.testkit.Tier;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
@@ -22,16 +21,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests the page for users with a keyboard, a screen reader, a small screen, slow clicks or reduced motion. */
-@Tag("deep")
+@Tag("nightly")
 class AccessiblePageIT extends PageFixture {
 
     static Stream<ColorScheme> schemes() {
-        return Stream.of(ColorScheme.LIGHT, ColorScheme.DARK).limit(Tier.size(1, 2));
+        return Stream.of(ColorScheme.LIGHT, ColorScheme.DARK);
     }
 
     @ParameterizedTest
     @MethodSource("schemes")
-    @Tag("nightly")
     void everyPanel_isAccessible(ColorScheme scheme) {
         try (BrowserContext context = browser.context(1280, 800, scheme, ReducedMotion.REDUCE)) {
             Page page = open(context);
