@@ -29,13 +29,17 @@ final class GroupKeys {
     /** A later expiry gets its timer from a later scan. */
     private static final long TIMER_NANOS_MAX = TimeUnit.DAYS.toNanos(1);
 
+    // Scans omit a deleted key, so gets renew its witnesses: once its replicas agree, and again after its purge.
+    private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final int RECHECK_BACKOFF = 100;
+
     private final GroupWatch<?, ?> watch;
     private final NodeRuntime runtime;
     private final List<Option> options;
     private final Runnable requestScan;
     // The keys that have a value or are being read.
     private final Map<String, Key> active = new LinkedHashMap<>();
-    // Deleted and expired keys, oldest first. Without their contexts, a stale scan would revive them.
+    // Deleted and expired keys, least recently read first. Without their contexts, a stale scan would revive them.
     private final Map<String, Key> deleted = new LinkedHashMap<>();
 
     private final class Key {
@@ -45,6 +49,7 @@ final class GroupKeys {
         final NavigableMap<Integer, Context> due = new TreeMap<>();
         NodeRuntime.Cancellable timer = () -> {};
         String hash = "";
+        long recheckNanos = RECHECK_NANOS;
         boolean hasValue;
         boolean isReading;
 
@@ -95,6 +100,14 @@ final class GroupKeys {
         }
     }
 
+    /** Takes a turn of the retries, so that the changes of other keys do not queue behind it. */
+    private synchronized void recheck(Key key) {
+        if (deleted.get(key.name) == key && activate(key)) {
+            key.recheckNanos *= RECHECK_BACKOFF;
+            readInTurn(key, true);
+        }
+    }
+
     private Key find(String name) {
         Key key = active.containsKey(name) ? active.get(name) : deleted.get(name);
         return key == null ? new Key(name) : key;
@@ -114,6 +127,7 @@ final class GroupKeys {
     private void markDue(Key key, int source, Context context) {
         if (activate(key)) {
             key.due.put(source, context);
+            key.recheckNanos = RECHECK_NANOS;
             if (!key.isReading) {
                 readInTurn(key, false);
             }
@@ -150,9 +164,9 @@ final class GroupKeys {
         }
         key.reader.remember(read);
         key.timer.cancel();
-        long nanos = key.reader.untilExpiryNanos(read, TIMER_NANOS_MAX);
+        long nanos = key.hasValue ? key.reader.untilExpiryNanos(read, TIMER_NANOS_MAX) : key.recheckNanos;
         if (nanos < TIMER_NANOS_MAX && !watch.hasEnded()) {
-            key.timer = runtime.schedule(nanos, () -> check(key.name));
+            key.timer = runtime.schedule(nanos, key.hasValue ? () -> check(key.name) : () -> recheck(key));
         }
         key.due.values().removeIf(read.context()::equals);
         key.isReading = false;
@@ -162,12 +176,15 @@ final class GroupKeys {
             active.remove(key.name);
             deleted.put(key.name, key);
             if (deleted.size() > KEYS_MAX) {
-                deleted.remove(deleted.keySet().iterator().next());
+                Key oldest = deleted.values().iterator().next();
+                oldest.timer.cancel();
+                deleted.remove(oldest.name);
             }
         }
     }
 
     synchronized void close() {
         active.values().forEach(key -> key.timer.cancel());
+        deleted.values().forEach(key -> key.timer.cancel());
     }
 }

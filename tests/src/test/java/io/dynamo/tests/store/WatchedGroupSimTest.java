@@ -28,6 +28,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Watches a group in virtual time, through a node that does not own it. */
 class WatchedGroupSimTest {
@@ -114,6 +116,7 @@ class WatchedGroupSimTest {
             fill("{g}" + round + "-", 200, Option.expiresAfter(ofMillis(500)));
             cluster.run(ofSeconds(1));
         }
+        cluster.run(ofSeconds(5));
         assertThat(calls).hasSize(22_000);
         assertThat(watch.problem()).isEmpty();
         assertThat(watch)
@@ -178,6 +181,28 @@ class WatchedGroupSimTest {
         assertThat(watch.problem()).containsInstanceOf(QuorumException.class);
         cluster.network().lose((from, to, frame) -> false);
         assertCalls(ofSeconds(15), "lost[1]");
+        assertThat(watch.problem()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2})
+    void purgedKeys_writtenAgainWhileAnOwnerIsDown_arrive(int owner) {
+        fill("{g}", 20);
+        Watch watch = watch();
+        cluster.slow(nodes.get(0), 3);
+        for (int i = 0; i < 20; i++) {
+            writer.delete("{g}" + i);
+            cluster.run(SOON);
+        }
+        cluster.run(ofSeconds(150));
+        cluster.crash(nodes.get(owner));
+        cluster.run(ofSeconds(10));
+        calls.clear();
+
+        fill("{g}", 20);
+
+        cluster.run(ofSeconds(2));
+        assertThat(calls).hasSize(20);
         assertThat(watch.problem()).isEmpty();
     }
 
