@@ -177,9 +177,8 @@ class MessageCodecTest {
         samples.add(new PutReplicaRequest("carts", KEY, SET, false, SEEN, List.of()));
         samples.addAll(List.of(new ProbeRequest(17), new ProbeResponse()));
         samples.add(new PutReplicaRequest("carts", KEY, SET, false, CausalContext.EMPTY, List.of("b", "node-c")));
-        samples.addAll(List.of(
-                failed(CoordinatePutResponse.Failure.HINTS_FULL, answer),
-                new Rejection(Rejection.Reason.HINTS_FULL, "why")));
+        samples.add(failed(CoordinatePutResponse.Failure.HINTS_FULL, answer));
+        samples.add(new Rejection(Rejection.Reason.HINTS_FULL, "why"));
         samples.addAll(ofTrees());
         samples.add(ofAValueThatExpires());
         List.of(ofThoseWhoForget(), ofThoseOnAnOlderCopy(), ofThoseWhoTellOfOthers())
