@@ -187,7 +187,7 @@ class GrowingIT {
             writeAll(a, "old");
             try (DynamoNode b = join("b", seed, "node.zone", "south");
                     DynamoNode c = join("c", seed, "node.zone", "west");
-                    DynamoNode d = join("d", seed)) {
+                    DynamoNode d = join("d", seed, "node.zone", "unnamed")) {
                 awaitMembers(d, "a", "b", "c", "d");
                 a.close();
                 d.close();
