@@ -6,6 +6,7 @@ import io.dynamo.core.versioning.Dot;
 import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.spi.KeySpace;
+import io.dynamo.spi.WriteBatch;
 import io.dynamo.testkit.internal.SimulatedSettings;
 import io.dynamo.testkit.internal.SimulationProfile;
 import io.dynamo.testkit.internal.VirtualCluster;
@@ -28,6 +29,8 @@ final class Disks {
     private final Map<String, StoredKey> keys = new TreeMap<>();
     private final List<Loss> losses = new ArrayList<>();
     private final Set<Dot> onAcceptedSnapshots = new TreeSet<>();
+    // The node and key of each hint whose last write was its delete. A slow disk still shows it.
+    private final Set<String> deletedHints = new TreeSet<>();
 
     /** A copy that a fault has left. A copy on a next owner counts only if that node does become an owner. */
     private record Copy(VersionSet set, BooleanSupplier counts) {}
@@ -97,6 +100,20 @@ final class Disks {
                 : HintChecker.parse(bytes).set();
     }
 
+    /** Observes a batch that a node has passed to its disk. */
+    void stored(String id, WriteBatch batch) {
+        for (WriteBatch.Change change : batch.changes()) {
+            if (change.space() == KeySpace.HINTS && change.end() == null) {
+                String hint = id + "/" + StoredKey.parse(change.key());
+                if (change.value() == null) {
+                    deletedHints.add(hint);
+                } else {
+                    deletedHints.remove(hint);
+                }
+            }
+        }
+    }
+
     /** Records what a fault has left. {@code acceptedSnapshots} names the nodes whose old data will be merged. */
     void lostData(List<String> acceptedSnapshots) {
         Map<String, List<Copy>> left = new TreeMap<>();
@@ -104,6 +121,11 @@ final class Disks {
             for (KeySpace space : List.of(KeySpace.RECORDS, KeySpace.HINTS)) {
                 for (Map.Entry<byte[], byte[]> entry : cluster.machine(id).disk.scan(space, new byte[0], null)) {
                     StoredKey key = StoredKey.parse(entry.getKey());
+                    if (space == KeySpace.HINTS
+                            && deletedHints.contains(id + "/" + key)
+                            && !acceptedSnapshots.contains(id)) {
+                        continue;
+                    }
                     VersionSet set = decode(space, entry.getValue());
                     boolean isHandedOff = space == KeySpace.HINTS || acceptedSnapshots.contains(id);
                     if (isHandedOff || cluster.members().isOwner(id, key)) {

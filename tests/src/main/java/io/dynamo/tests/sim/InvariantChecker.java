@@ -115,6 +115,7 @@ final class InvariantChecker {
             purges.stored(id, batch);
             ledger.stored(id, batch);
             hints.stored(id, batch);
+            disks.stored(id, batch);
             expiry.stored(batch);
         });
         cluster.tapDiskFailures(this::failedToWrite);
