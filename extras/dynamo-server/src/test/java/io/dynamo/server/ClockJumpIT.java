@@ -12,6 +12,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -26,6 +28,7 @@ class ClockJumpIT {
     private static final String[] IDS = {"a", "b", "c"};
     private static final List<Duration> JUMPS =
             List.of(Duration.ofHours(1), Duration.ofHours(-1), Duration.ofDays(30), Duration.ofDays(-30));
+    private static final Pattern SKEW = Pattern.compile("its clock is (\\d+) ms (ahead|behind)");
 
     private Clocks clocks;
     private Processes cluster;
@@ -119,12 +122,14 @@ class ClockJumpIT {
         }
     }
 
+    /** A node whose clock differs from the median reports the median as its time, and the difference as a problem. */
     private void awaitClock(String id, Duration ahead) {
-        patiently("the clock of " + id)
-                .until(() -> Duration.between(
-                                        Instant.now().plus(ahead),
-                                        cluster.client(id).now())
-                                .toMinutes()
-                        == 0);
+        patiently("the clock of " + id).until(() -> {
+            Matcher skew = SKEW.matcher(cluster.client(id).health().getProblem());
+            long skewMillis =
+                    skew.find() ? Long.parseLong(skew.group(1)) * (skew.group(2).equals("ahead") ? 1 : -1) : 0;
+            Instant own = cluster.client(id).now().plusMillis(skewMillis);
+            return Duration.between(Instant.now().plus(ahead), own).toMinutes() == 0;
+        });
     }
 }

@@ -105,7 +105,7 @@ final class NodeClient implements AutoCloseable {
         return limited(AdminGrpc.newBlockingStub(channel)).members(MembersRequest.getDefaultInstance());
     }
 
-    /** Returns the time on the node's wall clock. */
+    /** Returns the node's time, which follows the median of the members' clocks. */
     Instant now() {
         return Instant.ofEpochMilli(limited(AdminGrpc.newBlockingStub(channel))
                 .ring(RingRequest.getDefaultInstance())
@@ -116,7 +116,7 @@ final class NodeClient implements AutoCloseable {
         patiently("the health of " + channel.authority()).until(this::health, wanted);
     }
 
-    private HealthResponse health() {
+    HealthResponse health() {
         return limited(AdminGrpc.newBlockingStub(channel))
                 .withWaitForReady()
                 .health(HealthRequest.getDefaultInstance());
