@@ -108,9 +108,15 @@ final class HintChecker {
         for (String target : after.targets()) {
             if (!same.contains(target)) {
                 storedNanos.put(
-                        fallback + " " + target + " " + key, cluster.scheduler().nowNanos());
+                        name(fallback, target, key, after.set()),
+                        cluster.scheduler().nowNanos());
             }
         }
+    }
+
+    /** Includes the context, because the write of a newer hint may fail and leave the old one. */
+    private static String name(String fallback, String target, String key, VersionSet set) {
+        return fallback + " " + target + " " + key + " " + set.context();
     }
 
     private void handedOff(String fallback, StoredKey key, VersionSet set, String target) {
@@ -124,7 +130,7 @@ final class HintChecker {
         }
         if (cluster.machine(target).wipes > 0
                 && cluster.machine(target).wipedNanos
-                        >= storedNanos.getOrDefault(fallback + " " + target + " " + key, 0L)) {
+                        >= storedNanos.getOrDefault(name(fallback, target, key.toString(), set), 0L)) {
             // The owner had the record and lost it with its whole disk.
             return;
         }
