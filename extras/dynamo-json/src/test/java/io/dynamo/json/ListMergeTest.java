@@ -130,6 +130,16 @@ class ListMergeTest {
     }
 
     @Test
+    void list_thatASecondDeleteHasEmptied_isReadableAndWriteable() {
+        Document survivor = merge(writers.stamp(start.clear()), writers.change(start, NEW, b -> b.tags.add("x")));
+        Document merged = merge(
+                writers.stamp(survivor.clear()), writers.change(survivor, NEW, b -> b.tasks.add(new Task("E", "", 0))));
+
+        assertThat(read(merged).tags).isEmpty();
+        assertThat(Json.of(writers.change(merged, NEW, b -> b.tags.add("y")))).contains("\"tags\":[\"y\"]");
+    }
+
+    @Test
     void insert_besideANull_survives() {
         Document inserted = writers.change(start, NEW, b -> b.tags.add("x"));
         Document merged = merge(inserted, writers.put(start, NEW, new Board(null, null, null)));

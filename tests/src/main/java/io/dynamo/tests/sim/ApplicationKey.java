@@ -70,9 +70,11 @@ final class ApplicationKey implements CallChecker.Evidence {
         Content content = content(read.value().orElse(Document.EMPTY));
         calls.notified(watch, content, cluster.scheduler().nowNanos());
         if (name.startsWith(Application.RECORDS)) {
-            // As JSON, which is how other languages see the lists.
+            // As JSON, which is how other languages see the lists. Two deletes can leave an empty one as {}
+            // (client.md).
             read.value()
                     .map(Json::of)
+                    .map(json -> json.replace(":{}", ":[]"))
                     .map(Codec.utf8()::encode)
                     .map(Json.codec(Order.class)::decode)
                     .ifPresent(lists::read);

@@ -377,7 +377,11 @@ final class InvariantChecker {
         }
         if (profile.bounds().promise().oneOfN()) {
             cluster.after(ONE_IS_SYNCED, () -> {
-                if (!history.isDestroyedSince(result.coordinator(), write.beganNanos())) {
+                // A fallback may have handed its copy to the owners by now.
+                List<String> owners = disks.owners(write.key());
+                boolean isLostByOwners = !owners.contains(result.coordinator())
+                        && owners.stream().allMatch(id -> history.isDestroyedSince(id, write.beganNanos()));
+                if (!isLostByOwners && !history.isDestroyedSince(result.coordinator(), write.beganNanos())) {
                     judgeSynced(write, written, 1, "promised after " + ONE_IS_SYNCED);
                 }
             });

@@ -104,15 +104,18 @@ final class MemberFaults {
         if (mayLeave(cluster.members().latest(), id) && losses.mayLose(id)) {
             dead.add(id);
             losses.destroy(id);
-            removeDead(id);
+            removeDead(id, losses);
             awaitGone(id, losses);
         }
     }
 
-    private void removeDead(String id) {
+    private void removeDead(String id, DiskLosses losses) {
         var unused = change(id, state -> state.remove(id)).whenComplete((state, failure) -> {
             if (failure instanceof IllegalStateException) {
-                after.accept(AGAIN_NANOS, () -> removeDead(id));
+                after.accept(AGAIN_NANOS, () -> removeDead(id, losses));
+            } else if (failure == null && cluster.machine(id).run != null) {
+                // The end of the faults has restarted it, and the removal discards the writes that it has taken since.
+                losses.destroy(id);
             }
         });
     }
