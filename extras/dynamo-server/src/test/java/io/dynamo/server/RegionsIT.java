@@ -165,15 +165,20 @@ class RegionsIT implements Machines {
 
     /** Skips some rounds of a client, and returns those from the first that a zone has served. It must serve nearly all. */
     private static List<String[]> awaitRoundsIn(String zone, ChildProcess client, long before, int count) {
-        List<String[]> rounds = patiently(count + " rounds in " + zone)
-                .pollInterval(Duration.ofMillis(500))
-                .until(
-                        () -> rounds(client)
-                                .skip(before)
-                                .dropWhile(round -> !round[1].startsWith(zone))
-                                .limit(count)
-                                .toList(),
-                        found -> found.size() == count);
+        List<String[]> rounds = List.of();
+        // The limit applies to progress, because the rate of rounds depends on the machine.
+        while (rounds.size() < count) {
+            int enough = Math.min(count, rounds.size() + 20);
+            rounds = patiently(enough + " rounds in " + zone)
+                    .pollInterval(Duration.ofMillis(500))
+                    .until(
+                            () -> rounds(client)
+                                    .skip(before)
+                                    .dropWhile(round -> !round[1].startsWith(zone))
+                                    .limit(count)
+                                    .toList(),
+                            found -> found.size() >= enough);
+        }
         // A node that stalls on a busy machine sends a request to the other zone.
         assertThat(rounds).filteredOn(round -> !round[1].startsWith(zone)).hasSizeLessThanOrEqualTo(count / 5);
         return rounds;
