@@ -120,7 +120,7 @@ public final class Document implements DocumentValue<Document> {
 
     /** {@return the value at a path; empty if it was never set, or was removed} */
     public Optional<String> get(String path) {
-        return read(draft -> Optional.ofNullable(draft.tree.slot(checked(path)).value()));
+        return read(draft -> Optional.ofNullable(draft.value(checked(path))));
     }
 
     /** {@return the sum of the increments at a path; 0 if there are none} It wraps around like a {@code long}. */
@@ -167,13 +167,13 @@ public final class Document implements DocumentValue<Document> {
     /** Adds to the sum at a path. A sum is kept beside the value of the same path, if there is one. */
     public Document add(String path, long amount) {
         checked(path);
-        return amount == 0 ? this : then(draft -> draft.add(path, amount));
+        return amount == 0 ? this : then(draft -> draft.keepingParent(path, () -> draft.add(path, amount)));
     }
 
     /** Removes everything at and below a path. */
     public Document remove(String path) {
         checked(path);
-        return then(draft -> draft.remove(path));
+        return then(draft -> draft.keepingParent(path, () -> draft.remove(path)));
     }
 
     /** Removes all paths, as a delete of the key does. Concurrent changes survive at any depth. */

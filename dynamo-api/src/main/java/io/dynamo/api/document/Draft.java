@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the changes of one update to a copy of a tree. The copy never has orphans. All cells of an update get the
@@ -28,7 +29,9 @@ final class Draft {
         this.dot = dot;
         this.wallMillis = wallMillis;
         List<String> orphans = before.finalOrphans();
-        orphans.stream().filter(this::missedADelete).forEach(path -> setDefault(Tree.parent(path), Document.BRANCH));
+        orphans.stream()
+                .filter(this::missedADelete)
+                .forEach(path -> create(Tree.parent(path), Document.BRANCH, Cell.PLACEHOLDER));
         if (!orphans.isEmpty()) {
             tree.orphans().forEach(this::remove);
         }
@@ -41,27 +44,48 @@ final class Draft {
                         .anyMatch(share -> tree.lastDot(share.actor()).generation() < tree.generation);
     }
 
+    @Nullable
+    String value(String path) {
+        return tree.value(path, tree.slot(path));
+    }
+
+    /** Applies a change that may empty a placeholder. Its writer must still see that parent afterwards. */
+    void keepingParent(String path, Runnable change) {
+        String parent = Tree.parent(path);
+        boolean isShownPlaceholder = tree.slot(parent).isPlaceholder() && value(parent) != null;
+        change.run();
+        if (isShownPlaceholder) {
+            setDefault(parent, Document.BRANCH);
+        }
+    }
+
     void set(String path, String value) {
         remove(path);
         create(path, value, wallMillis);
     }
 
     void setDefault(String path, String value) {
-        create(path, value, -wallMillis);
+        if (value(path) == null) {
+            write(path, value, -wallMillis);
+        }
     }
 
     /** Gives a value to a path and its ancestors, unless they have one. */
     private void create(String path, String value, long rank) {
         if (!tree.isPresent(path)) {
-            create(Tree.parent(path), Document.BRANCH, rank);
-            renewAncestors(path);
-            Slot slot = tree.slot(path);
-            tree.put(path, new Slot(List.of(new Cell(dot, rank, value)), slot.base(), slot.shares()));
+            write(path, value, rank);
         }
     }
 
+    private void write(String path, String value, long rank) {
+        create(Tree.parent(path), Document.BRANCH, rank);
+        renewAncestors(path);
+        Slot slot = tree.slot(path);
+        tree.put(path, new Slot(List.of(new Cell(dot, rank, value)), slot.base(), slot.shares()));
+    }
+
     /**
-     * Adds a default to each ancestor that has survived a delete. An earlier delete that this update has not seen may still
+     * Adds a placeholder to each ancestor that has survived a delete. An earlier delete that this update has not seen may still
      * remove their other cells, and the change would then be hidden as if its parent had been removed.
      */
     private void renewAncestors(String path) {
@@ -69,7 +93,8 @@ final class Draft {
             Slot slot = tree.slot(up);
             List<Cell> cells = new ArrayList<>(slot.cells());
             if (!cells.isEmpty() && cells.stream().allMatch(cell -> cell.dot().generation() < tree.generation)) {
-                cells.add(0, new Cell(dot, Math.min(-wallMillis, cells.get(0).rank() - 1), Document.BRANCH));
+                cells.add(new Cell(dot, Cell.PLACEHOLDER, Document.BRANCH));
+                cells.sort(Cell.ORDER);
                 tree.put(up, new Slot(cells, slot.base(), slot.shares()));
             }
         }

@@ -86,6 +86,22 @@ final class Tree {
         return path.isEmpty() || slot(path).value() != null;
     }
 
+    /** Returns the value that readers see. An empty placeholder has none, because it may stand for any kind of container. */
+    @Nullable
+    String value(String path, Slot slot) {
+        return slot.isPlaceholder() && !hasContentBelow(path) ? null : slot.value();
+    }
+
+    private boolean hasContentBelow(String path) {
+        for (Map.Entry<String, Slot> entry : below(path).entrySet()) {
+            Slot slot = entry.getValue();
+            if ((slot.value() != null && !slot.isPlaceholder()) || sum(entry.getKey()) != 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Returns the {@link #orphans} of a tree that no longer changes, and remembers them. */
     List<String> finalOrphans() {
         List<String> known = finalOrphans;
@@ -155,7 +171,7 @@ final class Tree {
             int end = child.indexOf('/', path.length() + 1);
             if (end >= 0) {
                 rest = below.tailMap(child.substring(0, end) + '0').entrySet().iterator();
-            } else if (next.getValue().value() != null || sum(child) != 0) {
+            } else if (value(child, next.getValue()) != null || sum(child) != 0) {
                 names.add(child.substring(path.length() + 1));
             }
         }
@@ -181,7 +197,7 @@ final class Tree {
             children.sort(Node.ORDER); // takes linear time, unless escapes change the order
         }
         String name = unescape(path.substring(path.lastIndexOf('/') + 1));
-        String value = path.isEmpty() ? Document.BRANCH : slot.value();
+        String value = path.isEmpty() ? Document.BRANCH : value(path, slot);
         return new Node(path, name, value, slot.base() + sum(path, slot.shares()), children);
     }
 
@@ -263,7 +279,7 @@ final class Tree {
     public String toString() {
         Map<String, String> shown = new TreeMap<>();
         slots.forEach((path, slot) -> {
-            shown.compute(path, (same, none) -> slot.value());
+            shown.compute(path, (same, none) -> value(path, slot));
             if (sum(path) != 0) {
                 shown.merge(path, Long.toString(sum(path)), (value, sum) -> value + " + " + sum);
             }

@@ -119,8 +119,7 @@ final class JsonPatch implements JsonDocuments.Patch {
         Node stored = edit.changed.node(path);
         JsonNode value = StoredForm.read(stored, MissingNode.getInstance());
         JsonNode whole = StoredList.wholeArray(stored);
-        boolean lacksMarker = stored.child("").value() == null && StoredList.hasOnlyElements(stored);
-        require(isVacant(value) || lacksMarker || value.isArray() || whole.isArray(), path, value, "an array");
+        require(isVacant(value) || value.isArray() || whole.isArray(), path, value, "an array");
         checkLength(path, whole);
         try {
             lists.put(
@@ -225,7 +224,7 @@ final class JsonPatch implements JsonDocuments.Patch {
         List<String> names =
                 isSet(path) ? sets.computeIfAbsent(path, this::namesByValue).remove(value) : null;
         if (names != null) {
-            names.forEach(name -> edit.changed = edit.changed.remove(Document.path(path, name)));
+            edit.removeElements(path, names);
         }
     }
 

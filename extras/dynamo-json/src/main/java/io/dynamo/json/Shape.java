@@ -94,6 +94,14 @@ sealed interface Shape {
             changed = changed.remove(stored.path());
         }
 
+        /** After a concurrent delete only its elements may identify a set, so an empty one gets its value back. */
+        void removeElements(String set, List<String> names) {
+            names.forEach(name -> changed = changed.remove(Document.path(set, name)));
+            if (StoredForm.isObject(changed, set) && changed.children(set).isEmpty()) {
+                set(set, StoredForm.SET);
+            }
+        }
+
         /**
          * Stores an unchanged value that is not stored yet, so that a different initial record cannot change it later.
          */
@@ -108,8 +116,12 @@ sealed interface Shape {
             if (!before.isMissingNode() && value.equals(Jackson.text(before))) {
                 keep(stored, value);
                 if (before.isNull()) {
-                    // A concurrent change inside the part lies hidden below the null.
-                    stored.children().forEach(this::remove);
+                    // A concurrent change inside the part lies hidden below the null. A list keeps its marker, because
+                    // a
+                    // delete may yet remove the null.
+                    stored.children().stream()
+                            .filter(child -> !StoredList.isMarker(child))
+                            .forEach(this::remove);
                 }
                 return false;
             }
@@ -348,10 +360,12 @@ sealed interface Shape {
             if (StoredForm.isAbsent(before) || !StoredForm.isSet(stored)) {
                 edit.set(stored, StoredForm.SET);
             } else {
-                stored.children().stream()
-                        .filter(child -> !wanted.contains(child.name()))
-                        .filter(child -> !wanted.contains(element.asThisClassWrites(StoredForm.json(child.name()))))
-                        .forEach(edit::remove);
+                List<String> removed = stored.children().stream()
+                        .map(Node::name)
+                        .filter(name -> !wanted.contains(name))
+                        .filter(name -> !wanted.contains(element.asThisClassWrites(StoredForm.json(name))))
+                        .toList();
+                edit.removeElements(stored.path(), removed);
                 wanted.removeAll(old);
             }
             for (String text : wanted) {
@@ -380,7 +394,7 @@ sealed interface Shape {
     record Sequence(Value whole, Shape element, @Nullable String id) implements Shape {
         @Override
         public void read(Node stored, JsonNode initial, StringBuilder out) {
-            if (!StoredList.isList(stored) && !StoredList.hasOnlyElements(stored)) {
+            if (!StoredList.isList(stored)) {
                 Shape.super.read(stored, initial, out);
                 return;
             }

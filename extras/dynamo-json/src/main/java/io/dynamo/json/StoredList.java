@@ -68,17 +68,12 @@ record StoredList(@Nullable String id, List<Item> items) {
         if (node.children().size() < (isParent ? 1 : 2) || node.path().isEmpty()) {
             return false;
         }
-        Node first = node.children().get(0);
-        String marker = first.name().isEmpty() ? first.value() : null;
-        return marker != null && (marker.equals(MARKER) || marker.startsWith(ID_MARKER));
+        return isMarker(node.children().get(0));
     }
 
-    /** Returns whether a node is a list even without its marker, which two successive deletes can remove. */
-    static boolean hasOnlyElements(Node node) {
-        return StoredForm.isObject(node)
-                && node.children().stream()
-                        .allMatch(child ->
-                                isRecord(child) || String.valueOf(child.value()).startsWith(Position.PREFIX));
+    static boolean isMarker(Node child) {
+        String marker = child.name().isEmpty() ? child.value() : null;
+        return marker != null && (marker.equals(MARKER) || marker.startsWith(ID_MARKER));
     }
 
     /** Only an insert writes a record's first position. So the fields that were edited beside a delete are no element. */

@@ -7,12 +7,15 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.dynamo.api.document.Document;
 import java.math.BigDecimal;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -122,11 +125,8 @@ class ListMergeTest {
         }));
 
         assertThat(Json.of(merged).replace('"', '\'')).isEqualTo("{'tags':['x'],'tasks':[{'id':'E','text':''}]}");
-        for (Document stored :
-                List.of(merged, writers.stamp(merged.remove("/tags/").remove("/tasks/")))) {
-            assertThat(read(writers.change(stored, NEW, b -> b.tasks.add(new Task("C", "", 0)))))
-                    .hasToString("Board[tags=[x], tasks=[E0, C0], point=[]]");
-        }
+        assertThat(read(writers.change(merged, NEW, b -> b.tasks.add(new Task("C", "", 0)))))
+                .hasToString("Board[tags=[x], tasks=[E0, C0], point=[]]");
     }
 
     @Test
@@ -136,7 +136,38 @@ class ListMergeTest {
                 writers.stamp(survivor.clear()), writers.change(survivor, NEW, b -> b.tasks.add(new Task("E", "", 0))));
 
         assertThat(read(merged).tags).isEmpty();
+        assertThat(Json.of(merged)).doesNotContain("tags");
         assertThat(Json.of(writers.change(merged, NEW, b -> b.tags.add("y")))).contains("\"tags\":[\"y\"]");
+    }
+
+    @Test
+    void collections_afterRandomUpdatesAndDeletes_areNeverJsonObjects() {
+        record Lane(List<Integer> list, Set<Integer> set, Map<String, List<Integer>> byName) {}
+        Lane initial = new Lane(List.of(), Set.of(), Map.of());
+        for (int seed = 0; seed < 300; seed++) {
+            Random random = new Random(seed);
+            List<Document> states = new ArrayList<>(List.of(Document.EMPTY));
+            for (int step = 0; step < 30; step++) {
+                Document state = merge(
+                        states.get(random.nextInt(Math.max(0, step - 4), step + 1)),
+                        states.get(random.nextInt(step + 1)));
+                assertThat(Json.of(state)).as("seed %d", seed).doesNotContain("\"list\":{", "\"set\":{");
+                Lane old = writers.read(state, initial);
+                List<Integer> some = random.nextInt(5) == 0
+                        ? null
+                        : random.ints(random.nextInt(3), 0, 3).boxed().toList();
+                Lane next = switch (random.nextInt(4)) {
+                    case 0 -> new Lane(some, old.set, old.byName);
+                    case 1 -> new Lane(old.list, some == null ? null : new TreeSet<>(some), old.byName);
+                    case 2 -> new Lane(old.list, old.set, some == null ? Map.of() : Map.of("list", some));
+                    default -> null;
+                };
+                Document written =
+                        next == null ? writers.stamp(state.clear()) : writers.update(state, initial, same -> next);
+                assertThat(writers.read(written, initial)).as("seed %d", seed).isEqualTo(next == null ? initial : next);
+                states.add(written);
+            }
+        }
     }
 
     @Test

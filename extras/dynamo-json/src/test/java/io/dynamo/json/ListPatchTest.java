@@ -116,11 +116,6 @@ class ListPatchTest {
     }
 
     @Test
-    void ensureList_restoresALostMarker() {
-        assertThat(json(patch(start.remove("/tasks/"), "ensure /tasks id"))).isEqualTo(json(start));
-    }
-
-    @Test
     void element_appendedBesideANull_canBeEdited() {
         Document merged = merge(patch(start, "add /tasks {'id':'c'}"), patch(start, "set /tasks null"));
 
