@@ -7,6 +7,7 @@ import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
 import io.dynamo.spi.WriteBatch;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -36,6 +37,7 @@ public final class IncarnationStore {
     private final AtomicReference<@Nullable Incarnation> current = new AtomicReference<>();
     private final AtomicBoolean renewing = new AtomicBoolean();
     private volatile long startedMillis;
+    private volatile long startedNanos;
     private volatile StartupCheckpoint checkpoint = StartupCheckpoint.NOTHING;
     private volatile boolean hasLooked;
     private volatile String problem = "not started";
@@ -79,6 +81,7 @@ public final class IncarnationStore {
                     .array();
             Runnable stored = () -> {
                 startedMillis = fresh.startedMillis();
+                startedNanos = runtime.nanoTime();
                 runs.heard(directory, fresh.startedMillis());
                 current.set(fresh);
                 problem = "";
@@ -113,6 +116,11 @@ public final class IncarnationStore {
      */
     public long startedMillis() {
         return startedMillis;
+    }
+
+    /** Returns whether all earlier incarnations ended at least this long ago, by the monotonic clock. */
+    public boolean hasRunFor(Duration time) {
+        return runtime.nanoTime() - startedNanos >= time.toNanos();
     }
 
     /** Returns the latest incarnation of each node, as far as known from handshakes. */

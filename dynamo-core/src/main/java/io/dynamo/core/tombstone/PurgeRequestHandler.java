@@ -187,9 +187,15 @@ final class PurgeRequestHandler {
             done.accept(new PurgeResponse(known, List.of()));
             return;
         }
+        // A start with a clock that is behind makes the previous incarnation look too old for retries.
+        boolean mayPrune = services.node()
+                .incarnations()
+                .hasRunFor(services.settings().requests().idTtl());
         List<Integer> agreed = places(
                 items,
-                item -> tombstones.hasStayedWithoutHint(item.key(), watch.hints()) && !tombstones.hasHint(item.key()));
+                item -> (item.isPurge() || mayPrune)
+                        && tombstones.hasStayedWithoutHint(item.key(), watch.hints())
+                        && !tombstones.hasHint(item.key()));
         agreed.stream()
                 .map(items::get)
                 .filter(item -> services.replica().owns(item.key()))

@@ -52,6 +52,7 @@ final class PurgeBugs {
                             "ObsoleteEntries",
                             "sorted.get(policy.entries() - 1) + policy.millis()",
                             "sorted.get(policy.entries() - 1)")
+                    .in("PurgeRequestHandler", "item.isPurge() || mayPrune", "true")
                     .breaks("I3")
                     .inProfile("swarm")
                     .failsTest(

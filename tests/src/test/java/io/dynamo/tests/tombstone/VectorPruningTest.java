@@ -108,6 +108,25 @@ class VectorPruningTest {
     }
 
     @Test
+    void restartWithAClockThatIsBehind_prunesNoWriteThatMayStillBeRetried() {
+        try (TestCluster cluster =
+                cluster(3, "write-id.retention", "40s", "advanced.version-vector.prune-threshold", "1")) {
+            cluster.time.run(LONG_ENOUGH);
+            overwrite(cluster, "b", "k", "recent");
+            cluster.setClock("b", Duration.ofHours(-1));
+            cluster.restart("b");
+            overwrite(cluster, "b", "k", "later");
+            cluster.setClock("b", Duration.ZERO);
+            cluster.restart("b");
+
+            cluster.time.run(Duration.ofSeconds(35));
+            assertThat(entries(cluster, "a", "k")).isEqualTo(2);
+            cluster.time.run(LONG_ENOUGH);
+            assertThat(entries(cluster, "a", "k")).isEqualTo(1);
+        }
+    }
+
+    @Test
     void currentIncarnation_keepsItsCounter_andTheNextDrawsANewActor() {
         try (TestCluster cluster = cluster(3)) {
             runs(cluster, "a", "k", 5);
