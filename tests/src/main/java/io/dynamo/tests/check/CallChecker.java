@@ -57,9 +57,9 @@ public final class CallChecker {
      * @param left the marks of all disks together, just after the fault
      * @param removed the marks that these disks still know to be removed, or that were purged
      * @param isBeyondW whether W or more nodes have lost data
-     * @param isAcceptedSnapshot whether the operator has let an old snapshot merge
+     * @param restored the marks that a snapshot may bring back, because the operator has accepted it
      */
-    public record DataLoss(long nanos, long left, long removed, boolean isBeyondW, boolean isAcceptedSnapshot) {}
+    public record DataLoss(long nanos, long left, long removed, boolean isBeyondW, long restored) {}
 
     public CallChecker(String key, Evidence evidence, Exemptions exemptions) {
         this.key = key;
@@ -158,11 +158,7 @@ public final class CallChecker {
                             removal,
                             read,
                             loss -> loss.isBeyondW && (loss.removed & mark) == 0)
-                    && !isExempt(
-                            Exemption.ACCEPTED_SNAPSHOT,
-                            removal,
-                            read,
-                            loss -> loss.isAcceptedSnapshot && (loss.left & mark) != 0)
+                    && !isExempt(Exemption.ACCEPTED_SNAPSHOT, removal, read, loss -> (loss.restored & mark) != 0)
                     && !mayReturn(read, write, mark)) {
                 violated("I5", read, "follows " + removal + ", but shows", mark);
             }

@@ -70,11 +70,9 @@ final class ApplicationKey implements CallChecker.Evidence {
         Content content = content(read.value().orElse(Document.EMPTY));
         calls.notified(watch, content, cluster.scheduler().nowNanos());
         if (name.startsWith(Application.RECORDS)) {
-            // As JSON, which is how other languages see the lists. Two deletes can leave an empty one as {}
-            // (client.md).
+            // As JSON, which is how other languages see the lists.
             read.value()
                     .map(Json::of)
-                    .map(json -> json.replace(":{}", ":[]"))
                     .map(Codec.utf8()::encode)
                     .map(Json.codec(Order.class)::decode)
                     .ifPresent(lists::read);
@@ -166,8 +164,17 @@ final class ApplicationKey implements CallChecker.Evidence {
                         marks(loss.left(name)),
                         removedBy(loss.left(name)),
                         isBeyondW,
-                        loss.isAcceptedSnapshot()))
+                        loss.isAcceptedSnapshot() ? marks(loss.left(name)) | purgedButOnSnapshots() : 0))
                 .toList();
+    }
+
+    /** A purge that was already decided may remove the last tombstone just after the restore. */
+    private long purgedButOnSnapshots() {
+        CausalContext purged = checker.forgotten(name);
+        return checker.ledger.versions(name).stream()
+                .filter(version -> checker.disks.isOnAcceptedSnapshot(version) && purged.contains(version.dot()))
+                .mapToLong(this::marks)
+                .reduce(0, (a, b) -> a | b);
     }
 
     private long removedBy(VersionSet set) {

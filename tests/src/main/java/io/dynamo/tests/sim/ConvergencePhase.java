@@ -107,7 +107,7 @@ final class ConvergencePhase {
         }
         // A late frame may carry the only copy of a version.
         poll(cluster, () -> cluster.scheduler().nowNanos() > cluster.network().latestArrivalNanos(), LONGEST_WAIT);
-        checker.checkReplicas();
+        checker.durability.checkReplicas();
         cluster.run(checker.expiry.untilQuiet());
         new MissedWriteChecker(checker, plan).judge();
         new AntiEntropyChecker(cluster, checker, plan).judge(healed);

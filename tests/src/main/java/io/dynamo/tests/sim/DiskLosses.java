@@ -60,6 +60,7 @@ final class DiskLosses {
     void destroy(String id) {
         lost.add(id);
         history.wiped(id, cluster.now().toNanos());
+        disks.replacing(id);
         cluster.wipe(id);
         disks.lostData(List.of());
     }
@@ -92,6 +93,7 @@ final class DiskLosses {
         if (!isDetected) {
             history.destroyed(id, cluster.now().toNanos());
         }
+        disks.replacing(id);
         cluster.putBackCopy(id);
         recovering(id, this::hasRecovered);
     }
@@ -112,6 +114,7 @@ final class DiskLosses {
     }
 
     private void lose(String id, long lastsNanos, Runnable how, Predicate<NodeCore> isBack) {
+        disks.replacing(id);
         how.run();
         disks.lostData(List.of());
         after.accept(lastsNanos, () -> cluster.restart(id));

@@ -2,6 +2,7 @@ package io.dynamo.tests.sim;
 
 import io.dynamo.core.ring.ClusterState.Phase;
 import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.Dot;
 import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
@@ -10,6 +11,7 @@ import io.dynamo.spi.WriteBatch;
 import io.dynamo.testkit.internal.SimulatedSettings;
 import io.dynamo.testkit.internal.SimulationProfile;
 import io.dynamo.testkit.internal.VirtualCluster;
+import io.dynamo.testkit.internal.VirtualDisk;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +33,8 @@ final class Disks {
     private final Set<Dot> onAcceptedSnapshots = new TreeSet<>();
     // The node and key of each hint whose last write was its delete. A slow disk still shows it.
     private final Set<String> deletedHints = new TreeSet<>();
+    // What was synced on the disks that have been replaced, by key and node.
+    private final Map<String, Map<String, CausalContext>> replaced = new TreeMap<>();
 
     /** A copy that a fault has left. A copy on a next owner counts only if that node does become an owner. */
     private record Copy(VersionSet set, BooleanSupplier counts) {}
@@ -112,6 +116,25 @@ final class Disks {
                 }
             }
         }
+    }
+
+    /** Remembers what a disk has synced, before a fault replaces it. */
+    void replacing(String id) {
+        VirtualDisk disk = cluster.machine(id).disk;
+        for (KeySpace space : List.of(KeySpace.RECORDS, KeySpace.HINTS)) {
+            for (Map.Entry<byte[], byte[]> entry : disk.scan(space, new byte[0], null)) {
+                VersionSet synced = decode(space, disk.synced(space, entry.getKey()));
+                replaced.computeIfAbsent(StoredKey.parse(entry.getKey()).toString(), first -> new TreeMap<>())
+                        .merge(id, synced.context(), CausalContext::join);
+            }
+        }
+    }
+
+    /** Returns the nodes that had synced a write on a disk that has since been replaced. */
+    Set<String> hadSynced(String name, CausalContext written) {
+        Map<String, CausalContext> byNode = new TreeMap<>(replaced.getOrDefault(name, Map.of()));
+        byNode.values().removeIf(synced -> !synced.covers(written));
+        return byNode.keySet();
     }
 
     /** Records what a fault has left. {@code acceptedSnapshots} names the nodes whose old data will be merged. */

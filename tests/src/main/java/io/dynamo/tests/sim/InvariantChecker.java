@@ -5,7 +5,6 @@ import io.dynamo.api.DynamoNode;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.QuorumException;
 import io.dynamo.api.WriteId;
-import io.dynamo.api.WriteResult;
 import io.dynamo.api.admin.Health;
 import io.dynamo.core.node.NodeCore;
 import io.dynamo.core.peer.Peer;
@@ -19,11 +18,9 @@ import io.dynamo.proto.MemberStatus;
 import io.dynamo.proto.MemberStatus.State;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.WriteBatch;
-import io.dynamo.testkit.internal.Members;
 import io.dynamo.testkit.internal.SimulatedSettings;
 import io.dynamo.testkit.internal.SimulationProfile;
 import io.dynamo.testkit.internal.VirtualCluster;
-import io.dynamo.testkit.internal.VirtualDisk;
 import io.dynamo.tests.check.Exemption;
 import io.dynamo.tests.check.History;
 import io.dynamo.tests.check.HistoryChecker;
@@ -42,7 +39,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the invariants of one simulation. It records the history of the clients. From frames and disks it checks what
@@ -52,13 +48,13 @@ import org.jspecify.annotations.Nullable;
 final class InvariantChecker {
 
     private static final long AT_ONCE_NANOS = 50_000_000;
-    private static final Duration ONE_IS_SYNCED = Duration.ofSeconds(2);
 
     final History history = new History();
     final DotLedger ledger;
     final Disks disks;
     final TrueTime time;
     final ExpiryChecker expiry;
+    final DurabilityChecker durability;
     /** The number of failed attempts. */
     int failures;
 
@@ -77,14 +73,11 @@ final class InvariantChecker {
     private final TreeSet<Integer> refusedAndFound = new TreeSet<>();
     // Reads whose deletes are looked up at the end, when the dots of all deletes are known.
     private final List<Unjudged> unjudged = new ArrayList<>();
-    private final List<Acknowledged> acknowledged = new ArrayList<>();
 
     /** The number of nodes that a node reaches, and that the best coordinator of its writes reaches. */
     record Reach(int own, int ofCoordinator) {}
 
     private record Unjudged(ReadEvent read, CausalContext context) {}
-
-    private record Acknowledged(WriteEvent write, CausalContext written) {}
 
     InvariantChecker(VirtualCluster cluster, SimulationProfile profile) {
         this.cluster = cluster;
@@ -107,6 +100,7 @@ final class InvariantChecker {
                 new PruningChecker(cluster, disks, ledger, SimulatedSettings.clockSkewMax(profile), this::violated);
         this.purges = new PurgeChecker(cluster, disks, pruning, this::violated);
         this.hints = new HintChecker(cluster, shape.synced(), ledger, this::forgotten, this::violated);
+        this.durability = new DurabilityChecker(cluster, this, pruning);
         LateRepeats repeats = new LateRepeats(cluster, history::storedLate);
         history.writeIdRetention(SimulatedSettings.idTtl(profile.bounds()));
         cluster.tapDisks((id, batch) -> {
@@ -134,7 +128,7 @@ final class InvariantChecker {
     }
 
     /** Returns the entries that a node may lack because they were pruned or purged. */
-    private CausalContext forgotten(String node, String key) {
+    CausalContext forgotten(String node, String key) {
         return pruning.of(node, key).join(purges.ofAny(key));
     }
 
@@ -343,97 +337,6 @@ final class InvariantChecker {
         ledger.enter(node, key, set);
     }
 
-    /** Records that a client got the acknowledgement of its write. */
-    void acknowledged(WriteEvent write, WriteResult result) {
-        List<String> owners = new ArrayList<>(result.acknowledged());
-        owners.removeAll(result.hinted());
-        Members.Owning owning = cluster.members().acknowledged(result.coordinator(), write.key(), shape.n(), owners);
-        write.acknowledgedBy(owning.nodes(), owning.of());
-        acknowledged(write, result.context());
-    }
-
-    /** I8: at least W nodes store an acknowledged write, as replicas or as hints, as durably as promised. */
-    void acknowledged(WriteEvent write, Context context) {
-        acknowledged.add(new Acknowledged(write, ((ContextTokens.Seen) context).causal()));
-        if (!shape.synced()) {
-            // A crash may have destroyed a copy before the client got its answer.
-            return;
-        }
-        int copies = copies(write, ((ContextTokens.Seen) context).causal(), cluster.ids(), true, true);
-        if (copies + history.destroyedSince(write.beganNanos()) < shape.w()) {
-            violated("I8 " + write.key() + ": write #" + write.number() + " was acknowledged and is stored on " + copies
-                    + " nodes, W is " + shape.w());
-        }
-    }
-
-    /**
-     * I8: as many copies are synced as the client requested. With {@code one-of-n}, one copy is synced soon after,
-     * unless the coordinator crashes.
-     */
-    void synced(WriteEvent write, WriteResult result, int durable) {
-        CausalContext written = ((ContextTokens.Seen) result.context()).causal();
-        if (durable > 0) {
-            judgeSynced(write, written, durable, "requested");
-        }
-        if (profile.bounds().promise().oneOfN()) {
-            cluster.after(ONE_IS_SYNCED, () -> {
-                // A fallback may have handed its copy to the owners by now.
-                List<String> owners = disks.owners(write.key());
-                boolean isLostByOwners = !owners.contains(result.coordinator())
-                        && owners.stream().allMatch(id -> history.isDestroyedSince(id, write.beganNanos()));
-                if (!isLostByOwners && !history.isDestroyedSince(result.coordinator(), write.beganNanos())) {
-                    judgeSynced(write, written, 1, "promised after " + ONE_IS_SYNCED);
-                }
-            });
-        }
-    }
-
-    private void judgeSynced(WriteEvent write, CausalContext written, int least, String why) {
-        int copies = copies(write, written, cluster.ids(), true, true);
-        if (copies < least) {
-            violated("I8 " + write.key() + ": write #" + write.number() + " was acknowledged and " + copies
-                    + " disks have it synced; " + least + " " + why);
-        }
-    }
-
-    /**
-     * I8 after the faults and before any repair: W owners store each acknowledged write, except for destroyed copies.
-     */
-    void checkReplicas() {
-        for (Acknowledged one : acknowledged) {
-            WriteEvent write = one.write();
-            int copies = copies(write, one.written(), disks.owners(write.key()), false, shape.synced());
-            if (copies + history.destroyedSince(write.beganNanos()) < shape.w()) {
-                violated("I8 " + write.key() + ": write #" + write.number() + " was acknowledged and is stored on "
-                        + copies + " of its owners after the faults, W is " + shape.w());
-            }
-        }
-    }
-
-    private int copies(
-            WriteEvent write, CausalContext written, List<String> candidates, boolean orAsHint, boolean synced) {
-        String name = write.key();
-        byte[] stored = disks.key(name).bytes();
-        int copies = 0;
-        for (String id : candidates) {
-            byte[] record = onDisk(id, KeySpace.RECORDS, stored, synced);
-            byte[] hint = orAsHint ? onDisk(id, KeySpace.HINTS, stored, synced) : null;
-            boolean isThere = Disks.decode(KeySpace.RECORDS, record)
-                            .context()
-                            .join(forgotten(id, name))
-                            .covers(written)
-                    || (hint != null
-                            && HintChecker.parse(hint)
-                                    .set()
-                                    .context()
-                                    .join(pruning.ofAny(name))
-                                    .covers(written));
-
-            copies += isThere ? 1 : 0;
-        }
-        return copies;
-    }
-
     /** Adds to the history whether faults destroyed every copy of a write, or restored it after a purge. */
     private void findLosses(WriteEvent write) {
         WriteId id = ids.get(write.number());
@@ -447,11 +350,6 @@ final class InvariantChecker {
                 history.restoredAfterPurge(write);
             }
         }
-    }
-
-    private byte @Nullable [] onDisk(String id, KeySpace space, byte[] key, boolean synced) {
-        VirtualDisk disk = cluster.machine(id).disk;
-        return synced ? disk.synced(space, key) : disk.shown(space, key);
     }
 
     /** Returns all violations at the end of the simulation. */

@@ -79,8 +79,10 @@ final class PurgeChecker {
         }
         for (String id : cluster.ids()) {
             VirtualDisk disk = cluster.machine(id).disk;
-            if (hasOlderHint(disk.shown(KeySpace.HINTS, key.bytes()), set)
-                    || hasOlderHint(disk.synced(KeySpace.HINTS, key.bytes()), set)) {
+            // A snapshot may have replaced the disk since its node agreed. Its hints must still not spread.
+            if (!cluster.isOnOlderDisk(id)
+                    && (hasOlderHint(disk.shown(KeySpace.HINTS, key.bytes()), set)
+                            || hasOlderHint(disk.synced(KeySpace.HINTS, key.bytes()), set))) {
                 violated.accept(
                         "I5 " + key + ": purged by " + node + " while " + id + " has a hint with an older version");
             }

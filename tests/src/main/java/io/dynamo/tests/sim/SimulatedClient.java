@@ -268,8 +268,8 @@ final class SimulatedClient {
             deadlines.answer(id, key, "write #" + write.number(), stage, (result, failure) -> {
                 if (result != null) {
                     checker.named(write, result.id());
-                    checker.acknowledged(write, result);
-                    checker.synced(write, result, durable);
+                    checker.durability.acknowledged(write, result);
+                    checker.durability.synced(write, result, durable);
                     if (lifetimeMillis(write) > 0) {
                         // The lifetime of a retried write counts from its id.
                         checker.expiry.judgeLifetime(

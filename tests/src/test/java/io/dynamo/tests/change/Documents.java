@@ -53,6 +53,7 @@ public final class Documents {
     private final List<Watcher<Document>> watchers;
     private boolean doClocksJump;
     private boolean wasAnyClockAhead;
+    private boolean needsRightClocks;
     private char nextId = 'a';
 
     private Documents(long seed) {
@@ -146,7 +147,7 @@ public final class Documents {
 
     /** Moves one clock or all, ahead or back, or corrects them. */
     private void jumpClocks() {
-        if (!clockErrors.isEmpty() && random.nextBoolean()) {
+        if (needsRightClocks || (!clockErrors.isEmpty() && random.nextBoolean())) {
             correctClocks();
             return;
         }
@@ -287,8 +288,10 @@ public final class Documents {
 
     private void changeMembers() {
         // A node whose clock is wrong is not ready.
+        needsRightClocks = true;
         correctClocks();
         cluster.awaitReady();
+        needsRightClocks = false;
         if (cluster.running().size() < 4 || random.nextBoolean()) {
             story.note(nextId + " joins");
             start(String.valueOf(nextId++));

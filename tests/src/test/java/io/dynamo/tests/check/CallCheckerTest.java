@@ -45,14 +45,14 @@ class CallCheckerTest implements CallChecker.Evidence {
 
     @Test
     void lostWriteThatIsOnASnapshot_isFound() {
-        losses.add(new DataLoss(nowNanos, ADD, 0, true, true));
+        losses.add(new DataLoss(nowNanos, ADD, 0, true, ADD));
         call(CONVERGED, 0).returned(Content.NONE);
         assertViolations("I1");
     }
 
     @Test
     void lostWriteThatIsOnNoDisk_isExempt() {
-        losses.add(new DataLoss(nowNanos, 0, 0, true, true));
+        losses.add(new DataLoss(nowNanos, 0, 0, true, 0));
         call(CONVERGED, 0).returned(Content.NONE);
         assertViolations();
         assertThat(exemptions.counts()).containsOnlyKeys(Exemption.ALL_COPIES_DESTROYED);

@@ -17,6 +17,25 @@ import org.junit.jupiter.api.Test;
 
 class DisksTest {
     @Test
+    void replacedDisk_countsOnlyForWhatItHadSynced() {
+        SimulationProfile.Shape shape = SimulationProfile.calm().shape();
+        VirtualCluster cluster = VirtualCluster.start(
+                1,
+                3,
+                DynamoConfig.empty()
+                        .with("cluster.partitions", SimulatedSettings.partitions(shape))
+                        .with("stores.notes.durability", "buffered"));
+        Disks disks = new Disks(cluster, shape);
+        cluster.open("a").store("notes", Codec.utf8(), Reconciler.siblings()).put("k", "v", Option.w(3));
+        cluster.machine("b").disk.syncAll();
+
+        List.of("b", "c").forEach(disks::replacing);
+
+        assertThat(disks.hadSynced("notes/k", disks.record("a", "notes/k").context()))
+                .containsExactly("b");
+    }
+
+    @Test
     void hint_whoseDeleteIsStillInFlight_isNoSurvivingCopy() {
         SimulationProfile.Shape shape = SimulationProfile.calm().shape();
         VirtualCluster cluster = VirtualCluster.start(

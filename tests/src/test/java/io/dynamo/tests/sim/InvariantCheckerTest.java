@@ -68,7 +68,7 @@ class InvariantCheckerTest {
     @Test
     void acknowledgedWrite_thatTooFewDisksHold_isFound() {
         WriteEvent write = checker.history.begin(KEY, false, "client", 0, new TreeSet<>());
-        checker.acknowledged(write, tokens.context("things", new byte[] {1}, context(1), 0));
+        checker.durability.acknowledged(write, tokens.context("things", new byte[] {1}, context(1), 0));
         assertThat(checker.judge())
                 .anyMatch(found -> found.startsWith("I8 " + KEY + ": write #0 was acknowledged and is stored on 0"));
     }
@@ -76,19 +76,19 @@ class InvariantCheckerTest {
     @Test
     void acknowledgedWrite_thatTooFewOwnersHoldInTheEnd_isFound() {
         WriteEvent write = checker.history.begin(KEY, false, "client", 0, new TreeSet<>());
-        checker.acknowledged(write, tokens.context("things", new byte[] {1}, context(1), 0));
+        checker.durability.acknowledged(write, tokens.context("things", new byte[] {1}, context(1), 0));
         checker.history.destroyed("a", 1);
-        checker.checkReplicas();
+        checker.durability.checkReplicas();
         assertThat(checker.judge()).anyMatch(found -> found.contains("is stored on 0 of its owners after the faults"));
     }
 
     @Test
     void acknowledgedWrite_whoseCopiesWereDestroyed_mayBeLost() {
         WriteEvent write = checker.history.begin(KEY, false, "client", 0, new TreeSet<>());
-        checker.acknowledged(write, tokens.context("things", new byte[] {1}, context(1), 0));
+        checker.durability.acknowledged(write, tokens.context("things", new byte[] {1}, context(1), 0));
         checker.history.destroyed("a", 1);
         checker.history.destroyed("b", 1);
-        checker.checkReplicas();
+        checker.durability.checkReplicas();
         assertThat(checker.judge()).noneMatch(found -> found.contains("after the faults"));
     }
 

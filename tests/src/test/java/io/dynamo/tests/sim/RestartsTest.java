@@ -91,7 +91,7 @@ class RestartsTest {
         WriteResult result =
                 cluster.await(store.put(KEY, TestValues.of(NAME, write.number()), readResult.context()), SOON);
         checker.named(write, result.id());
-        checker.acknowledged(write, result);
+        checker.durability.acknowledged(write, result);
         write.answered(Outcome.OK, cluster.scheduler().nowNanos(), id);
     }
 

@@ -1,0 +1,138 @@
+package io.dynamo.tests.sim;
+
+import io.dynamo.api.Context;
+import io.dynamo.api.WriteResult;
+import io.dynamo.core.versioning.CausalContext;
+import io.dynamo.core.versioning.ContextTokens;
+import io.dynamo.spi.KeySpace;
+import io.dynamo.testkit.internal.Members;
+import io.dynamo.testkit.internal.SimulationProfile;
+import io.dynamo.testkit.internal.VirtualCluster;
+import io.dynamo.testkit.internal.VirtualDisk;
+import io.dynamo.tests.check.History;
+import io.dynamo.tests.check.WriteEvent;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Checks on the disks that each acknowledged write has as many copies as promised, and that they are synced (I8). */
+final class DurabilityChecker {
+    private static final Duration ONE_IS_SYNCED = Duration.ofSeconds(2);
+
+    private final VirtualCluster cluster;
+    private final InvariantChecker checker;
+    private final PruningChecker pruning;
+    private final SimulationProfile.Shape shape;
+    private final History history;
+    private final Disks disks;
+    private final List<Acknowledged> acknowledged = new ArrayList<>();
+
+    private record Acknowledged(WriteEvent write, CausalContext written) {}
+
+    DurabilityChecker(VirtualCluster cluster, InvariantChecker checker, PruningChecker pruning) {
+        this.cluster = cluster;
+        this.checker = checker;
+        this.pruning = pruning;
+        this.shape = checker.profile().shape();
+        this.history = checker.history;
+        this.disks = checker.disks;
+    }
+
+    /** Records that a client got the acknowledgement of its write. */
+    void acknowledged(WriteEvent write, WriteResult result) {
+        List<String> owners = new ArrayList<>(result.acknowledged());
+        owners.removeAll(result.hinted());
+        Members.Owning owning = cluster.members().acknowledged(result.coordinator(), write.key(), shape.n(), owners);
+        write.acknowledgedBy(owning.nodes(), owning.of());
+        acknowledged(write, result.context());
+    }
+
+    /** I8: at least W nodes store an acknowledged write, as replicas or as hints, as durably as promised. */
+    void acknowledged(WriteEvent write, Context context) {
+        acknowledged.add(new Acknowledged(write, ((ContextTokens.Seen) context).causal()));
+        if (!shape.synced()) {
+            // A crash may have destroyed a copy before the client got its answer.
+            return;
+        }
+        int copies = copies(write, ((ContextTokens.Seen) context).causal(), cluster.ids(), true, true);
+        if (copies + history.destroyedSince(write.beganNanos()) < shape.w()) {
+            checker.violated("I8 " + write.key() + ": write #" + write.number() + " was acknowledged and is stored on "
+                    + copies + " nodes, W is " + shape.w());
+        }
+    }
+
+    /**
+     * I8: as many copies are synced as the client requested. With {@code one-of-n}, one copy is synced soon after,
+     * unless the coordinator crashes.
+     */
+    void synced(WriteEvent write, WriteResult result, int durable) {
+        CausalContext written = ((ContextTokens.Seen) result.context()).causal();
+        if (durable > 0) {
+            judgeSynced(write, written, durable, "requested");
+        }
+        if (checker.profile().bounds().promise().oneOfN()) {
+            cluster.after(ONE_IS_SYNCED, () -> {
+                if (!history.isDestroyedSince(result.coordinator(), write.beganNanos())) {
+                    judgeSynced(write, written, 1, "promised after " + ONE_IS_SYNCED);
+                }
+            });
+        }
+    }
+
+    private void judgeSynced(WriteEvent write, CausalContext written, int least, String why) {
+        Set<String> destroyed = disks.hadSynced(write.key(), written);
+        List<String> others =
+                cluster.ids().stream().filter(id -> !destroyed.contains(id)).toList();
+        int copies = destroyed.size() + copies(write, written, others, true, true);
+        if (copies < least) {
+            checker.violated("I8 " + write.key() + ": write #" + write.number() + " was acknowledged and " + copies
+                    + " disks have it synced; " + least + " " + why);
+        }
+    }
+
+    /**
+     * I8 after the faults and before any repair: W owners store each acknowledged write, except for destroyed copies.
+     */
+    void checkReplicas() {
+        for (Acknowledged one : acknowledged) {
+            WriteEvent write = one.write();
+            int copies = copies(write, one.written(), disks.owners(write.key()), false, shape.synced());
+            if (copies + history.destroyedSince(write.beganNanos()) < shape.w()) {
+                checker.violated(
+                        "I8 " + write.key() + ": write #" + write.number() + " was acknowledged and is stored on "
+                                + copies + " of its owners after the faults, W is " + shape.w());
+            }
+        }
+    }
+
+    private int copies(
+            WriteEvent write, CausalContext written, List<String> candidates, boolean orAsHint, boolean synced) {
+        String name = write.key();
+        byte[] stored = disks.key(name).bytes();
+        int copies = 0;
+        for (String id : candidates) {
+            byte[] record = onDisk(id, KeySpace.RECORDS, stored, synced);
+            byte[] hint = orAsHint ? onDisk(id, KeySpace.HINTS, stored, synced) : null;
+            boolean isThere = Disks.decode(KeySpace.RECORDS, record)
+                            .context()
+                            .join(checker.forgotten(id, name))
+                            .covers(written)
+                    || (hint != null
+                            && HintChecker.parse(hint)
+                                    .set()
+                                    .context()
+                                    .join(pruning.ofAny(name))
+                                    .covers(written));
+
+            copies += isThere ? 1 : 0;
+        }
+        return copies;
+    }
+
+    private byte @Nullable [] onDisk(String id, KeySpace space, byte[] key, boolean synced) {
+        VirtualDisk disk = cluster.machine(id).disk;
+        return synced ? disk.synced(space, key) : disk.shown(space, key);
+    }
+}
