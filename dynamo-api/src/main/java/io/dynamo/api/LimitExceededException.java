@@ -5,7 +5,7 @@ package io.dynamo.api;
  * rejects them. Nothing was written. A write that reduces the number of siblings is never rejected.
  *
  * <p>A remote client also throws it for a response larger than {@code client.max-response}. {@link Store#watch} throws
- * it if too many watches are open, and {@link Store#watchGroup} also if too many keys begin with its prefix.
+ * it if too many watches are open, or if too many keys begin with the prefix of {@link Store#watchGroup}.
  */
 public final class LimitExceededException extends DynamoException {
 
