@@ -132,7 +132,7 @@ final class Disks {
 
     /** Returns the nodes that had synced a write on a disk that has since been replaced. */
     Set<String> hadSynced(String name, CausalContext written) {
-        Map<String, CausalContext> byNode = new TreeMap<>(replaced.getOrDefault(name, Map.of()));
+        Map<String, CausalContext> byNode = new TreeMap<>(replaced.getOrDefault(name, new TreeMap<>()));
         byNode.values().removeIf(synced -> !synced.covers(written));
         return byNode.keySet();
     }
