@@ -83,7 +83,7 @@ public final class Document implements DocumentValue<Document> {
                 common = common.before;
             }
             if (draft == null || common != applied) {
-                draft = new Draft(stored, new Dot(Deduction.BASE, 1, stored.settledMillis, stored.generation), 0);
+                draft = new Draft(stored, new Dot(Deduction.BASE, 1, stored.settledMillis, stored.generation), 1);
                 applied = null;
             }
             apply(draft, applied, last);
@@ -157,7 +157,10 @@ public final class Document implements DocumentValue<Document> {
         return then(draft -> draft.set(path, value));
     }
 
-    /** Sets a value if the path has none. Any concurrent {@link #set} wins over it, and so does an earlier default. */
+    /**
+     * Sets a value if the path has none. Any concurrent {@link #set} wins over it, and so does an earlier default.
+     * A default with the text {@code null} is read as {@link #BRANCH} while there is anything below it.
+     */
     public Document setDefault(String path, String value) {
         checked(path);
         checkText("value", value);

@@ -52,10 +52,10 @@ final class Draft {
     /** Applies a change that may empty a placeholder. Its writer must still see that parent afterwards. */
     void keepingParent(String path, Runnable change) {
         String parent = Tree.parent(path);
-        boolean isShownPlaceholder = tree.slot(parent).isPlaceholder() && value(parent) != null;
+        boolean mayVanish = tree.slot(parent).dependsOnContent() && Document.BRANCH.equals(value(parent));
         change.run();
-        if (isShownPlaceholder) {
-            setDefault(parent, Document.BRANCH);
+        if (mayVanish && !Document.BRANCH.equals(value(parent))) {
+            write(parent, Document.BRANCH, -wallMillis);
         }
     }
 
@@ -87,16 +87,22 @@ final class Draft {
     /**
      * Adds a placeholder to each ancestor that has survived a delete. An earlier delete that this update has not seen may still
      * remove their other cells, and the change would then be hidden as if its parent had been removed.
+     * Also drops the values that have lost there: they would hide the change if a delete removed the winner.
      */
     private void renewAncestors(String path) {
-        for (String up = Tree.parent(path); tree.generation > 0 && !up.isEmpty(); up = Tree.parent(up)) {
+        for (String up = Tree.parent(path); !up.isEmpty(); up = Tree.parent(up)) {
             Slot slot = tree.slot(up);
+            if (tree.generation == 0 && slot.cells().size() == 1) {
+                continue;
+            }
             List<Cell> cells = new ArrayList<>(slot.cells());
+            cells.removeIf(cell ->
+                    !cell.value().equals(Document.BRANCH) && !cell.value().equals(slot.value()));
             if (!cells.isEmpty() && cells.stream().allMatch(cell -> cell.dot().generation() < tree.generation)) {
                 cells.add(new Cell(dot, Cell.PLACEHOLDER, Document.BRANCH));
                 cells.sort(Cell.ORDER);
-                tree.put(up, new Slot(cells, slot.base(), slot.shares()));
             }
+            tree.put(up, new Slot(cells, slot.base(), slot.shares()));
         }
     }
 

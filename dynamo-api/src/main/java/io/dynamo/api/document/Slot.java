@@ -48,6 +48,11 @@ record Slot(List<Cell> cells, long base, List<Share> shares) {
         return !cells.isEmpty() && cells.get(cells.size() - 1).rank == Cell.PLACEHOLDER;
     }
 
+    /** Returns whether the slot is a parent only while it has content. A null that no writer has chosen hides nothing. */
+    boolean dependsOnContent() {
+        return isPlaceholder() || ("null".equals(value()) && cells.get(cells.size() - 1).rank < 0);
+    }
+
     @Nullable
     Share shareOf(long actor) {
         for (Share share : shares) {

@@ -1,7 +1,6 @@
 package io.dynamo.api.document;
 
 import io.dynamo.api.document.Document.Dot;
-import io.dynamo.api.document.Slot.Cell;
 import io.dynamo.api.document.Slot.Share;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -89,7 +88,10 @@ final class Tree {
     /** Returns the value that readers see. An empty placeholder has none, because it may stand for any kind of container. */
     @Nullable
     String value(String path, Slot slot) {
-        return slot.isPlaceholder() && !hasContentBelow(path) ? null : slot.value();
+        if (slot.dependsOnContent() && hasContentBelow(path)) {
+            return Document.BRANCH;
+        }
+        return slot.isPlaceholder() ? null : slot.value();
     }
 
     private boolean hasContentBelow(String path) {
@@ -251,11 +253,7 @@ final class Tree {
             List<Share> ended = new ArrayList<>();
             List<Share> active = new ArrayList<>();
             slot.shares().forEach(share -> (hasEnded(share.actor(), millis) ? ended : active).add(share));
-            List<Cell> cells = slot.cells();
-            if (cells.size() > 1 && cells.stream().allMatch(cell -> cell.dot().millis() < millis)) {
-                cells = List.of(cells.get(cells.size() - 1));
-            }
-            next.put(path, new Slot(cells, slot.base() + sum(path, ended), active));
+            next.put(path, new Slot(slot.cells(), slot.base() + sum(path, ended), active));
         });
         return next;
     }

@@ -30,6 +30,7 @@ final class JsonPatch implements JsonDocuments.Patch {
     // The names of a set's elements by their value; may include removed ones. So a patch parses each set once.
     private final Map<String, Map<String, List<String>>> sets = new HashMap<>();
     private final Map<String, ListPatch> lists = new HashMap<>();
+    private final Map<String, Boolean> objects = new HashMap<>();
     private final Shape.Edit edit;
     private long writtenChars;
 
@@ -119,7 +120,8 @@ final class JsonPatch implements JsonDocuments.Patch {
         Node stored = edit.changed.node(path);
         JsonNode value = StoredForm.read(stored, MissingNode.getInstance());
         JsonNode whole = StoredList.wholeArray(stored);
-        require(isVacant(value) || value.isArray() || whole.isArray(), path, value, "an array");
+        boolean lacksMarker = stored.child("").value() == null && StoredList.hasOnlyElements(stored);
+        require(isVacant(value) || lacksMarker || value.isArray() || whole.isArray(), path, value, "an array");
         checkLength(path, whole);
         try {
             lists.put(
@@ -137,6 +139,9 @@ final class JsonPatch implements JsonDocuments.Patch {
         int end = path.indexOf('/', 1);
         while (end > 0 && edit.changed.get(path.substring(0, end)).isPresent()) {
             ListPatch list = openList(path.substring(0, end));
+            if (list == null && !StoredForm.isObject(edit.changed, path.substring(0, end))) {
+                break; // A value hides any list below it.
+            }
             path = list == null ? path : list.resolve(path.substring(end + 1), mustExist);
             end = path.indexOf('/', end + 1);
         }
@@ -185,6 +190,7 @@ final class JsonPatch implements JsonDocuments.Patch {
     @Override
     public void addElement(String pointer, String json) {
         String path = resolve(pointer, true);
+        createParents(path);
         JsonNode value = parse(path, json);
         ListPatch list = openList(path);
         if (list == null) {
@@ -199,7 +205,6 @@ final class JsonPatch implements JsonDocuments.Patch {
 
     private void addToSet(String path, String name) {
         if (!isSet(path)) {
-            createParents(path);
             edit.set(path, StoredForm.SET);
         }
         count(path, name);
@@ -297,12 +302,18 @@ final class JsonPatch implements JsonDocuments.Patch {
     private void forMissingParents(String path, Consumer<String> action) {
         for (int end = path.indexOf('/', 1); end > 0; end = path.indexOf('/', end + 1)) {
             String ancestor = path.substring(0, end);
-            if (!StoredForm.isObject(edit.changed, ancestor) && !lists.containsKey(ancestor)) {
+            if (!lists.containsKey(ancestor) && !isObject(ancestor)) {
                 JsonNode value = StoredForm.read(edit.changed, ancestor);
                 require(StoredForm.isAbsent(value), ancestor, value, "an object");
                 action.accept(ancestor);
             }
         }
+    }
+
+    /** A set that has survived a delete has the value of an object. Telling them apart reads all children, so do it once. */
+    private boolean isObject(String path) {
+        return StoredForm.isObject(edit.changed, path)
+                && objects.computeIfAbsent(path, same -> !StoredForm.isSet(edit.changed, path));
     }
 
     /** Parses the stored text as well: a number may grow when it is serialized, and become too long to read back. */

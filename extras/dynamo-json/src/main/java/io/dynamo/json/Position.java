@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * from the left. A missing level counts as 0.
  */
 final class Position implements Comparable<Position> {
-    private static final String PREFIX = "@";
+    static final String PREFIX = "@";
 
     private static final int RADIX = 36;
     private static final long STEP = 1_024;

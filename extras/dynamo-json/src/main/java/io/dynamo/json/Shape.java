@@ -394,7 +394,7 @@ sealed interface Shape {
     record Sequence(Value whole, Shape element, @Nullable String id) implements Shape {
         @Override
         public void read(Node stored, JsonNode initial, StringBuilder out) {
-            if (!StoredList.isList(stored)) {
+            if (!StoredList.isList(stored) && !StoredList.hasOnlyElements(stored)) {
                 Shape.super.read(stored, initial, out);
                 return;
             }

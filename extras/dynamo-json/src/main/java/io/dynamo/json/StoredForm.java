@@ -134,7 +134,11 @@ final class StoredForm {
 
     static boolean isSet(Document document, String path) {
         return isObject(document, path)
-                ? isSet(document.node(path))
+                ? !path.isEmpty()
+                        && document.children(path).stream()
+                                .findFirst()
+                                .flatMap(first -> document.get(Document.path(path, first)))
+                                .equals(Optional.of(ELEMENT))
                 : document.get(path).equals(Optional.of(SET));
     }
 

@@ -76,6 +76,14 @@ record StoredList(@Nullable String id, List<Item> items) {
         return marker != null && (marker.equals(MARKER) || marker.startsWith(ID_MARKER));
     }
 
+    /** Returns whether a node is a list even without its marker, which a writer of the raw document can remove. */
+    static boolean hasOnlyElements(Node node) {
+        return StoredForm.isObject(node)
+                && node.children().stream()
+                        .allMatch(child ->
+                                isRecord(child) || String.valueOf(child.value()).startsWith(Position.PREFIX));
+    }
+
     /** Only an insert writes a record's first position. So the fields that were edited beside a delete are no element. */
     private static boolean isElement(Node child) {
         Node position = Document.BRANCH.equals(child.value()) ? child.child("") : child;

@@ -171,6 +171,31 @@ class ListMergeTest {
     }
 
     @Test
+    void insert_thatADeleteHasMissed_survivesCompaction() {
+        Document missed = writers.change(Document.EMPTY, NEW, b -> b.tags.add("x"));
+        Document seen = writers.change(Document.EMPTY, NEW, b -> b.tags.add("y"));
+        Document settled = merge(missed, seen).settle(writers.millis + 60_000);
+        writers.millis += 120_000;
+
+        assertThat(Json.of(merge(settled, writers.stamp(seen.clear())))).contains("\"tags\":[\"x\"]");
+    }
+
+    @Test
+    void insert_besideADelete_isHiddenNeitherByADefaultNullNorByOneThatHadLost() {
+        record Team(String name, Board board) {}
+        Team initial = new Team("", null);
+        Document nulled = writers.stamp(Document.EMPTY.set("/board", "null"));
+        Document created = writers.put(Document.EMPTY, initial, new Team("", NEW));
+        Document inserted = writers.change(merge(nulled, created), initial, t -> t.board.tags.add("x"));
+        Document deleted = writers.stamp(created.clear());
+
+        for (Document other : List.of(deleted, writers.put(deleted, initial, new Team("a", null)))) {
+            Document renamed = writers.update(merge(inserted, other), initial, t -> new Team("b", t.board));
+            assertThat(Json.of(renamed)).contains("\"tags\":[\"x\"]");
+        }
+    }
+
+    @Test
     void insert_besideANull_survives() {
         Document inserted = writers.change(start, NEW, b -> b.tags.add("x"));
         Document merged = merge(inserted, writers.put(start, NEW, new Board(null, null, null)));

@@ -3,6 +3,7 @@ package io.dynamo.json;
 import static io.dynamo.json.Writers.merge;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.ThreadMXBean;
 import io.dynamo.api.document.Document;
@@ -113,6 +114,29 @@ class ListPatchTest {
     void editOfAMissingList_besideItsCreation_addsNoElement() {
         assertThat(json(merge(start, patch(Document.EMPTY, "inc /tasks/z/votes"))))
                 .isEqualTo(json(start));
+    }
+
+    @Test
+    void ensureList_restoresALostMarker() {
+        assertThat(json(patch(start.remove("/tasks/"), "ensure /tasks id"))).isEqualTo(json(start));
+    }
+
+    @Test
+    void add_belowANullThatHidesACollection_isVisible() {
+        Document hidden = merge(
+                patch(patch(Document.EMPTY, "add /m/set 1"), "ensure /m/list id"),
+                patch(Document.EMPTY, "set /m null"));
+
+        assertThat(json(patch(hidden, "add /m/set 2"))).isEqualTo("{'m':{'set':[2]}}");
+        assertThat(json(patch(hidden, "add /m/list {'id':2}"))).isEqualTo("{'m':{'list':[{'id':2}]}}");
+    }
+
+    @Test
+    void pathIntoASet_thatHasSurvivedADelete_isRefused() {
+        Document first = patch(Document.EMPTY, "add /s 1");
+        Document survivor = merge(writers.stamp(first.clear()), patch(first, "add /s 2"));
+
+        assertThatThrownBy(() -> patch(survivor, "set /s/0 5")).hasMessageContaining("/s = [2]");
     }
 
     @Test

@@ -8,7 +8,7 @@ import java.util.function.UnaryOperator;
 
 /** Changes documents through record classes. Each change has a writer of its own, and is later than the one before. */
 final class Writers {
-    private long millis = 1_800_000_000_000L;
+    long millis = 1_800_000_000_000L;
 
     <R extends Record> Document change(Document stored, R initial, Consumer<R> change) {
         return update(stored, initial, Player.inPlace(change));
