@@ -2,6 +2,7 @@ package io.dynamo.tests.sim;
 
 import io.dynamo.core.node.NodeCore;
 import io.dynamo.core.peer.Peer;
+import io.dynamo.core.ring.ClusterState;
 import io.dynamo.testkit.internal.FaultKind;
 import io.dynamo.testkit.internal.SimulatedMachine;
 import io.dynamo.testkit.internal.SimulatedSettings;
@@ -78,7 +79,14 @@ final class TrueTime {
         long nanos = cluster.scheduler().nowNanos();
         Map<String, Long> known = knownTo(id);
         long startNanos = known.computeIfAbsent(id, self -> nanos);
-        known.keySet().removeAll(cluster.members().gone());
+        if (cluster.members().hasBegun()) {
+            // A node forgets a clock as soon as its member is removed, even if that member is still running.
+            ClusterState state = cluster.members().latest();
+            known.keySet()
+                    .removeIf(other ->
+                            state.member(other) != null && !state.currentIds().contains(other));
+            known.keySet().removeAll(cluster.members().gone());
+        }
         boolean knows =
                 known.keySet().stream().filter(other -> !jumped.contains(other)).count() > jumped.size();
         for (Peer peer : core.routing().preferenceList(0)) {
