@@ -1,6 +1,5 @@
 package io.dynamo.tests.sim;
 
-import io.dynamo.core.ring.ClusterState.Phase;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.Dot;
@@ -36,7 +35,7 @@ final class Disks {
     // What was synced on the disks that have been replaced, by key and node.
     private final Map<String, Map<String, CausalContext>> replaced = new TreeMap<>();
 
-    /** A copy that a fault has left. A copy on a next owner counts only if that node does become an owner. */
+    /** A copy that a fault has left. During a membership change, one that no reader asks for counts only if its node ends up an owner. */
     private record Copy(VersionSet set, BooleanSupplier counts) {}
 
     /** The copies of each key, just after a fault has destroyed data. */
@@ -152,9 +151,8 @@ final class Disks {
                     VersionSet set = decode(space, entry.getValue());
                     boolean isHandedOff = space == KeySpace.HINTS || acceptedSnapshots.contains(id);
                     if (isHandedOff || cluster.members().isOwner(id, key)) {
-                        boolean isKept = isHandedOff
-                                || cluster.members().latest().phase() != Phase.COPYING
-                                || owners(key.toString()).contains(id);
+                        boolean isKept = isHandedOff || owners(key.toString()).contains(id);
+
                         left.computeIfAbsent(key.toString(), first -> new ArrayList<>())
                                 .add(new Copy(
                                         set, () -> isKept || cluster.members().isOwner(id, key)));
