@@ -92,7 +92,9 @@ final class WatchChecker {
                 .filter(value -> !shown.contains(value))
                 .filter(value ->
                         current.stream().noneMatch(version -> text(version).equals(value)))
-                .anyMatch(value -> wasSeen(value, context) && !wasExtendedAfterExpiry(value, context));
+                .anyMatch(value -> wasSeen(value, context)
+                        && !wasExtendedAfterExpiry(value, context)
+                        && !hasWinnerBeenRepeated(context));
         if ((hasLostValue || hasOldValue)
                 && !checker.history.exemptions.applies(
                         Exemption.READ_AFTER_DATA_LOSS,
@@ -111,6 +113,15 @@ final class WatchChecker {
         List<Version> versions = checker.ledger.versionsOf(name, TestValues.numberIn(name, value));
         return !versions.isEmpty()
                 && versions.stream().map(Version::dot).filter(context::contains).allMatch(seen::contains);
+    }
+
+    /** A write that was executed twice gets the timestamp of its repeat, so a concurrent one may win after all (ADR 0003). */
+    private boolean hasWinnerBeenRepeated(CausalContext context) {
+        return checker.history.exemptions.applies(
+                Exemption.EXECUTED_TWICE,
+                store.equals(VirtualCluster.LWW_STORE)
+                        && context.covers(seen)
+                        && shown.stream().anyMatch(value -> !wasSeen(value, context)));
     }
 
     /** An expired value is live again if a concurrent write extends it. The read must then have news. */
