@@ -108,8 +108,13 @@ class ChangingMembersIT {
         adds.awaitNothingIsLost("a node takes the place of another one");
 
         startCopyOf("h", cluster);
-        cluster.process("copy").awaitOutput("refused by a: node h is also running at " + cluster.address("h"));
-        cluster.process("a").awaitOutput("two processes run as node h");
+        // The copy is also a snapshot. If a purge has ended since it was made, it may stop for that reason first.
+        patiently("the copy is refused").until(() -> {
+            String output = cluster.process("copy").output();
+            return output.contains("was refused: its data directory is a snapshot")
+                    || (output.contains("refused by a: node h is also running at " + cluster.address("h"))
+                            && cluster.process("a").output().contains("two processes run as node h"));
+        });
         adds.awaitNothingIsLost("a node and its copy run");
 
         cluster.kill("copy");
