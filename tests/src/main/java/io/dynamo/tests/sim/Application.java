@@ -220,6 +220,7 @@ final class Application {
             for (String name : call.keys()) {
                 ApplicationKey key = key(call.store() + "/" + name);
                 int number = call.method().storesValue() ? key.nextNumber() : -1;
+                key.bulkMarks |= call.method() == Method.PUT_ALL ? adds(number) : 0;
                 String description = call.action() + (number < 0 ? "" : " #" + number) + " on " + node.id();
                 CallEvent event = new CallEvent(description, consistency, began.nanos(), key.onAllOwners());
                 parts.add(new Part(name, key, number, key.calls.add(event.writes(adds(number), removes()))));

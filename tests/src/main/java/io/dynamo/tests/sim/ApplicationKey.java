@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 final class ApplicationKey implements CallChecker.Evidence {
 
     final String name;
+    /** The marks of putAll, whose writes may be queued after those of later calls. */
+    long bulkMarks;
+
     final CallChecker calls;
     final OrderLists lists;
 
@@ -110,6 +113,7 @@ final class ApplicationKey implements CallChecker.Evidence {
                 versionsWith(added)
                         .limit(1)
                         .filter(version -> coalescedWith(version, added) < added)
+                        .filter(version -> (coalescedWith(version, added) & bulkMarks) == 0)
                         .toList(),
                 lifetimeMillis,
                 began);

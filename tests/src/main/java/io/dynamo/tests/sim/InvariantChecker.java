@@ -227,24 +227,25 @@ final class InvariantChecker {
 
     /**
      * Returns the number of nodes that a node can reach, including itself unless its storage has failed. Each of them may
-     * store any key, as a fallback. Without storage a node must forward its writes, so the links of a coordinator count too.
+     * store any key, as a fallback. A node without storage, or one that is joining or leaving, must forward its writes,
+     * so the links of a coordinator count too.
      */
     Reach reachable(String node) {
         int own = linked(node);
-        if (isLive(node)) {
+        if (canAlwaysCoordinate(node)) {
             return new Reach(own, own);
         }
         int ofBestCoordinator = cluster.ids().stream()
-                .filter(this::isLive)
+                .filter(this::canAlwaysCoordinate)
                 .mapToInt(this::linked)
                 .max()
                 .orElse(0);
         return new Reach(own, Math.min(own, ofBestCoordinator));
     }
 
-    private boolean isLive(String node) {
+    private boolean canAlwaysCoordinate(String node) {
         NodeCore core = cluster.core(node);
-        return core != null && core.health().live();
+        return core != null && core.health().live() && !isJoiningOrLeaving(node);
     }
 
     private int linked(String node) {
