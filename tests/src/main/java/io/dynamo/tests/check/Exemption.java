@@ -32,6 +32,6 @@ public enum Exemption {
 
     /** A key has more siblings than its limit, because several coordinators each applied the limit. */
     SIBLINGS_MERGED_BEYOND_LIMIT,
-    /** A node whose storage has failed refuses a write, because no other coordinator reaches W nodes. */
+    /** A node that is joining, leaving or without storage refuses a write, because no other coordinator reaches W nodes. */
     NO_COORDINATOR_WITH_STORAGE
 }
