@@ -116,9 +116,8 @@ sealed interface Shape {
             if (!before.isMissingNode() && value.equals(Jackson.text(before))) {
                 keep(stored, value);
                 if (before.isNull()) {
-                    // A concurrent change inside the part lies hidden below the null. A list keeps its marker, because
-                    // a
-                    // delete may yet remove the null.
+                    // A concurrent change inside the part lies hidden below the null.
+                    // A list keeps its marker, because a delete may yet remove the null.
                     stored.children().stream()
                             .filter(child -> !StoredList.isMarker(child))
                             .forEach(this::remove);
