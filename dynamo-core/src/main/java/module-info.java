@@ -12,9 +12,17 @@ module io.dynamo.core {
     exports io.dynamo.metrics;
     exports io.dynamo.core.config to
             io.dynamo.testkit;
+    exports io.dynamo.core.datadir to
+            io.dynamo.testkit;
     exports io.dynamo.core.embedded to
             io.dynamo.testkit;
+    exports io.dynamo.core.membership to
+            io.dynamo.testkit;
+    exports io.dynamo.core.metrics to
+            io.dynamo.testkit;
     exports io.dynamo.core.node to
+            io.dynamo.testkit;
+    exports io.dynamo.core.recovery to
             io.dynamo.testkit;
     exports io.dynamo.core.ring to
             io.dynamo.testkit;

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dynamo.testkit.FreePorts;
 import java.io.File;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.lang.module.ModuleDescriptor.Exports;
 import java.lang.module.ModuleFinder;
 import java.nio.file.Path;
@@ -50,6 +52,27 @@ class ModulePathIT {
                         "io.dynamo.metrics",
                         "io.dynamo.proto",
                         "io.dynamo.spi");
+    }
+
+    /** The testkit has no descriptor, so the compiler does not check this. */
+    @Test
+    void packagesThatTheTestkitUses_areExportedToIt() {
+        ModuleFinder modules = ModuleFinder.of(JARS.toArray(Path[]::new));
+        Path testkit = Path.of(
+                modules.find("io.dynamo.testkit").orElseThrow().location().orElseThrow());
+        StringWriter used = new StringWriter();
+        PrintWriter out = new PrintWriter(used);
+        java.util.spi.ToolProvider.findFirst("jdeps").orElseThrow().run(out, out, testkit.toString());
+        List<String> exported = modules.findAll().stream()
+                .flatMap(module -> module.descriptor().exports().stream())
+                .filter(export -> !export.isQualified() || export.targets().contains("io.dynamo.testkit"))
+                .map(Exports::source)
+                .toList();
+
+        assertThat(Stream.of(used.toString().split("\\s+")).distinct())
+                .filteredOn(name -> name.matches("io\\.dynamo\\.(core|internal).*"))
+                .isNotEmpty()
+                .isSubsetOf(exported);
     }
 
     @Test
