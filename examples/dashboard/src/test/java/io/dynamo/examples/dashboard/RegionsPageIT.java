@@ -72,11 +72,14 @@ class RegionsPageIT extends PageFixture {
             page.click("#add");
             assertThat(page.locator("#health")).hasText("All 7 nodes are up");
             assertThat(zones(cluster)).hasSize(7).endsWith("eu");
-            double shore = page.locator("[data-zone=eu]").boundingBox().x;
-            assertThat(page.locator(".disc").all())
-                    .filteredOn(disc -> disc.boundingBox().x > shore)
-                    .extracting(disc -> disc.textContent())
-                    .containsExactly("A", "B", "C", "G");
+            // In one step, because each redraw replaces the zones.
+            Object inEurope = page.evaluate("""
+                    () => {
+                      const shore = document.querySelector('[data-zone=eu]').getBoundingClientRect().x;
+                      const discs = [...document.querySelectorAll('.disc')];
+                      return discs.filter(disc => disc.getBoundingClientRect().x > shore).map(disc => disc.textContent);
+                    }""");
+            assertThat(inEurope).isEqualTo(List.of("A", "B", "C", "G"));
 
             page.click("#ocean");
             assertThat(page.locator("#ocean")).hasText("Join regions");
