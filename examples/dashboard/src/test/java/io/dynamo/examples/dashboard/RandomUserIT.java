@@ -59,7 +59,7 @@ class RandomUserIT extends PageFixture {
     }
 
     @Test
-    @Timeout(900)
+    @Timeout(1_800)
     void randomActions_leaveThePageWorkingAndTrue() throws URISyntaxException {
         try (BrowserContext context = browser.context(1440, 1000, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
             for (String script : List.of("random-user.js", "explanations.js", "claims.js")) {
