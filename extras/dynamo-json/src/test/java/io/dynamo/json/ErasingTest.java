@@ -117,7 +117,7 @@ class ErasingTest {
     }
 
     @Test
-    @Tag("deep")
+    @Tag("nightly")
     void keyThatIsCreatedAndDeletedAllTheTime_staysSmall() {
         for (int i = 0; i < 300; i++) {
             Delete.CONTEXT.action.accept(documents("b"));

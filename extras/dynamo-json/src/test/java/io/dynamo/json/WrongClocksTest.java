@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Shows that wrong clocks neither lose an add nor end settling, with the default settings (ADR 0046). */
-@Tag("deep")
+@Tag("nightly")
 class WrongClocksTest {
     private static final Duration HOUR = Duration.ofHours(1);
 
@@ -28,6 +28,7 @@ class WrongClocksTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("deep")
     void clocksSetBack_behindACut_loseNoAdd(boolean restarts) {
         addUntilSettled();
         cutOffFallbacks();

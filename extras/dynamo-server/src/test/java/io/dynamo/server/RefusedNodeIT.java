@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests real processes that have lost acknowledged data. A node must not report lost keys as "not found", and must not
  * start if it cannot tell what is missing.
  */
-@Tag("deep")
+@Tag("nightly")
 class RefusedNodeIT {
 
     private static final int ADDS = 20;
@@ -58,6 +58,7 @@ class RefusedNodeIT {
 
     /** The id stays taken while the killed process may still be alive. */
     @Test
+    @Tag("deep")
     void wipedNode_rejoins_andRecoversItsData() throws IOException {
         delete(cluster.data("b"));
 

@@ -80,7 +80,7 @@ class HandoffTest {
     }
 
     @Test
-    @Tag("deep")
+    @Tag("nightly")
     void overdueHint_isKeptUntilAnOwnerHasIt() {
         try (TestCluster cluster = TestCluster.of(4, "hints.max-age", "1h", "anti-entropy.interval", "1m")) {
             String key = held(cluster, "c");
@@ -98,7 +98,7 @@ class HandoffTest {
     }
 
     @Test
-    @Tag("deep")
+    @Tag("nightly")
     void overdueHint_withAntiEntropyOff_isKept() {
         try (TestCluster cluster = TestCluster.of(4, "hints.max-age", "1h", "anti-entropy.interval", "off")) {
             held(cluster, "c");

@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Test;
  * Tests that the same seed gives the same run, byte for byte: twice in one JVM, in JVMs with other hash codes, and on a
  * newer JDK.
  */
-@Tag("deep")
 @Tag("nightly")
 class SimDeterminismTest {
 
@@ -34,6 +33,7 @@ class SimDeterminismTest {
     }
 
     @Test
+    @Tag("deep")
     void sameSeed_inOtherJvms_hasTheSameTrace() {
         Path here = Path.of(System.getProperty("java.home"));
         assertThat(hashesOf(here, "-XX:hashCode=2")).isEqualTo(EXPECTED);

@@ -78,7 +78,6 @@ class StoriesPageIT extends PageFixture {
                 "repair | All copies are the same again | trees",
                 "detection | They have found each other again | gossip",
             })
-    @Tag("deep")
     void otherStories_endWell(String story, String end, String panel) {
         try (BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
             Page page = open(context);
@@ -176,7 +175,6 @@ class StoriesPageIT extends PageFixture {
     }
 
     @Test
-    @Tag("deep")
     void stepBack_reload_back_andReset_bringTheClusterAlong() {
         try (BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
             Page page = open(context);

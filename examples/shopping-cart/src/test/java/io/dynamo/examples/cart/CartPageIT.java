@@ -38,7 +38,7 @@ class CartPageIT extends ShopInBrowser {
                         new Object[] {390, 844, ColorScheme.DARK},
                         new Object[] {1280, 800, ColorScheme.DARK},
                         new Object[] {390, 844, ColorScheme.LIGHT})
-                .limit(Tier.size(2, 4));
+                .limit(Tier.size(1, 4));
     }
 
     @ParameterizedTest
