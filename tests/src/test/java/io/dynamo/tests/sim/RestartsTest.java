@@ -8,6 +8,7 @@ import io.dynamo.api.ReadResult;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.WriteResult;
 import io.dynamo.core.versioning.VersionSet;
+import io.dynamo.testkit.internal.SimulatedSettings;
 import io.dynamo.testkit.internal.SimulationProfile;
 import io.dynamo.testkit.internal.VirtualCluster;
 import io.dynamo.tests.check.History;
@@ -40,8 +41,8 @@ class RestartsTest {
     private static final String NAME = Plan.SIBLINGS + "/" + KEY;
     private static final Duration SOON = Duration.ofSeconds(5);
 
-    /** Long enough for a pruning round, which starts over whenever a member restarts. */
-    private static final Duration BETWEEN = Duration.ofSeconds(12);
+    /** A restarted member refuses to prune for the retention of write ids (ADR 0032). A whole round fits after that. */
+    private static final Duration BETWEEN = SimulatedSettings.PRUNING_ID_TTL.plusSeconds(12);
 
     private static final SimulationProfile PROFILE = SimulationProfile.calm()
             .with(new SimulationProfile.Shape(N, N, 2, 2, 1, true, 0))
