@@ -246,7 +246,7 @@
     "{node} is back, (?:with an old version|and lacks the last write)": (s, id) => s.up.includes(id) && !same(s.heads, s.holding(id).versions),
     "Hinted handoff: {node} handed the write over when it reached {node} again, .+": (s, holder, id) => s.haveNewest([id]) && !holdsHint(s, holder, id),
     "{versions} (?:replaces|continues from) {versions}(?: as well)?": (s, [name], parents) => follows(s, name, parents),
-    "It adds a frame, through {node}": (s, id) => s.versions.some(({ coordinator, value }) => coordinator === id && JSON.stringify(value).includes("frame")),
+    "It adds a frame, through {node}": (s, id) => s.versions.some(({ coordinator, name }) => coordinator === id && text(s, name).includes("frame")),
     "The second person still looks at {versions}": (s, names) => s.versions.some(({ name }) => follows(s, name, names)),
     "{versions} have not seen each other, .+": (s, names) => names.length > 1 && same(names, s.live(s.heads)),
     "Every owner holds {versions} now": (s, names) => s.owners.every((id) => names.every((name) => s.holding(id).versions.includes(name))),
@@ -462,7 +462,8 @@
     [states, judged] = [recent, new Set(reports)];
     for (const finding of wrong) reported.add(kind(finding));
     const { key, config, owners, up, waiting, heads, holding, members, links } = now;
-    const state = { key, config, owners, all: now.all, up, waiting: [...new Set(waiting)], heads, held: now.all.map(holding), links, members };
+    const state = { key, config, owners, all: now.all, up, waiting: [...new Set(waiting)], heads, held: now.all.map(holding), links, members,
+      versions: now.versions.slice(-10).map(({ name, coordinator, value }) => ({ name, coordinator, value })) };
     return wrong.map((finding) => `${finding} ${JSON.stringify(state)}`);
   };
 })();
