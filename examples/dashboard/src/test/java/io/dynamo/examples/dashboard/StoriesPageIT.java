@@ -301,6 +301,11 @@ class StoriesPageIT extends PageFixture {
             }
             assertThat(page.locator("#caption h2")).hasText(Pattern.compile(end));
         }
+        // The page does not wait for its first list of keys, which is refused when the paused node has timed out.
+        faults.stream()
+                .filter(fault -> fault.matches(".*status of 503.*, at /api/data:.*"))
+                .findFirst()
+                .ifPresent(faults::remove);
         assertThat(faults).isEmpty();
     }
 
