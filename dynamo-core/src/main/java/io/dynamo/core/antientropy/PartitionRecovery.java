@@ -160,7 +160,9 @@ final class PartitionRecovery {
         isStarting = true;
         while (running == 0 && !round.isEmpty() && !isClosed) {
             int count = Math.min(round.size(), routing().windowFactor());
-            for (int partition : Stream.generate(round::remove).limit(count).toList()) {
+            // A restart may queue a partition twice, but it must have only one exchange with each owner at a time.
+            for (int partition :
+                    Stream.generate(round::remove).limit(count).distinct().toList()) {
                 Peer source = sources.containsKey(partition) ? sources.remove(partition) : source(partition);
                 if (source == null) {
                     compare(partition);
