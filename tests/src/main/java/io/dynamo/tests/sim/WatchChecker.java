@@ -6,6 +6,7 @@ import io.dynamo.api.Option;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.Reconciler;
 import io.dynamo.core.versioning.CausalContext;
+import io.dynamo.core.versioning.Dot;
 import io.dynamo.core.versioning.ContextTokens;
 import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
@@ -93,6 +94,7 @@ final class WatchChecker {
                 .filter(value ->
                         current.stream().noneMatch(version -> text(version).equals(value)))
                 .anyMatch(value -> wasSeen(value, context)
+                        && !isRestoredByHint(value, current)
                         && !wasExtendedAfterExpiry(value, context)
                         && !hasWinnerBeenRepeated(context));
         if ((hasLostValue || hasOldValue)
@@ -122,6 +124,15 @@ final class WatchChecker {
                 store.equals(VirtualCluster.LWW_STORE)
                         && context.covers(seen)
                         && shown.stream().anyMatch(value -> !wasSeen(value, context)));
+    }
+
+    /** Owners that missed a longer-lived sibling drop a value too early. It is still current if a hint has it (ADR 0029). */
+    private boolean isRestoredByHint(String value, List<Version> current) {
+        List<Dot> dots = current.stream().map(Version::dot).toList();
+        return current.stream().anyMatch(sibling -> sibling.value() != null)
+                && checker.disks.copies(name).stream()
+                        .flatMap(copy -> copy.versions().stream())
+                        .anyMatch(version -> text(version).equals(value) && dots.contains(version.dot()));
     }
 
     /** An expired value is live again if a concurrent write extends it. The read must then have news. */
