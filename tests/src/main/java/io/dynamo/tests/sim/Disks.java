@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -32,6 +33,8 @@ final class Disks {
     private final Set<Dot> onAcceptedSnapshots = new TreeSet<>();
     // The node and key of each hint whose last write was its delete. A slow disk still shows it.
     private final Set<String> deletedHints = new TreeSet<>();
+    // When each hint was deleted, by node and key.
+    private final Map<String, NavigableSet<Long>> hintDeletions = new TreeMap<>();
     // What was synced on the disks that have been replaced, by key and node.
     private final Map<String, Map<String, CausalContext>> replaced = new TreeMap<>();
 
@@ -110,11 +113,28 @@ final class Disks {
                 String hint = id + "/" + StoredKey.parse(change.key());
                 if (change.value() == null) {
                     deletedHints.add(hint);
+                    deletionsOf(hint).add(cluster.scheduler().nowNanos());
                 } else {
                     deletedHints.remove(hint);
                 }
             }
         }
+    }
+
+    private NavigableSet<Long> deletionsOf(String hint) {
+        return hintDeletions.computeIfAbsent(hint, first -> new TreeSet<>());
+    }
+
+    /**
+     * A hint is no surviving copy if all its owners had synced it on the disks that were replaced, and it is deleted
+     * while their acknowledgements can still arrive. The latter is known only later.
+     */
+    private BooleanSupplier isStillOwed(String id, StoredKey key, HintChecker.Hint hint) {
+        long nowNanos = cluster.scheduler().nowNanos();
+        long arrivalNanos = Math.max(nowNanos, cluster.network().latestArrivalNanos());
+        Set<Long> deletions = deletionsOf(id + "/" + key).subSet(nowNanos, true, arrivalNanos, true);
+        boolean wasSynced = hadSynced(key.toString(), hint.set().context()).containsAll(hint.targets());
+        return () -> !wasSynced || deletions.isEmpty();
     }
 
     /** Remembers what a disk has synced, before a fault replaces it. */
@@ -152,10 +172,11 @@ final class Disks {
                     boolean isHandedOff = space == KeySpace.HINTS || acceptedSnapshots.contains(id);
                     if (isHandedOff || cluster.members().isOwner(id, key)) {
                         boolean isKept = isHandedOff || owners(key.toString()).contains(id);
-
+                        BooleanSupplier counts = space == KeySpace.HINTS
+                                ? isStillOwed(id, key, HintChecker.parse(entry.getValue()))
+                                : () -> isKept || cluster.members().isOwner(id, key);
                         left.computeIfAbsent(key.toString(), first -> new ArrayList<>())
-                                .add(new Copy(
-                                        set, () -> isKept || cluster.members().isOwner(id, key)));
+                                .add(new Copy(set, counts));
                     }
                     if (acceptedSnapshots.contains(id)) {
                         set.versions().forEach(version -> onAcceptedSnapshots.add(version.dot()));
