@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.ClusterState.Phase;
 import io.dynamo.testkit.internal.SimulatedSettings;
+import io.dynamo.testkit.internal.VirtualCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -97,6 +100,26 @@ class DyingMemberTest extends GrowingCluster {
         cluster.restart("c");
         awaitSettled();
         assertHas("new");
+    }
+
+    /** Each restart of the change queues the partitions again, and distant members compare several at once. */
+    @Test
+    void changeThatIsRestartedOften_amongDistantMembers_stopsNoNode() {
+        cluster = new VirtualCluster(7, profile(6, 3), new TreeMap<>(Map.of("east", 3, "west", 3)), null, false);
+        cluster.distance("east", "west", Duration.ofMillis(80));
+        cluster.members().begin();
+        assertThat(cluster.settle()).isTrue();
+        write("old");
+        cluster.crash("b");
+        change("a", state -> state.leave("d"));
+        for (int restart = 0; restart < 200; restart++) {
+            cluster.run(SECOND.plusMillis(10L * restart));
+            change("a", ClusterState::abort);
+            change("a", state -> state.leave("d"));
+        }
+        cluster.restart("b");
+        awaitSettled();
+        assertHas("old");
     }
 
     /** The next owners answer reads already, and one of them dies for good. */

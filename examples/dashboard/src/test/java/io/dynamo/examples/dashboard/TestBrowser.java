@@ -83,7 +83,8 @@ final class TestBrowser implements AutoCloseable {
             // The browser warns about how axe-core reads colours.
             boolean isOfAxe = message.text().contains("getImageData");
             if (!isOfAxe && List.of("error", "warning").contains(message.type())) {
-                faults.add("console: " + message.text() + ", at " + message.location().replace(origin, ""));
+                faults.add("console: " + message.text() + ", at "
+                        + message.location().replace(origin, ""));
             }
         });
         page.onPageError(error -> faults.add("page error: " + error));
