@@ -193,9 +193,12 @@ final class WriteRequest extends QuorumRequest {
         return isSyncedBy(coordinator.self()) ? store.policy().synced() : store.policy();
     }
 
-    /** Returns whether a replica must sync the write. With the option {@code durable} all of them do. */
+    /**
+     * Returns whether a replica must sync the write. With the option {@code durable} all of them do. One of N is not
+     * enough while the partition moves either, as the end of the change or an abort may delete that copy.
+     */
     private boolean isSyncedBy(Peer peer) {
-        return plan.durable() > 0 || peer == syncing;
+        return plan.durable() > 0 || (store.syncsOne() && coordinator.owners().isMoving(key)) || peer == syncing;
     }
 
     private void localDone(@Nullable Exception failure) {

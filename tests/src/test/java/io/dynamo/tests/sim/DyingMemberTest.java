@@ -1,10 +1,16 @@
 package io.dynamo.tests.sim;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dynamo.api.Context;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.ClusterState.Phase;
+import io.dynamo.core.ring.StoredKey;
+import io.dynamo.spi.KeySpace;
 import io.dynamo.testkit.internal.SimulatedSettings;
+import io.dynamo.testkit.internal.SimulationProfile;
+import io.dynamo.testkit.internal.SimulationProfile.Shape;
 import io.dynamo.testkit.internal.VirtualCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -120,6 +126,27 @@ class DyingMemberTest extends GrowingCluster {
         cluster.restart("b");
         awaitSettled();
         assertHas("old");
+    }
+
+    /** The leaving member hands its hints off, but deletes its records. So such a record must not be the only synced copy. */
+    @Test
+    void oneOfNWrite_duringAChange_isSyncedByAMemberThatStays() {
+        Shape shape = new Shape(5, 3, 2, 2, 4, false, 0);
+        SimulationProfile profile = profile(5, 3).with(shape);
+        open(profile.with(profile.bounds().promising(new SimulationProfile.Promise(true, 0))));
+        cluster.crash("b");
+        change("a", state -> state.leave("d"));
+        cluster.run(Duration.ofSeconds(10));
+        for (int i = 0; i < KEYS; i++) {
+            cluster.await(notes("a").put("k" + i, "v", Context.none()), LIMIT);
+            cluster.run(SECOND);
+            byte[] key = StoredKey.of("notes", ("k" + i).getBytes(UTF_8), SimulatedSettings.partitions(shape))
+                    .bytes();
+            assertThat(cluster.ids())
+                    .as("k%d is synced", i)
+                    .anyMatch(id -> cluster.machine(id).disk.synced(KeySpace.HINTS, key) != null
+                            || (!id.equals("d") && cluster.machine(id).disk.synced(KeySpace.RECORDS, key) != null));
+        }
     }
 
     /** The next owners answer reads already, and one of them dies for good. */
