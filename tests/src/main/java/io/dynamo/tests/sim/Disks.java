@@ -1,5 +1,6 @@
 package io.dynamo.tests.sim;
 
+import io.dynamo.core.ring.ClusterState.Phase;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.Dot;
@@ -28,6 +29,7 @@ final class Disks {
 
     private final VirtualCluster cluster;
     private final SimulationProfile.Shape shape;
+    private final boolean isSynced;
     private final Map<String, StoredKey> keys = new TreeMap<>();
     private final List<Loss> losses = new ArrayList<>();
     private final Set<Dot> onAcceptedSnapshots = new TreeSet<>();
@@ -38,7 +40,7 @@ final class Disks {
     // What was synced on the disks that have been replaced, by key and node.
     private final Map<String, Map<String, CausalContext>> replaced = new TreeMap<>();
 
-    /** A copy that a fault has left. During a membership change, one that no reader asks for counts only if its node ends up an owner. */
+    /** A copy that a fault has left. On a next owner, or in a buffered store on a former one, it counts only if that node ends up an owner. */
     private record Copy(VersionSet set, BooleanSupplier counts) {}
 
     /** The copies of each key, just after a fault has destroyed data. */
@@ -51,9 +53,10 @@ final class Disks {
         }
     }
 
-    Disks(VirtualCluster cluster, SimulationProfile.Shape shape) {
+    Disks(VirtualCluster cluster, SimulationProfile profile) {
         this.cluster = cluster;
-        this.shape = shape;
+        this.shape = profile.shape();
+        this.isSynced = shape.synced() || profile.bounds().promise().oneOfN();
     }
 
     static String storeOf(String name) {
@@ -171,7 +174,9 @@ final class Disks {
                     VersionSet set = decode(space, entry.getValue());
                     boolean isHandedOff = space == KeySpace.HINTS || acceptedSnapshots.contains(id);
                     if (isHandedOff || cluster.members().isOwner(id, key)) {
-                        boolean isKept = isHandedOff || owners(key.toString()).contains(id);
+                        boolean isKept = isHandedOff
+                                || owners(key.toString()).contains(id)
+                                || (isSynced && cluster.members().latest().phase() != Phase.COPYING);
                         BooleanSupplier counts = space == KeySpace.HINTS
                                 ? isStillOwed(id, key, HintChecker.parse(entry.getValue()))
                                 : () -> isKept || cluster.members().isOwner(id, key);

@@ -85,7 +85,7 @@ final class InvariantChecker {
         this.profile = profile;
         this.coordinationChecker = new CoordinationChecker(this::mustLook);
         this.ledger = new DotLedger(coordinationChecker);
-        this.disks = new Disks(cluster, shape);
+        this.disks = new Disks(cluster, profile);
         this.time = new TrueTime(cluster, profile);
         this.expiry = new ExpiryChecker(
                 disks::copies,
@@ -227,16 +227,20 @@ final class InvariantChecker {
 
     /**
      * Returns the number of nodes that a node can reach, including itself unless its storage has failed. Each of them may
-     * store any key, as a fallback. A node without storage, or one that is joining or leaving, must forward its writes,
-     * so the links of a coordinator count too.
+     * store any key, as a fallback. A node without storage, or one that is joining or leaving and does not own the key,
+     * must forward its writes. Then the links of the coordinators that it reaches count too.
      */
-    Reach reachable(String node) {
+    Reach reachable(String node, String key) {
         int own = linked(node);
-        if (canAlwaysCoordinate(node)) {
+        NodeCore core = cluster.core(node);
+        if (core == null
+                || canAlwaysCoordinate(node)
+                || (core.health().live() && cluster.members().isOwner(node, disks.key(key), node))) {
             return new Reach(own, own);
         }
         int ofBestCoordinator = cluster.ids().stream()
-                .filter(this::canAlwaysCoordinate)
+                .filter(id ->
+                        canAlwaysCoordinate(id) && !core.health().missing().contains(id))
                 .mapToInt(this::linked)
                 .max()
                 .orElse(0);
@@ -279,10 +283,13 @@ final class InvariantChecker {
         if (failure instanceof QuorumException quorum
                 && quorum.outcome() == Outcome.NOT_APPLIED
                 && isAtOnce
-                && Math.min(before.own(), reachable(node).own()) >= w
+                && Math.min(before.own(), reachable(node, write.key()).own()) >= w
                 && !history.exemptions.applies(
                         Exemption.NO_COORDINATOR_WITH_STORAGE,
-                        Math.min(before.ofCoordinator(), reachable(node).ofCoordinator()) < w)) {
+                        Math.min(
+                                        before.ofCoordinator(),
+                                        reachable(node, write.key()).ofCoordinator())
+                                < w)) {
             violated("WRITEABLE " + write.key() + ": write #" + write.number() + " was refused by " + node
                     + ", which is linked to W nodes: " + failure.getMessage());
         }

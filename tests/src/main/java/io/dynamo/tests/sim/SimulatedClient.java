@@ -252,7 +252,7 @@ final class SimulatedClient {
 
         private void attempt(WriteEvent write, Known known, String id, Optional<WriteId> given, int tries) {
             given.ifPresent(named -> checker.asked(id, write, named));
-            InvariantChecker.Reach reachable = checker.reachable(id);
+            InvariantChecker.Reach reachable = checker.reachable(id, write.key());
             long beganNanos = cluster.scheduler().nowNanos();
             int durable = durable(write);
             List<Option> all = new ArrayList<>();

@@ -96,7 +96,7 @@ final class WatchChecker {
                 .anyMatch(value -> wasSeen(value, context)
                         && !isRestoredByHint(value, current)
                         && !wasExtendedAfterExpiry(value, context)
-                        && !hasWinnerBeenRepeated(context));
+                        && !hasWinnerBeenRepeated(value, context));
         if ((hasLostValue || hasOldValue)
                 && !checker.history.exemptions.applies(
                         Exemption.READ_AFTER_DATA_LOSS,
@@ -118,12 +118,20 @@ final class WatchChecker {
     }
 
     /** A write that was executed twice gets the timestamp of its repeat, so a concurrent one may win after all (ADR 0003). */
-    private boolean hasWinnerBeenRepeated(CausalContext context) {
+    private boolean hasWinnerBeenRepeated(String value, CausalContext context) {
         return checker.history.exemptions.applies(
                 Exemption.EXECUTED_TWICE,
                 store.equals(VirtualCluster.LWW_STORE)
                         && context.covers(seen)
-                        && shown.stream().anyMatch(value -> !wasSeen(value, context)));
+                        && shown.stream().anyMatch(winner -> !wasSeen(winner, context))
+                        && checker.ledger.versionsOf(name, TestValues.numberIn(name, value)).stream()
+                                .anyMatch(version -> isCurrentIn(context, version)));
+    }
+
+    private boolean isCurrentIn(CausalContext context, Version version) {
+        return context.contains(version.dot())
+                && checker.ledger.successorsOf(version).stream()
+                        .noneMatch(next -> !next.writeId().equals(version.writeId()) && context.contains(next.dot()));
     }
 
     /** Owners that missed a longer-lived sibling drop a value too early. It is still current if a hint has it (ADR 0029). */

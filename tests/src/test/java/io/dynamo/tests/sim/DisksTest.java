@@ -25,7 +25,7 @@ class DisksTest {
                 DynamoConfig.empty()
                         .with("cluster.partitions", SimulatedSettings.partitions(shape))
                         .with("stores.notes.durability", "buffered"));
-        Disks disks = new Disks(cluster, shape);
+        Disks disks = new Disks(cluster, SimulationProfile.calm().with(shape));
         cluster.open("a").store("notes", Codec.utf8(), Reconciler.siblings()).put("k", "v", Option.w(3));
         cluster.machine("b").disk.syncAll();
 
@@ -40,7 +40,7 @@ class DisksTest {
         SimulationProfile.Shape shape = SimulationProfile.calm().shape();
         VirtualCluster cluster = VirtualCluster.start(
                 1, 5, DynamoConfig.empty().with("cluster.partitions", SimulatedSettings.partitions(shape)));
-        Disks disks = new Disks(cluster, shape);
+        Disks disks = new Disks(cluster, SimulationProfile.calm().with(shape));
         List<String> owners = disks.owners("notes/k");
         Store<String> notes = cluster.open(owners.get(0)).store("notes", Codec.utf8(), Reconciler.siblings());
         cluster.crash(owners.get(1));
