@@ -98,9 +98,9 @@ class InvariantCheckerTest {
         QuorumException refusal = new QuorumException("put k", Outcome.NOT_APPLIED, 2, 1, List.of(), WRITE);
         cluster.settle();
         long now = cluster.scheduler().nowNanos();
-        checker.refused(write, "a", checker.reachable("a", "things/k"), now - 1_000_000_000, refusal);
+        checker.refused(write, "a", checker.reachable("a", KEY), now - 1_000_000_000, refusal);
         assertThat(checker.judge()).as("it took its time").isEmpty();
-        checker.refused(write, "a", checker.reachable("a", "things/k"), now, refusal);
+        checker.refused(write, "a", checker.reachable("a", KEY), now, refusal);
         assertThat(checker.judge())
                 .singleElement()
                 .asString()
@@ -119,13 +119,13 @@ class InvariantCheckerTest {
                 .async()
                 .put("k", "v", Context.none());
         cluster.run(Duration.ofSeconds(5));
-        assertThat(checker.reachable("a", "things/k").ofCoordinator()).isEqualTo(3);
+        assertThat(checker.reachable("a", KEY).ofCoordinator()).isEqualTo(3);
 
         List<String> others = List.of("b", "c", "d");
         others.forEach(from -> others.forEach(to -> cluster.cut(from, to)));
         cluster.run(Duration.ofSeconds(10));
 
-        assertThat(checker.reachable("a", "things/k").ofCoordinator())
+        assertThat(checker.reachable("a", KEY).ofCoordinator())
                 .as("the coordinator, and a itself")
                 .isEqualTo(2);
     }
