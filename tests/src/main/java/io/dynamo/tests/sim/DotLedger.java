@@ -30,7 +30,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** Records every version that nodes send or store, by its dot. Checks that a dot never identifies two writes (I9). */
 final class DotLedger {
@@ -45,6 +47,7 @@ final class DotLedger {
     private final Map<Dot, List<Version>> successors = new LinkedHashMap<>();
     private final Map<Dot, Integer> numbers = new TreeMap<>();
     private final Map<Dot, VersionSet> firstRecords = new TreeMap<>();
+    private final Set<Dot> rejectedDots = new TreeSet<>();
     // The key of each read, by coordinator and request.
     private final Map<String, String> reads = new LinkedHashMap<>();
     private final CoordinationChecker coordinationChecker;
@@ -100,6 +103,16 @@ final class DotLedger {
             if (change.space() == KeySpace.RECORDS && value != null) {
                 StoredKey key = StoredKey.parse(change.key());
                 enter(node, nameOf(key.store(), key.key()), setIn(value));
+            }
+        }
+    }
+
+    /** Records the dots in a batch that a disk has rejected. A later write may cover them, though none was sent. */
+    void rejected(WriteBatch batch) {
+        for (WriteBatch.Change change : batch.changes()) {
+            byte[] value = change.value();
+            if (change.space() == KeySpace.RECORDS && value != null) {
+                setIn(value).versions().forEach(version -> rejectedDots.add(version.dot()));
             }
         }
     }
@@ -191,6 +204,7 @@ final class DotLedger {
     /** Returns whether a dot is known: of a version, or of the repeat of a write, whether there was one or not. */
     boolean knows(Dot dot) {
         return byDot.containsKey(dot)
+                || rejectedDots.contains(dot)
                 || byWrite.keySet().stream().anyMatch(id -> Dot.ofRepeat(id).equals(dot));
     }
 

@@ -113,6 +113,7 @@ final class InvariantChecker {
             expiry.stored(batch);
         });
         cluster.tapDiskFailures(this::failedToWrite);
+        cluster.tapDiskRejections(ledger::rejected);
     }
 
     /** A failed disk write destroys the copies that its node has acknowledged from the write buffer. */

@@ -14,11 +14,14 @@ import io.dynamo.core.versioning.ContextTokens;
 import io.dynamo.core.versioning.Dot;
 import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
+import io.dynamo.spi.KeySpace;
+import io.dynamo.spi.WriteBatch;
 import io.dynamo.testkit.internal.SimulationProfile;
 import io.dynamo.testkit.internal.VirtualCluster;
 import io.dynamo.tests.check.History;
 import io.dynamo.tests.check.ReadEvent;
 import io.dynamo.tests.check.WriteEvent;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -169,6 +172,15 @@ class InvariantCheckerTest {
     }
 
     @Test
+    void dotInARejectedBatch_exists_butNoLaterOne() {
+        reject(holding(5, WRITE, TestValues.of(KEY, 0)));
+        checker.end(end(), holding(5, WRITE, TestValues.of(KEY, 0)));
+        assertThat(checker.judge()).isEmpty();
+        checker.end(end(), holding(6, WRITE, TestValues.of(KEY, 0)));
+        assertThat(checker.judge()).singleElement().asString().startsWith("I11 " + KEY + ": the context covers");
+    }
+
+    @Test
     void refusedDelete_thatIsStored_isFound() {
         WriteEvent delete = checker.history.begin(KEY, true, "client", 0, new TreeSet<>());
         delete.answered(WriteEvent.Outcome.NOT_APPLIED, 1, "a");
@@ -187,6 +199,18 @@ class InvariantCheckerTest {
         checker.end(end, holding(1, WRITE, null));
         assertThat(checker.judge()).isEmpty();
         assertThat(end.perhaps()).containsExactly(0);
+    }
+
+    /** Lets a disk reject a batch with a record of the key. */
+    private void reject(VersionSet set) {
+        int headerBytes = 6;
+        byte[] encoded = set.encoded();
+        byte[] record = ByteBuffer.allocate(headerBytes + encoded.length)
+                .put(headerBytes, encoded)
+                .array();
+        WriteBatch batch = new WriteBatch();
+        batch.put(KeySpace.RECORDS, checker.disks.key(KEY).bytes(), record);
+        var unused = cluster.machine("a").disk.reject(batch);
     }
 
     private static ReadEvent end() {

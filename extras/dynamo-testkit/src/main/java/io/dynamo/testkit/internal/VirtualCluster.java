@@ -55,6 +55,7 @@ public final class VirtualCluster {
     private final Map<String, SimulatedMachine> machines = new TreeMap<>();
     private final Members memberChanges = new Members(this);
     private BiConsumer<String, WriteBatch> failureTap = (id, batch) -> {};
+    private Consumer<WriteBatch> rejectionTap = batch -> {};
     private BiConsumer<String, WriteBatch> tap = (id, batch) -> {};
 
     /**
@@ -434,7 +435,13 @@ public final class VirtualCluster {
         failureTap = observer;
     }
 
+    /** Observes every batch that a disk rejects because its queue is full. */
+    public void tapDiskRejections(Consumer<WriteBatch> observer) {
+        rejectionTap = observer;
+    }
+
     private void tap(SimulatedMachine machine) {
+        machine.disk.tapRejections(batch -> rejectionTap.accept(batch));
         machine.disk.tapFailures(batch -> failureTap.accept(machine.member.id(), batch));
         machine.disk.tap(batch -> tap.accept(machine.member.id(), batch));
     }

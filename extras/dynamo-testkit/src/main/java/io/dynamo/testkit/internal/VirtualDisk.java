@@ -34,6 +34,7 @@ public final class VirtualDisk {
     private boolean isFull;
     private Consumer<WriteBatch> tap = batch -> {};
     private Consumer<WriteBatch> failureTap = batch -> {};
+    private Consumer<WriteBatch> rejectionTap = batch -> {};
 
     public VirtualDisk(VirtualScheduler scheduler, String node, SimulationProfile.Disk profile) {
         this.random = scheduler.random("disk/" + node);
@@ -48,6 +49,17 @@ public final class VirtualDisk {
     /** Observes every batch that fails after it was queued. */
     void tapFailures(Consumer<WriteBatch> newTap) {
         failureTap = newTap;
+    }
+
+    /** Observes every batch that is rejected because the queue is full. */
+    void tapRejections(Consumer<WriteBatch> newTap) {
+        rejectionTap = newTap;
+    }
+
+    /** Rejects a batch for which the queue has no room, and returns the failure. */
+    public StorageException reject(WriteBatch batch) {
+        rejectionTap.accept(batch);
+        return new StorageException("too many writes wait for a virtual disk", null);
     }
 
     /** Changes the delays and errors from now on. */

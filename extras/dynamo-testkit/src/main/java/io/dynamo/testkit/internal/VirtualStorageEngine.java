@@ -62,7 +62,7 @@ final class VirtualStorageEngine implements StorageEngine {
             return;
         }
         if (waiting >= disk.waitingMax) {
-            completion.accept(new StorageException("too many writes wait for a virtual disk", null));
+            completion.accept(disk.reject(batch));
             return;
         }
         waiting++;
