@@ -113,7 +113,11 @@ final class InvariantChecker {
             expiry.stored(batch);
         });
         cluster.tapDiskFailures(this::failedToWrite);
-        cluster.tapDiskRejections(ledger::rejected);
+        // A node works with the records of a rejected batch until its earlier batches are written.
+        cluster.tapDiskRejections(batch -> {
+            ledger.rejected(batch);
+            expiry.stored(batch);
+        });
     }
 
     /** A failed disk write destroys the copies that its node has acknowledged from the write buffer. */

@@ -181,6 +181,20 @@ class InvariantCheckerTest {
     }
 
     @Test
+    void valueThatExpiresAloneInARejectedBatch_mayBeMissing() {
+        cluster.settle();
+        byte[] value = TestValues.of(KEY, 0).getBytes(StandardCharsets.UTF_8);
+        Version brief = new Version(new Dot(ACTOR, 1), 0, cluster.clock().millis() + 100, WRITE, value);
+        VersionSet alone = VersionSet.of(context(1), List.of(brief));
+        checker.found("a", KEY, alone);
+        reject(alone);
+        assertThat(checker.expiry.expired(KEY, context(1), List.of())).isEmpty();
+        cluster.run(Duration.ofMillis(200));
+        checker.expiry.observe(KEY);
+        assertThat(checker.expiry.expired(KEY, context(1), List.of())).containsExactly(0);
+    }
+
+    @Test
     void refusedDelete_thatIsStored_isFound() {
         WriteEvent delete = checker.history.begin(KEY, true, "client", 0, new TreeSet<>());
         delete.answered(WriteEvent.Outcome.NOT_APPLIED, 1, "a");
