@@ -95,6 +95,7 @@ final class WatchChecker {
                         current.stream().noneMatch(version -> text(version).equals(value)))
                 .anyMatch(value -> wasSeen(value, context)
                         && !isRestoredByHint(value, current)
+                        && !isRestoredSibling(value, read.siblings(), context)
                         && !wasExtendedAfterExpiry(value, context)
                         && !hasWinnerBeenRepeated(value, context));
         if ((hasLostValue || hasOldValue)
@@ -141,6 +142,19 @@ final class WatchChecker {
                 && checker.disks.copies(name).stream()
                         .flatMap(copy -> copy.versions().stream())
                         .anyMatch(version -> text(version).equals(value) && dots.contains(version.dot()));
+    }
+
+    /**
+     * A dropped sibling that gets its value back is a newer state with the same context (ADR 0029). A write that the
+     * read has not seen may have replaced it by now.
+     */
+    private boolean isRestoredSibling(String value, List<String> siblings, CausalContext context) {
+        return !shown.isEmpty()
+                && siblings.containsAll(shown)
+                && context.equals(seen)
+                && checker.ledger.versionsOf(name, TestValues.numberIn(name, value)).stream()
+                        .filter(version -> isCurrentIn(context, version))
+                        .anyMatch(version -> checker.expiry.hadExpired(version, Long.MAX_VALUE));
     }
 
     /** An expired value is live again if a concurrent write extends it. The read must then have news. */
