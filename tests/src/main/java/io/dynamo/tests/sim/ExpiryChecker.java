@@ -221,9 +221,7 @@ final class ExpiryChecker {
                         Exemption.EXPIRED_VALUE_UNSEEN,
                         longer.stream()
                                 .anyMatch(other -> !blindPuts.contains(ledger.numberOf(other))
-                                        || !ledger.firstRecordOf(other)
-                                                .context()
-                                                .contains(value.dot())))
+                                        || ledger.wasCreatedWithout(other, value.dot())))
                 && !exemptions.applies(Exemption.NO_MAJORITY_OF_CLOCKS, time.wasInDoubtSince(0))) {
             violated.accept("I5 " + key + ": value #" + ledger.numberOf(value)
                     + " had expired, and has returned with a later write");

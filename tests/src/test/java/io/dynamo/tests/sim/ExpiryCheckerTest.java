@@ -86,6 +86,30 @@ class ExpiryCheckerTest {
     }
 
     @Test
+    void expiredValueThatReturnsWithARepeat_isExemptOnlyIfOneOfItsCoordinatorsLackedIt() {
+        Version expired = written(KEY, 0, 1, LIFE);
+        cluster.run(Duration.ofSeconds(2));
+        judge.writesBlindly(1);
+        WriteId id = new WriteId(cluster.clock().millis(), 1);
+        Version repeat =
+                new Version(Dot.ofRepeat(id), 2, 0, id, TestValues.of(KEY, 1).getBytes(StandardCharsets.UTF_8));
+        VersionSet replacing = VersionSet.of(CausalContext.EMPTY.with(expired.dot()), List.of(repeat));
+        VersionSet alone = VersionSet.of(CausalContext.EMPTY, List.of(repeat));
+        ledger.enter("a", KEY, replacing);
+        ledger.enter("b", KEY, replacing);
+        // A node that forgets what the repeat has replaced is no excuse.
+        ledger.enter("b", KEY, alone);
+        judge.judge(KEY, List.of(0, 1), replacing.context(), time.now());
+        assertThat(violations).singleElement().asString().endsWith("has returned with a later write");
+
+        violations.clear();
+        ledger.enter("c", KEY, alone);
+        judge.judge(KEY, List.of(0, 1), replacing.context(), time.now());
+        assertThat(violations).isEmpty();
+        assertThat(exemptions.counts()).containsOnlyKeys(Exemption.EXPIRED_VALUE_UNSEEN);
+    }
+
+    @Test
     void missingSibling_isExemptOnlyIfAReplicaLackedTheOneThatLivesLonger() {
         Version brief = written(KEY, 0, 1, LIFE);
         Version lasting = written(KEY, 1, 2, 0);
