@@ -264,7 +264,7 @@ final class FailoverCall<Q, A> {
             answers.add(answer(attempt.node, thrown));
             // Keep the error that a node has reported, even if the next node is down.
             if (failure != null) {
-                lastFailure = ErrorMapper.exception(failure, thrown, operation.id());
+                lastFailure = reported(attempt.node, failure, thrown);
             } else if (tooLarge != null) {
                 lastFailure = tooLarge;
                 isRefused = true;
@@ -282,6 +282,18 @@ final class FailoverCall<Q, A> {
         } else {
             tryNext();
         }
+    }
+
+    /** A node that is starting or closing describes only its own state, so the request and the address are added. */
+    private RuntimeException reported(Address node, Failure failure, Throwable thrown) {
+        RuntimeException reported = ErrorMapper.exception(failure, thrown, operation.id());
+        return failure.getKind() == Kind.KIND_CLOSED
+                ? new UnavailableException(
+                        operation.name() + " at " + node + ": " + reported.getMessage(),
+                        Outcome.NOT_APPLIED,
+                        null,
+                        thrown)
+                : reported;
     }
 
     /** Returns whether to stop here, because another node would answer the same or should not get extra load. */

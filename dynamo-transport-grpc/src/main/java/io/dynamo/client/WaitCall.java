@@ -6,7 +6,9 @@ import io.dynamo.client.proto.Failure;
 import io.dynamo.client.proto.KeyValueGrpc;
 import io.dynamo.client.proto.WaitRequest;
 import io.dynamo.client.proto.WaitResponse;
+import io.dynamo.client.tls.ConnectionErrors;
 import io.dynamo.spi.Address;
+import io.grpc.Status;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -14,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  * Sends one wait to one node. Unlike a {@link FailoverCall} it asks no second node, and neither its silence nor its answer
  * counts towards the node's health. The read that follows it finds a node that works. Thread-safe.
  */
-record WaitCall(CompletableFuture<WaitResponse> result) implements Calls.Listener<WaitResponse> {
+record WaitCall(Address node, CompletableFuture<WaitResponse> result) implements Calls.Listener<WaitResponse> {
 
     /** Time for the answer to a wait that lasts to its end. */
     private static final long GRACE_MILLIS = 1_000;
@@ -23,7 +25,7 @@ record WaitCall(CompletableFuture<WaitResponse> result) implements Calls.Listene
     static CompletableFuture<WaitResponse> start(Calls calls, Address node, WaitRequest request) {
         CompletableFuture<WaitResponse> result = new CompletableFuture<>();
         long nanos = TimeUnit.MILLISECONDS.toNanos(request.getTimeoutMillis() + GRACE_MILLIS);
-        Runnable cancel = calls.begin(node, KeyValueGrpc.getWaitMethod(), request, nanos, new WaitCall(result));
+        Runnable cancel = calls.begin(node, KeyValueGrpc.getWaitMethod(), request, nanos, new WaitCall(node, result));
         var unused = result.whenComplete((newer, failure) -> cancel.run());
         return result;
     }
@@ -41,12 +43,16 @@ record WaitCall(CompletableFuture<WaitResponse> result) implements Calls.Listene
         Failure failure = ErrorMapper.failureOf(thrown);
         result.completeExceptionally(
                 failure == null
-                        ? new UnavailableException("wait: " + thrown.getMessage())
+                        ? unavailable(ConnectionErrors.text(Status.fromThrowable(thrown)))
                         : ErrorMapper.exception(failure, thrown, null));
     }
 
     @Override
     public void onCompleted() {
-        result.completeExceptionally(new UnavailableException("wait: an answer without a message"));
+        result.completeExceptionally(unavailable("an answer without a message"));
+    }
+
+    private UnavailableException unavailable(String reason) {
+        return new UnavailableException("long poll at " + node + ": " + reason);
     }
 }
