@@ -100,16 +100,22 @@ class GroupWatchIT {
         String name = "users-" + place;
         Records<User> users = Records.open(at(place, name), name, new User(""));
         Records.open(client, name, new Other(Set.of())).put("{g}odd", new Other(Set.of(1)));
+        users.put("{g}bob", new User("here"));
         BlockingQueue<String> calls = new LinkedBlockingQueue<>();
 
         try (Watch watch = users.watchGroup(
                 "{g}",
                 (key, user) -> calls.add(key + " " + user.map(User::status).orElse("left")))) {
+            assertThat(calls.poll()).isEqualTo("{g}bob here");
             assertThat(watch.problem().orElseThrow()).hasMessageContaining("{g}odd");
             users.put("{g}ann", new User("here"));
             assertThat(next(calls)).isEqualTo("{g}ann here");
             users.delete("{g}ann");
             assertThat(next(calls)).isEqualTo("{g}ann left");
+
+            users.put("{g}bob", new User("leaving"), Option.expiresAfter(ofMillis(100)));
+            String first = next(calls);
+            assertThat(first.endsWith("leaving") ? next(calls) : first).isEqualTo("{g}bob left");
         }
     }
 
