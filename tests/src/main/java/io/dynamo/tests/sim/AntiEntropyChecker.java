@@ -55,7 +55,11 @@ final class AntiEntropyChecker {
 
     /** Returns the keys whose records differ between the disks of their owners. */
     private List<String> differing() {
-        return differing(checker.disks, plan, set -> set);
+        return differing(checker.disks, plan, set -> set).stream()
+                .filter(key -> !checker.expiry.differOnlyByEarlyExpiry(checker.disks.owners(key).stream()
+                        .map(owner -> checker.disks.record(owner, key))
+                        .toList()))
+                .toList();
     }
 
     /** Returns the keys of which some part of the records differs. */

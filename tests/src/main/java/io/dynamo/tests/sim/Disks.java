@@ -172,11 +172,13 @@ final class Disks {
                         continue;
                     }
                     VersionSet set = decode(space, entry.getValue());
-                    boolean isHandedOff = space == KeySpace.HINTS || acceptedSnapshots.contains(id);
-                    if (isHandedOff || cluster.members().isOwner(id, key)) {
-                        boolean isKept = isHandedOff
-                                || owners(key.toString()).contains(id)
-                                || (isSynced && cluster.members().latest().phase() != Phase.COPYING);
+                    boolean isOwner = cluster.members().isOwner(id, key);
+                    boolean isCopying = cluster.members().latest().phase() == Phase.COPYING;
+                    // An abort deletes the copy of a next owner, even if it came from a snapshot.
+                    boolean isHandedOff =
+                            space == KeySpace.HINTS || (acceptedSnapshots.contains(id) && !(isOwner && isCopying));
+                    if (isHandedOff || isOwner) {
+                        boolean isKept = isHandedOff || owners(key.toString()).contains(id) || (isSynced && !isCopying);
                         BooleanSupplier counts = space == KeySpace.HINTS
                                 ? isStillOwed(id, key, HintChecker.parse(entry.getValue()))
                                 : () -> isKept || cluster.members().isOwner(id, key);

@@ -187,6 +187,21 @@ final class ExpiryChecker {
         return exemptions.applies(Exemption.NO_MAJORITY_OF_CLOCKS, time.wasInDoubtSince(began.nanos()));
     }
 
+    /**
+     * Returns whether the records of a live key differ only because wrong clocks made some owners drop all its values.
+     * Their digests are equal, so only a read repairs them (ADR 0029).
+     */
+    boolean differOnlyByEarlyExpiry(List<VersionSet> records) {
+        VersionSet all = records.stream().reduce(VersionSet.EMPTY, VersionSet::merge);
+        VersionSet dropped = all.asOf(Long.MAX_VALUE - 1);
+        return exemptions.applies(
+                Exemption.NO_MAJORITY_OF_CLOCKS,
+                time.wasInDoubtSince(0)
+                        && !dropped.hasValue()
+                        && all.asOf(time.slowestMillis()).hasValue()
+                        && records.stream().allMatch(record -> record.equals(all) || record.equals(dropped)));
+    }
+
     /** Checks the values that a read with a context returned. */
     void judge(String key, List<Integer> values, CausalContext context, TrueTime.Interval began) {
         List<Version> returned = values.stream()

@@ -131,6 +131,20 @@ class ExpiryCheckerTest {
     }
 
     @Test
+    void replicaThatDroppedALiveKey_mayDifferOnlyIfMostClocksWereWrong() {
+        Version value = written(KEY, 0, 1, Duration.ofMinutes(30).toMillis());
+        VersionSet live = VersionSet.of(CausalContext.EMPTY, List.of(value));
+        VersionSet dropped = VersionSet.of(CausalContext.EMPTY, List.of(value.asTombstone()));
+        assertThat(judge.differOnlyByEarlyExpiry(List.of(live, dropped))).isFalse();
+
+        List.of("a", "b").forEach(id -> cluster.jumpClock(id, Duration.ofHours(1)));
+        time.now();
+        assertThat(judge.differOnlyByEarlyExpiry(List.of(live, dropped))).isTrue();
+        assertThat(judge.differOnlyByEarlyExpiry(List.of(live, VersionSet.EMPTY)))
+                .isFalse();
+    }
+
+    @Test
     void lastWriteWins_valueOverwrittenByAnExpiringOne_isFoundWithinTheSkew() {
         written(LWW_KEY, 0, 1, 0);
         written(LWW_KEY, 1, HybridClock.at(60_000_000), LIFE);
