@@ -19,7 +19,7 @@ public enum Exemption {
     EXTENSION_ARRIVED_LATE,
     /** An expired value returns beside a write whose context is from before the expiry, or whose coordinator never had the value. */
     EXPIRED_VALUE_UNSEEN,
-    /** A key expires early or late, or a later {@code lww} write wins with a lower timestamp, while most clocks are wrong. */
+    /** Most clocks are wrong, so a key expires early or late on some or all owners, or a later {@code lww} write wins with a lower timestamp. */
     NO_MAJORITY_OF_CLOCKS,
     /** An earlier write wins in an {@code lww} store, and the clocks differed by more than the time between the two. */
     CLOCKS_CHOOSE_THE_WINNER,
