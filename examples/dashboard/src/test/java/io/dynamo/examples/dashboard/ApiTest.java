@@ -71,8 +71,10 @@ class ApiTest {
         String body = "{\"value\": {\"item\": \"mouse\"}, \"context\": \"" + first.text("/context") + "\"}";
         Answer second = api.put("/api/data/cart_42", body);
         assertThat(second.status()).as(second.json().toPrettyString()).isEqualTo(200);
+        // The two remaining primaries are a quorum, so the fallback's answer may be late.
         JsonNode fallback = StreamSupport.stream(second.at("/replicas").spliterator(), false)
-                .filter(replica -> replica.has("hintFor") && replica.at("/ok").asBoolean())
+                .filter(replica -> replica.has("hintFor"))
+                .filter(one -> one.at("/ok").asBoolean() || one.at("/late").asBoolean())
                 .findFirst()
                 .orElseThrow(() -> new AssertionError(second.json().toPrettyString()));
         assertThat(fallback.at("/hintFor").asString()).isEqualTo(victim);
