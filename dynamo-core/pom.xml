@@ -11,7 +11,7 @@
   <artifactId>dynamo-core</artifactId>
 
   <name>Dynamo Core</name>
-  <description>The node: a deterministic, non-blocking machine, with memory storage and in-process transport.</description>
+  <description>The node: a deterministic, non-blocking machine, with memory storage and in-process transport. Also the store layer that nodes and clients share.</description>
 
   <dependencies>
     <dependency>
@@ -71,6 +71,7 @@
         <groupId>de.thetaphi</groupId>
         <artifactId>forbiddenapis</artifactId>
         <executions>
+          <!-- The store layer, io.dynamo.internal, is exempt from both checks: it runs on the application's threads, not on lanes. -->
           <execution>
             <id>forbidden-core</id>
             <phase>process-classes</phase>
@@ -84,6 +85,7 @@
               </signaturesFiles>
               <excludes>
                 <exclude>io/dynamo/core/codec/proto/**</exclude>
+                <exclude>io/dynamo/internal/**</exclude>
               </excludes>
             </configuration>
           </execution>
@@ -100,6 +102,7 @@
               </signaturesFiles>
               <excludes>
                 <exclude>io/dynamo/core/codec/proto/**</exclude>
+                <exclude>io/dynamo/internal/**</exclude>
                 <!-- An engine is called by many lanes at once; its locks are explained there. -->
                 <exclude>io/dynamo/core/storage/MemoryStorageEngine*.class</exclude>
                 <exclude>io/dynamo/core/storage/PrefixTables*.class</exclude>

@@ -16,7 +16,7 @@
   <dependencies>
     <dependency>
       <groupId>io.dynamo</groupId>
-      <artifactId>dynamo-api</artifactId>
+      <artifactId>dynamo-core</artifactId>
     </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
@@ -90,10 +90,8 @@
             <configuration>
               <rules>
                 <bannedDependencies>
-                  <message>dynamo-transport-grpc depends on api, slf4j-api, grpc and protobuf: it carries frames and knows nothing of core or of an engine.</message>
+                  <message>dynamo-transport-grpc depends on core for the store layer, and on slf4j-api, grpc and protobuf: the application chooses the storage engine.</message>
                   <excludes>
-                    <exclude>io.dynamo:dynamo-core:*:*:compile</exclude>
-                    <exclude>io.dynamo:dynamo-core:*:*:runtime</exclude>
                     <exclude>io.dynamo:dynamo-storage-rocksdb:*:*:compile</exclude>
                     <exclude>org.rocksdb:*:*:*:compile</exclude>
                   </excludes>

@@ -22,7 +22,7 @@
   <dependencies>
     <dependency>
       <groupId>io.dynamo</groupId>
-      <artifactId>dynamo-api</artifactId>
+      <artifactId>dynamo-core</artifactId>
     </dependency>
     <dependency>
       <groupId>tools.jackson.core</groupId>
@@ -58,7 +58,7 @@
             <configuration>
               <rules>
                 <bannedDependencies>
-                  <message>dynamo-dashboard sees nodes through the api only: the application chooses storage, transport, web server and logging.</message>
+                  <message>dynamo-dashboard depends on api and core, and on no other module: the application chooses storage, transport, web server and logging.</message>
                   <excludes>
                     <exclude>io.dynamo:*:*:*:compile</exclude>
                     <exclude>io.dynamo:*:*:*:runtime</exclude>
@@ -68,6 +68,7 @@
                   </excludes>
                   <includes>
                     <include>io.dynamo:dynamo-api</include>
+                    <include>io.dynamo:dynamo-core</include>
                   </includes>
                 </bannedDependencies>
               </rules>

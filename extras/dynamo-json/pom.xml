@@ -17,7 +17,7 @@
   <dependencies>
     <dependency>
       <groupId>io.dynamo</groupId>
-      <artifactId>dynamo-api</artifactId>
+      <artifactId>dynamo-core</artifactId>
     </dependency>
     <dependency>
       <groupId>tools.jackson.core</groupId>

@@ -1,5 +1,9 @@
-/** The node. Applications open it through {@link io.dynamo.api.DynamoNode}. */
-// The testkit is built later. Protobuf, Config and Micrometer declare their module names, but have no descriptors.
+/**
+ * The node, and the store layer that nodes and clients share. Applications open a node through {@link
+ * io.dynamo.api.DynamoNode}.
+ */
+// The modules that see the internal packages are built later.
+// Protobuf, Config and Micrometer declare their module names, but have no descriptors.
 @SuppressWarnings({"module", "requires-automatic"})
 module io.dynamo.core {
     requires transitive io.dynamo.api;
@@ -10,6 +14,32 @@ module io.dynamo.core {
     requires static micrometer.core;
 
     exports io.dynamo.metrics;
+    exports io.dynamo.internal to
+            io.dynamo.dashboard,
+            io.dynamo.json,
+            io.dynamo.spring,
+            io.dynamo.transport.grpc;
+    exports io.dynamo.internal.admin to
+            io.dynamo.dashboard,
+            io.dynamo.json,
+            io.dynamo.transport.grpc;
+    exports io.dynamo.internal.bulk to
+            io.dynamo.json;
+    exports io.dynamo.internal.operation to
+            io.dynamo.dashboard,
+            io.dynamo.json,
+            io.dynamo.transport.grpc;
+    exports io.dynamo.internal.runtime to
+            io.dynamo.dashboard,
+            io.dynamo.transport.grpc;
+    exports io.dynamo.internal.store to
+            io.dynamo.dashboard,
+            io.dynamo.json,
+            io.dynamo.transport.grpc;
+    exports io.dynamo.internal.update to
+            io.dynamo.json;
+    exports io.dynamo.internal.watch to
+            io.dynamo.json;
     exports io.dynamo.core.config to
             io.dynamo.testkit;
     exports io.dynamo.core.datadir to

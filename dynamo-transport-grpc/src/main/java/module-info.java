@@ -2,6 +2,7 @@
 @SuppressWarnings("requires-automatic") // gRPC and protobuf declare their module names, but have no descriptors.
 module io.dynamo.transport.grpc {
     requires transitive io.dynamo.api;
+    requires io.dynamo.core;
     requires com.google.common;
     requires com.google.protobuf;
     requires io.grpc;

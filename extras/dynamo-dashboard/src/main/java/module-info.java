@@ -1,6 +1,7 @@
 /** Shows a running cluster in the browser. */
 module io.dynamo.dashboard {
     requires transitive io.dynamo.api;
+    requires io.dynamo.core;
     requires tools.jackson.databind;
     requires java.management;
     requires jdk.httpserver;

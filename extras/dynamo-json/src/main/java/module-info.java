@@ -4,11 +4,12 @@
  */
 module io.dynamo.json {
     requires transitive io.dynamo.api;
+    requires io.dynamo.core;
     requires tools.jackson.databind;
 
     exports io.dynamo.backup;
     exports io.dynamo.json;
 
     provides io.dynamo.spi.JsonDocuments with
-            io.dynamo.json.JsonPatches;
+            io.dynamo.json.DocumentRenderer;
 }

@@ -157,11 +157,6 @@ public record RequestOptions(
                 trace);
     }
 
-    /** {@return an option that sets several options at once} It passes a remote client's options to a typed store. */
-    public static Option asOption(Consumer<Builder> setter) {
-        return new Option(setter);
-    }
-
     /**
      * {@return the given options as one, for an operation that must not mistake an unreachable key for a missing one}
      * Its read fails unless a primary replica of the key answers (ADR 0022). A higher {@code pr} still applies.

@@ -1,11 +1,9 @@
 package io.dynamo.spi;
 
-import io.dynamo.api.Store;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.admin.ClusterAdmin;
 import io.dynamo.api.admin.Health;
 import io.dynamo.api.admin.StoreMode;
-import io.dynamo.api.document.Document;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -27,19 +25,8 @@ public interface ClientService {
      */
     ByteStore store(String name, StoreMode mode, Executor answers);
 
-    /**
-     * Opens a store of documents, for changes that the node makes on behalf of a client. The application may have the same
-     * store open with any codec.
-     *
-     * @throws IllegalArgumentException if the name is not valid, or the store has the mode {@code lww}
-     */
-    Store<Document> documents(String name);
-
     /** {@return the mode of a store, as this node knows it} Cheap enough to call for each request. */
     StoreMode mode(String store);
-
-    /** {@return the value of the setting {@code limits.value}, in bytes} */
-    int valueBytesMax();
 
     /** Counts a call that the transport has rejected because the node is overloaded. */
     void countShed();

@@ -94,7 +94,7 @@ public final class DynamoClient implements Dynamo {
     }
 
     /**
-     * Connects with the settings of a file. Needs {@code dynamo-core} on the class path to read it.
+     * Connects with the settings of a file.
      *
      * @param file a HOCON, JSON or properties file, with the settings under {@code dynamo.client}
      * @throws UnavailableException if no seed responds

@@ -8,7 +8,6 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import io.dynamo.client.proto.AdminGrpc;
-import io.dynamo.client.proto.DocumentsGrpc;
 import io.dynamo.client.proto.KeyValueGrpc;
 import io.grpc.ServiceDescriptor;
 import io.grpc.protobuf.ProtoFileDescriptorSupplier;
@@ -28,10 +27,8 @@ class PublicProtoTest {
 
     @Test
     void callsFieldsAndConstants_keepTheirNamesNumbersAndTypes() throws IOException {
-        for (ServiceDescriptor service : List.of(
-                KeyValueGrpc.getServiceDescriptor(),
-                AdminGrpc.getServiceDescriptor(),
-                DocumentsGrpc.getServiceDescriptor())) {
+        for (ServiceDescriptor service :
+                List.of(KeyValueGrpc.getServiceDescriptor(), AdminGrpc.getServiceDescriptor())) {
             describe(((ProtoFileDescriptorSupplier) service.getSchemaDescriptor()).getFileDescriptor());
         }
         if (Boolean.getBoolean("golden.write")) {

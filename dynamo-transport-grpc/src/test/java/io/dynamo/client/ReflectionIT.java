@@ -36,11 +36,9 @@ class ReflectionIT {
             ManagedChannel channel = nodes.channel("a");
             try {
                 assertThat(services(channel))
-                        .contains(
-                                "dynamo.v1.KeyValue",
-                                "dynamo.v1.Documents",
-                                "dynamo.v1.Admin",
-                                "grpc.health.v1.Health");
+                        .contains("dynamo.v1.KeyValue", "dynamo.v1.Admin", "grpc.health.v1.Health")
+                        .filteredOn(name -> name.startsWith("dynamo.v1."))
+                        .containsOnly("dynamo.v1.KeyValue", "dynamo.v1.Admin");
                 ServiceDescriptor keyValue = describe(channel, "dynamo.v1.KeyValue");
                 String written = call(
                         channel,

@@ -1,11 +1,9 @@
 package io.dynamo.core.embedded;
 
-import io.dynamo.api.Store;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.admin.ClusterAdmin;
 import io.dynamo.api.admin.Health;
 import io.dynamo.api.admin.StoreMode;
-import io.dynamo.api.document.Document;
 import io.dynamo.core.node.NodeCore;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.RoutingTable;
@@ -39,18 +37,8 @@ final class EmbeddedClientService implements ClientService {
     }
 
     @Override
-    public Store<Document> documents(String name) {
-        return node.serveDocuments(name);
-    }
-
-    @Override
     public StoreMode mode(String store) {
         return core.stores().of(store).mode();
-    }
-
-    @Override
-    public int valueBytesMax() {
-        return core.settings().limits().valueBytesMax();
     }
 
     @Override

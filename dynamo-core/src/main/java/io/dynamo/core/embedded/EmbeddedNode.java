@@ -9,7 +9,6 @@ import io.dynamo.api.admin.Health;
 import io.dynamo.api.admin.StoreMode;
 import io.dynamo.api.cart.AddWinsCart;
 import io.dynamo.api.cart.UnionCart;
-import io.dynamo.api.document.Document;
 import io.dynamo.api.inspect.EventSubscription;
 import io.dynamo.api.inspect.Inspectable;
 import io.dynamo.api.inspect.NodeEvent;
@@ -85,10 +84,6 @@ public final class EmbeddedNode implements DynamoNode, Inspectable {
     public ByteStore serve(String name, StoreMode mode, Executor answers) {
         Stores.checkName(name);
         return stores.serve(name, new NodeByteStore(core, name, mode, tokens, true), answers);
-    }
-
-    Store<Document> serveDocuments(String name) {
-        return stores.serveDocuments(name, () -> new NodeByteStore(core, name, StoreMode.SIBLINGS, tokens, true));
     }
 
     /** Returns the number of watches that were opened on this node and have a problem. */

@@ -1,5 +1,5 @@
 /**
- * Serves remote clients on a node: the gRPC services {@code dynamo.v1.KeyValue}, {@code Documents} and {@code Admin}.
+ * Serves remote clients on a node: the gRPC services {@code dynamo.v1.KeyValue} and {@code Admin}.
  *
  * <p>The services are called on event loops, and never block.
  */

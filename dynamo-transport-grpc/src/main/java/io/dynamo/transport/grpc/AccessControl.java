@@ -75,11 +75,7 @@ final class AccessControl extends ServerTransportFilter implements ServerInterce
             Map.entry("dynamo.v1.KeyValue/Keys", Rule.READ),
             Map.entry("dynamo.v1.KeyValue/Scan", Rule.READ),
             Map.entry("dynamo.v1.KeyValue/Put", Rule.WRITE),
-            Map.entry("dynamo.v1.KeyValue/Delete", Rule.WRITE),
-            Map.entry("dynamo.v1.Documents/Get", Rule.READ),
-            Map.entry("dynamo.v1.Documents/Delete", Rule.READ_AND_WRITE),
-            // Its response contains the whole document.
-            Map.entry("dynamo.v1.Documents/Patch", Rule.READ_AND_WRITE));
+            Map.entry("dynamo.v1.KeyValue/Delete", Rule.WRITE));
 
     private static final Attributes.Key<List<String>> NAMES = Attributes.Key.create("names in the certificate");
 

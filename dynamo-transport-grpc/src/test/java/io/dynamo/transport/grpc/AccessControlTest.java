@@ -101,9 +101,6 @@ class AccessControlTest {
         "KeyValue/Put,    *,     a",
         "KeyValue/Delete, carts, a writer shop.example.com",
         "KeyValue/Open,   carts, a reader writer shop.example.com",
-        "Documents/Get,   carts, a reader shop.example.com",
-        "Documents/Delete, carts, a shop.example.com",
-        "Documents/Patch, carts, a shop.example.com",
         "Admin/Ring,      '',    a reader writer shop.example.com ops retired",
         "Admin/Status,    '',    a reader writer shop.example.com ops retired",
         "Admin/Change,    '',    a ops",
@@ -146,7 +143,7 @@ class AccessControlTest {
 
     @Test
     void client_withoutSettings_mayDoAllButChangeTheCluster() {
-        assertThat(isAllowed(control(), "stranger", "Documents/Patch", "carts")).isTrue();
+        assertThat(isAllowed(control(), "stranger", "KeyValue/Put", "carts")).isTrue();
         assertThat(isAllowed(control(), "stranger", "Admin/Ring", "")).isTrue();
         assertThat(isAllowed(control(), "stranger", "Admin/Change", "")).isFalse();
     }

@@ -75,7 +75,7 @@ record ListEdit(Shape.Edit edit, Node stored, @Nullable String id, List<Item> it
     /** Refuses to convert the elements that were declared as one value or as a set. */
     static void checkConvertible(Node stored, @Nullable String id) {
         if (id != null && StoredForm.isSet(stored) && !stored.children().isEmpty()) {
-            throw refusal(stored, "a set (a Set, or add_element without ensure_list)", describe(id));
+            throw refusal(stored, "a set", describe(id));
         }
         if (!StoredList.isList(stored)
                 && !StoredForm.isUndeclared(stored)
@@ -188,7 +188,7 @@ record ListEdit(Shape.Edit edit, Node stored, @Nullable String id, List<Item> it
         unmatched.values().forEach(removed -> removed.forEach(item -> edit.remove(item.content())));
     }
 
-    /** Another class or language may have written the element with other fields, or 1 for 1.0. */
+    /** Another class may have written the element with other fields, or 1 for 1.0. */
     private String identity(Item item, Set<String> wanted, Function<Node, JsonNode> reader) {
         if (wanted.contains(item.identity())) {
             return item.identity();

@@ -43,8 +43,6 @@ sealed interface Shape {
     final class Edit {
         final long millis;
         Document changed;
-        /** Gets each path and text, so that a patch can stop before it writes too much. */
-        BiConsumer<String, String> beforeWrite = (path, text) -> {};
 
         private final Document original;
         private @Nullable Node root;
@@ -81,12 +79,10 @@ sealed interface Shape {
         }
 
         void set(String path, String value) {
-            beforeWrite.accept(path, value);
             changed = changed.set(path, value);
         }
 
         void setDefault(String path, String value) {
-            beforeWrite.accept(path, value);
             changed = changed.setDefault(path, value);
         }
 
@@ -186,7 +182,7 @@ sealed interface Shape {
             Jackson.checkReadBack(read.equals(text), path, text, read);
         }
 
-        /** Another class or language may have written a value with other fields, or 1 for 1.0. */
+        /** Another class may have written a value with other fields, or 1 for 1.0. */
         String asThisClassWrites(String text) {
             return Jackson.text(roundTrip(text));
         }

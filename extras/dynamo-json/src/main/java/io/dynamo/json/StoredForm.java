@@ -34,20 +34,13 @@ final class StoredForm {
     /** JavaScript reads such numbers exactly, and 500 concurrent changes across the whole range still fit a long. */
     private static final long SUM_MAX = (1L << 53) - 1;
 
-    /** The most names that a path of a document can have. */
-    private static final int DEPTH_MAX = 64;
-
     private static final Pattern LITERAL = Pattern.compile("-?[1-9]\\d{0,18}|0|true|false|null");
 
     private StoredForm() {}
 
     /** Returns what a document has at a path; a missing node if it has nothing. */
     static JsonNode read(Document document, String path) {
-        String text = path.isEmpty() ? Document.BRANCH : document.get(path).orElse(null);
-        // A patch may read a number many times, so do not copy the paths that may lie hidden below it.
-        return Document.BRANCH.equals(text) || SET.equals(text) || isList(document, path)
-                ? read(document.node(path), MissingNode.getInstance())
-                : value(text, document.sum(path), MissingNode.getInstance());
+        return read(document.node(path), MissingNode.getInstance());
     }
 
     /** Returns the content of a node, with {@code initial} in place of a value that was never set. */
@@ -124,31 +117,13 @@ final class StoredForm {
         return Document.BRANCH.equals(node.value()) && !StoredList.isList(node);
     }
 
-    /** Copies the content of the path only if it has a marker. */
-    static boolean isList(Document document, String path) {
-        return document.get(path).isPresent()
-                && path.chars().filter(c -> c == '/').count() < DEPTH_MAX
-                && document.get(path + "/").orElse("").startsWith(StoredList.marker(null))
-                && StoredList.isList(document.node(path));
-    }
-
-    static boolean isSet(Document document, String path) {
-        return isObject(document, path)
-                ? !path.isEmpty()
-                        && document.children(path).stream()
-                                .findFirst()
-                                .flatMap(first -> document.get(Document.path(path, first)))
-                                .equals(Optional.of(ELEMENT))
-                : document.get(path).equals(Optional.of(SET));
-    }
-
     static boolean isSet(Node node) {
         return (isObject(node) && !node.path().isEmpty() && !node.children().isEmpty())
                 ? ELEMENT.equals(node.children().get(0).value())
                 : SET.equals(node.value()) && !StoredList.isList(node);
     }
 
-    /** Returns the text of a value from a writer without a class. A trailing space lets any class convert an array. */
+    /** Returns the text of a field of a converted list element. A trailing space lets any class convert an array. */
     static String undeclared(JsonNode value) {
         return Jackson.text(value) + (value.isArray() && !value.isEmpty() ? " " : "");
     }

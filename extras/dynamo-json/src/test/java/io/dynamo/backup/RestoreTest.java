@@ -363,7 +363,7 @@ class RestoreTest {
         };
         var lossy = (ByteStore)
                 Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {ByteStore.class}, losesAnswer);
-        var handle = new StoreHandle<>(real.environment(), lossy, "carts", real.codec(), real.reconciler(), null);
+        var handle = new StoreHandle<>(real.environment(), lossy, "carts", real.codec(), real.reconciler());
         var batches = new BatchWriter<>(
                 new StoreWriter<>(handle, new FailedUpdates()), Option.timeout(Duration.ofSeconds(10)));
         var target = new KeyRestore.Target(carts.async(), null, batches, new RestoreLimits(9, 9, 9, 9));

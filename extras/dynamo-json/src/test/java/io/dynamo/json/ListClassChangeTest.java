@@ -109,11 +109,11 @@ class ListClassChangeTest {
         }
     }
 
+    /** An array is undeclared if it was a field of an element that has been converted to another form. */
     @Test
-    void conversions_ofAnArrayFromAPatch_keepEveryInsert_andDoubleNoSum() {
-        JsonPatch patch = new JsonPatch(Document.EMPTY, 1_000, 0);
-        patch.set("/all", Jackson.MAPPER.writeValueAsString(List.of(plain("a"), plain("b"))));
-        Document stored = writers.stamp(patch.document());
+    void conversions_ofAnUndeclaredArray_keepEveryInsert_andDoubleNoSum() {
+        String array = StoredForm.undeclared(Jackson.MAPPER.valueToTree(List.of(plain("a"), plain("b"))));
+        Document stored = writers.stamp(Document.EMPTY.set("/all", array));
         for (Record list : LISTS) {
             Document merged = merge(add(stored, WHOLE, "x"), merge(add(stored, list, "y"), add(stored, list, "z")));
             assertHas(merged, "a", "b", "x", "y", "z");
@@ -199,7 +199,7 @@ class ListClassChangeTest {
 
     private static Record owner(Document stored) {
         if (!StoredList.isList(stored.node("/all"))) {
-            return StoredForm.isSet(stored, "/all") ? SET : WHOLE;
+            return StoredForm.isSet(stored.node("/all")) ? SET : WHOLE;
         }
         return LISTS.get(Arrays.asList(null, "id", "code")
                 .indexOf(StoredList.of(stored.node("/all")).id()));

@@ -49,7 +49,7 @@ final class PutCommand extends DataCommand {
         if (!isRaw && holdsRecords(store, read)) {
             throw new IllegalArgumentException(
                     "store " + name + " holds records, and their readers would fail on this value:"
-                            + " change them through Records, or the gRPC call Documents.Patch. --raw writes it anyway");
+                            + " change them through Records in Java. --raw writes it anyway");
         }
         store.put(key, bytes, read.context());
     }

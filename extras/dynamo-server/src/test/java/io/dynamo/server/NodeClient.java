@@ -5,15 +5,12 @@ import static io.dynamo.testkit.ChildProcess.patiently;
 import com.google.protobuf.ByteString;
 import io.dynamo.client.proto.AdminGrpc;
 import io.dynamo.client.proto.DeleteRequest;
-import io.dynamo.client.proto.DocumentChange;
-import io.dynamo.client.proto.DocumentsGrpc;
 import io.dynamo.client.proto.GetRequest;
 import io.dynamo.client.proto.GetResponse;
 import io.dynamo.client.proto.HealthRequest;
 import io.dynamo.client.proto.HealthResponse;
 import io.dynamo.client.proto.KeyValueGrpc;
 import io.dynamo.client.proto.MembersRequest;
-import io.dynamo.client.proto.PatchRequest;
 import io.dynamo.client.proto.PutRequest;
 import io.dynamo.client.proto.RingRequest;
 import io.dynamo.client.proto.Seen;
@@ -87,17 +84,6 @@ final class NodeClient implements AutoCloseable {
                         .setStore(STORE)
                         .setKey(key)
                         .setSeen(get(key).seen())
-                        .build());
-    }
-
-    /** Adds a JSON value to a list or set of a record. */
-    void addElement(String store, String key, String path, byte[] json) {
-        limited(DocumentsGrpc.newBlockingStub(channel))
-                .patch(PatchRequest.newBuilder()
-                        .setStore(store)
-                        .setKey(key)
-                        .addChanges(
-                                DocumentChange.newBuilder().setPath(path).setAddElementBytes(ByteString.copyFrom(json)))
                         .build());
     }
 

@@ -9,13 +9,8 @@ import io.dynamo.api.Outcome;
 import io.dynamo.api.QuorumException;
 import io.dynamo.api.inspect.NodeInspector;
 import io.dynamo.client.DynamoClient;
-import io.dynamo.client.proto.DeleteDocumentRequest;
-import io.dynamo.client.proto.DocumentsGrpc;
 import io.dynamo.json.Records;
 import io.dynamo.proto.MemberStatus;
-import io.grpc.Grpc;
-import io.grpc.InsecureChannelCredentials;
-import io.grpc.ManagedChannel;
 import java.time.Duration;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -60,8 +55,6 @@ class UnreachableOwnersIT {
             assertNotApplied(() -> users.put(key, new User("bob")));
             assertNotApplied(() -> users.updateIfPresent(key, old -> old));
             assertThat(cluster.run("delete users " + key).err()).contains("pr = 1");
-            assertThatThrownBy(() -> deleteDocument(cluster.seed(), key))
-                    .hasMessageContainingAll("UNAVAILABLE", "pr = 1");
         }
     }
 
@@ -70,19 +63,5 @@ class UnreachableOwnersIT {
                 .isInstanceOfSatisfying(
                         QuorumException.class,
                         failure -> assertThat(failure.outcome()).isEqualTo(Outcome.NOT_APPLIED));
-    }
-
-    private static void deleteDocument(String address, String key) {
-        ManagedChannel channel = Grpc.newChannelBuilder(address, InsecureChannelCredentials.create())
-                .build();
-        try {
-            DocumentsGrpc.newBlockingStub(channel)
-                    .delete(DeleteDocumentRequest.newBuilder()
-                            .setStore("users")
-                            .setKey(key)
-                            .build());
-        } finally {
-            channel.shutdownNow();
-        }
     }
 }

@@ -96,7 +96,7 @@ class UpgradeIT {
                 deploy(id, DynamoJar.JAR, adds);
             }
             watchGroup();
-            appendThroughEachNode();
+            appendAndAwaitWatches();
             deploy("a", OLD, adds);
 
             adds.stop();
@@ -130,7 +130,7 @@ class UpgradeIT {
         adds.awaitMoreThrough(IDS);
         adds.awaitNothingIsLost(step);
         keys.forEach(key -> assertThat(notes.get(key, Option.r(3)).value()).contains(large));
-        appendThroughEachNode();
+        appendAndAwaitWatches();
 
         byte[] printed = oldCommand(id, "get", "boards", KEY).getBytes(StandardCharsets.UTF_8);
         assertThat(Json.codec(Board.class).decode(printed)).isEqualTo(acknowledged);
@@ -152,14 +152,10 @@ class UpgradeIT {
         }
     }
 
-    /** A patch runs on the node, so both builds edit the same stored list. */
-    private void appendThroughEachNode() {
-        for (String id : IDS) {
-            Task task = nextTask();
-            cluster.client(id)
-                    .addElement("boards", KEY, "/tasks", Json.codec(Task.class).encode(task));
-            acknowledged = acknowledged.with(task);
-        }
+    private void appendAndAwaitWatches() {
+        Task task = nextTask();
+        boards.update(KEY, board -> board.with(task));
+        acknowledged = acknowledged.with(task);
         assertThat(boards.get(KEY, Option.r(3))).contains(acknowledged);
         patiently("the watches")
                 .untilAsserted(() -> assertThat(lastSeenByWatch.values()).containsOnly(Optional.of(acknowledged)));

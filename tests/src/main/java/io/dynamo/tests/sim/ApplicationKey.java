@@ -73,7 +73,7 @@ final class ApplicationKey implements CallChecker.Evidence {
         Content content = content(read.value().orElse(Document.EMPTY));
         calls.notified(watch, content, cluster.scheduler().nowNanos());
         if (name.startsWith(Application.RECORDS)) {
-            // As JSON, which is how other languages see the lists.
+            // As JSON, which is how the command line and the dashboard show the lists.
             read.value()
                     .map(Json::of)
                     .map(Codec.utf8()::encode)

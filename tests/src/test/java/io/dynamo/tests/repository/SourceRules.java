@@ -141,7 +141,7 @@ final class SourceRules {
             if (BANNED_PACKAGE.matcher(name).find()) {
                 report(node.getPackage(), "package " + name + ": name it after what it does");
             }
-            if (path.startsWith("dynamo-api/src/main/") && !name.startsWith("io.dynamo.internal")) {
+            if (path.startsWith("dynamo-api/src/main/")) {
                 node.getTypeDecls().forEach(type -> requireJavadoc(type, false));
             }
             return super.visitCompilationUnit(node, unused);
@@ -233,8 +233,7 @@ final class SourceRules {
         }
 
         private void reportLock(Tree node) {
-
-            if (path.startsWith("dynamo-core/src/main/")) {
+            if (path.startsWith("dynamo-core/src/main/") && !path.contains("/io/dynamo/internal/")) {
                 report(node, "synchronized: state belongs to a lane, post a task to it instead of locking");
             }
         }

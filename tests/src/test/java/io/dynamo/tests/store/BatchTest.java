@@ -214,7 +214,7 @@ class BatchTest {
                 Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {ByteStore.class}, deniesRetries);
         StoreWriter<String> writer = Stores.writer(store).orElseThrow();
         StoreHandle<String> real = writer.store;
-        var handle = new StoreHandle<>(real.environment(), denying, real.name(), real.codec(), real.reconciler(), null);
+        var handle = new StoreHandle<>(real.environment(), denying, real.name(), real.codec(), real.reconciler());
         cluster.network.lose(BatchTest::isBatchWrite);
 
         var stored = new BatchWriter<>(writer.of(handle)).put("k0", new byte[1], null, head -> true);

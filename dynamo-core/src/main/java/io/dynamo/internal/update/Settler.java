@@ -31,9 +31,7 @@ record Settler<V>(StoreWriter<V> writer, QueuedOperation<?> update) {
         if (prepared != null) {
             return then.apply(current.map(prepared));
         }
-        // A heap reservation ends with its call, so it would not cover a read that arrives later.
-        if (documents.shouldAwaitRead(history)
-                || (writer.store.heap() != null && writer.store.heap().isHeld())) {
+        if (documents.shouldAwaitRead(history)) {
             return new Step.Await<>(readAll(0), all -> then.apply(settled(all)), failure -> then.apply(current));
         }
         documents.settleLater(

@@ -7,36 +7,14 @@ import io.dynamo.api.Reconciler;
 import io.dynamo.api.RequestOptions;
 import io.dynamo.api.RequestOptions.Verb;
 import io.dynamo.spi.ByteStore;
-import io.dynamo.spi.ByteStore.Siblings;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
-/**
- * A store's bytes, and how its values are encoded and merged. Thread-safe.
- *
- * @param heap null unless this is the view of one remote call
- */
+/** A store's bytes, and how its values are encoded and merged. Thread-safe. */
 public record StoreHandle<V>(
-        Environment environment,
-        ByteStore bytes,
-        String name,
-        Codec<V> codec,
-        Reconciler<V> reconciler,
-        @Nullable HeapReservation heap) {
+        Environment environment, ByteStore bytes, String name, Codec<V> codec, Reconciler<V> reconciler) {
 
-    public StoreHandle<V> with(Codec<V> other, @Nullable HeapReservation reservation) {
-        return new StoreHandle<>(environment, bytes, name, other, reconciler, reservation);
-    }
-
-    public Siblings covered(Siblings read) {
-        return heap == null ? read : heap.cover(read);
-    }
-
-    public byte[] covered(byte[] value) {
-        if (heap != null) {
-            heap.cover(value.length);
-        }
-        return value;
+    public StoreHandle<V> with(Codec<V> other) {
+        return new StoreHandle<>(environment, bytes, name, other, reconciler);
     }
 
     public <R> Operation<R> operation(Verb verb, String key, Option... options) {

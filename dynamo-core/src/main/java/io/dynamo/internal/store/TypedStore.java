@@ -15,7 +15,6 @@ import io.dynamo.internal.bulk.BulkCall;
 import io.dynamo.internal.bulk.Pages;
 import io.dynamo.internal.operation.Call;
 import io.dynamo.internal.operation.Failures;
-import io.dynamo.internal.operation.HeapReservation;
 import io.dynamo.internal.operation.Operation;
 import io.dynamo.internal.operation.StoreHandle;
 import io.dynamo.internal.operation.TypedReadResult;
@@ -36,7 +35,6 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Store} and its asynchronous view on a {@link ByteStore}. Thread-safe. */
 final class TypedStore<V> implements Store<V> {
@@ -53,8 +51,8 @@ final class TypedStore<V> implements Store<V> {
     }
 
     /** Returns a view, whose updates are ordered with those of this store. */
-    TypedStore<V> with(Codec<V> codec, @Nullable HeapReservation heap) {
-        StoreHandle<V> view = store.with(codec, heap);
+    TypedStore<V> with(Codec<V> codec) {
+        StoreHandle<V> view = store.with(codec);
         return new TypedStore<>(stores, view, writer.of(view));
     }
 

@@ -27,7 +27,7 @@ public final class TypedReadResult<V> implements ReadResult<V> {
     public TypedReadResult(StoreHandle<V> store, String key, Siblings read) {
         this.store = store;
         this.key = key;
-        this.read = store.covered(read);
+        this.read = read;
     }
 
     /** Decodes the values now, so that the operation fails if one cannot be read. */

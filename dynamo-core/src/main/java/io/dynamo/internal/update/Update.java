@@ -139,7 +139,7 @@ abstract class Update<V> extends QueuedOperation<Optional<V>> {
             return read();
         }
         encoded = failed.result();
-        result = Optional.ofNullable(encoded).map(writer.store::covered).map(writer.store.codec()::decode);
+        result = Optional.ofNullable(encoded).map(writer.store.codec()::decode);
         return resend(first);
     }
 

@@ -44,8 +44,7 @@ final class Mutation<V> {
         Optional<Document> cleared = current.history().map(Document::clear);
         Optional<V> value = Snapshot.withDocument(
                 pending, document -> stamp(cleared.map(document::after).orElse(document), id));
-        byte[] encoded =
-                value.map(writer.store::encode).map(writer.store::covered).orElse(null);
+        byte[] encoded = value.map(writer.store::encode).orElse(null);
         if (isUnchanged(current.siblings(), encoded)) {
             return new Result<>(value, encoded, before);
         }

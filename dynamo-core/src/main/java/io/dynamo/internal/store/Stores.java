@@ -1,6 +1,5 @@
 package io.dynamo.internal.store;
 
-import io.dynamo.api.AsyncStore;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Entry;
 import io.dynamo.api.Option;
@@ -12,7 +11,6 @@ import io.dynamo.api.admin.StoreMode;
 import io.dynamo.api.document.Document;
 import io.dynamo.internal.bulk.Pages;
 import io.dynamo.internal.operation.Environment;
-import io.dynamo.internal.operation.HeapReservation;
 import io.dynamo.internal.operation.OperationLimit;
 import io.dynamo.internal.operation.Remains;
 import io.dynamo.internal.operation.StoreHandle;
@@ -32,7 +30,6 @@ import java.util.concurrent.Future;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +48,6 @@ public final class Stores {
     private final FailedUpdates failedUpdates = new FailedUpdates();
     private final BiFunction<String, StoreMode, ByteStore> byName;
     private final Map<String, TypedStore<?>> opened = new ConcurrentHashMap<>();
-    private final Map<String, TypedStore<Document>> served = new ConcurrentHashMap<>();
 
     /**
      * Creates the stores.
@@ -99,19 +95,13 @@ public final class Stores {
     }
 
     private <V> TypedStore<V> create(ByteStore bytes, String name, Codec<V> codec, Reconciler<V> reconciler) {
-        StoreHandle<V> store = new StoreHandle<>(environment, bytes, name, codec, reconciler, null);
+        StoreHandle<V> store = new StoreHandle<>(environment, bytes, name, codec, reconciler);
         return new TypedStore<>(this, store, new StoreWriter<>(store, failedUpdates));
     }
 
     /** Wraps a store for remote clients; see {@link io.dynamo.spi.ClientService#store}. */
     public ByteStore serve(String name, ByteStore bytes, Executor answers) {
         return new ServedStore(environment, bytes, name, answers);
-    }
-
-    /** See {@link io.dynamo.spi.ClientService#documents}. */
-    public Store<Document> serveDocuments(String name, Supplier<ByteStore> bytes) {
-        checkName(name);
-        return served.computeIfAbsent(name, same -> create(bytes.get(), name, Document.CODEC, Document.RECONCILER));
     }
 
     /** Returns the number of open watches that have a problem. */
@@ -150,18 +140,12 @@ public final class Stores {
 
     /** Returns a view of a store that reads any other bytes as an empty document, so that an update replaces them. */
     public static Store<Document> lenient(Store<Document> store) {
-        return store instanceof TypedStore<Document> typed ? typed.with(LENIENT_DOCUMENTS, typed.store.heap()) : store;
+        return store instanceof TypedStore<Document> typed ? typed.with(LENIENT_DOCUMENTS) : store;
     }
 
     /** Returns the writer of a store; empty if the application has wrapped the store. */
     public static <V> Optional<StoreWriter<V>> writer(Store<V> store) {
         return store instanceof TypedStore<V> typed ? Optional.of(typed.writer) : Optional.empty();
-    }
-
-    /** Returns a view of a node's store whose operations use a reservation. */
-    public static AsyncStore<Document> reserving(HeapReservation heap, Store<Document> store) {
-        TypedStore<Document> typed = (TypedStore<Document>) store;
-        return typed.with(typed.store.codec(), heap).async();
     }
 
     /** Returns whether a document is settled or stamped later than the cluster time that a read reported. */

@@ -96,7 +96,7 @@ public final class StoreWriter<V> {
 
     /** Makes a delete clear the documents that its context has seen (ADR 0045). */
     private Write clearing(Operation<?> operation, Write delete, Siblings read, long floorMillis) {
-        return Remains.seenBy(store.covered(read))
+        return Remains.seenBy(read)
                 .map(seen -> {
                     // Only operations that are serialized per key may share an actor.
                     boolean isInTurn = operation instanceof QueuedOperation;

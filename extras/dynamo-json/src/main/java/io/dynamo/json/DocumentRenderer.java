@@ -1,0 +1,15 @@
+package io.dynamo.json;
+
+import io.dynamo.api.document.Document;
+import io.dynamo.spi.JsonDocuments;
+
+/** Renders documents as JSON for the dashboard, which loads this class as a service. Applications call {@link Json#of}. */
+public final class DocumentRenderer implements JsonDocuments {
+    /** Called by the service loader. */
+    public DocumentRenderer() {}
+
+    @Override
+    public String show(Document document) {
+        return Json.of(document);
+    }
+}
