@@ -7,7 +7,7 @@
   <version>0.1.0</version>
   <packaging>pom</packaging>
 
-  <name>Dynamo for the JVM</name>
+  <name>Dynamo for Java</name>
   <description>The store of the Dynamo paper (SOSP 2007) as a library that an application embeds.</description>
   <url>${release.url}</url>
   <licenses>
@@ -52,7 +52,7 @@
     <javac.failOnWarning>true</javac.failOnWarning>
     <javac.doclint>-Xdoclint:none</javac.doclint>
     <!-- Checks of Error Prone that are switched off, each as -Xep:Name:OFF, with the reason in docs/internals/gates.md. -->
-    <errorprone.off>-Xep:ReferenceEquality:OFF</errorprone.off>
+    <errorprone.off>-Xep:ReferenceEquality:OFF -Xep:InvalidBlockTag:OFF</errorprone.off>
     <forbidden.output.skip>false</forbidden.output.skip>
     <forbidden.jdk>jdk-non-portable</forbidden.jdk>
     <forbidden.dir>${maven.multiModuleProjectDirectory}/.ci/forbidden</forbidden.dir>
@@ -834,7 +834,7 @@
               <doclint>all,-missing</doclint>
               <failOnWarnings>true</failOnWarnings>
               <quiet>true</quiet>
-              <excludePackageNames>io.dynamo.internal:io.dynamo.internal.*:io.dynamo.core.*:io.dynamo.dashboard.*:io.dynamo.testkit.internal:*.proto</excludePackageNames>
+              <excludePackageNames>io.dynamo.internal:io.dynamo.internal.*:io.dynamo.core.*:io.dynamo.dashboard.*:*.internal:*.proto</excludePackageNames>
             </configuration>
             <executions>
               <execution>

@@ -37,13 +37,13 @@ groups:
           summary: "Tombstones cannot be purged, because {{ $labels.target }} does not answer."
           runbook: docs/operations.md#dynamopurgingblocked
 
-      - alert: DynamoSettlingBlocked
-        expr: rate(dynamo_settling_blocked_total[30m]) > 0
+      - alert: DynamoCompactionBlocked
+        expr: rate(dynamo_compaction_blocked_total[30m]) > 0
         for: 1h
         labels: { severity: warning }
         annotations:
           summary: "Records that are updated through node {{ $labels.node }} cannot compact their metadata."
-          runbook: docs/operations.md#dynamosettlingblocked
+          runbook: docs/operations.md#dynamocompactionblocked
 
       - alert: DynamoPartitionsLost
         expr: dynamo_recovery_lost_total > 0

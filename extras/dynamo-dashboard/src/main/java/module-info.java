@@ -18,5 +18,5 @@ module io.dynamo.dashboard {
     opens io.dynamo.dashboard.page to
             tools.jackson.databind;
 
-    uses io.dynamo.spi.JsonDocuments;
+    uses io.dynamo.internal.JsonDocuments;
 }

@@ -10,6 +10,6 @@ module io.dynamo.json {
     exports io.dynamo.backup;
     exports io.dynamo.json;
 
-    provides io.dynamo.spi.JsonDocuments with
-            io.dynamo.json.DocumentRenderer;
+    provides io.dynamo.internal.JsonDocuments with
+            io.dynamo.json.internal.DocumentRenderer;
 }

@@ -60,12 +60,12 @@ tests:
   # A restart passes.
   - interval: 1m
     input_series:
-      - { series: 'dynamo_settling_blocked_total{node="a"}', values: 0+1x70 }
-      - { series: 'dynamo_settling_blocked_total{node="b"}', values: 0 50x70 }
+      - { series: 'dynamo_compaction_blocked_total{node="a"}', values: 0+1x70 }
+      - { series: 'dynamo_compaction_blocked_total{node="b"}', values: 0 50x70 }
       - *serving
     promql_expr_test:
       - { expr: *firing, eval_time: 60m }
-      - { expr: *firing, eval_time: 61m, exp_samples: [{ labels: '{alertname="DynamoSettlingBlocked", node="a"}', value: 1 }] }
+      - { expr: *firing, eval_time: 61m, exp_samples: [{ labels: '{alertname="DynamoCompactionBlocked", node="a"}', value: 1 }] }
 
   # One burst passes.
   - interval: 1m

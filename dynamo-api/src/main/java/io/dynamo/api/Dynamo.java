@@ -7,7 +7,8 @@ import io.dynamo.api.admin.Health;
  * The entry point to a cluster: an embedded {@link DynamoNode}, or a {@code DynamoClient} outside the cluster. Their
  * stores behave alike, so code that takes a {@code Dynamo} runs on either.
  *
- * <p>Thread-safe.
+ * <p>Thread-safe. Applications must not implement this interface: methods may be added to it, and {@code Records},
+ * {@code Backup} and {@code Restore} refuse stores that are not those of a node or client.
  */
 public interface Dynamo extends AutoCloseable {
 

@@ -1,11 +1,14 @@
 package io.dynamo.api;
 
 /**
- * Specifies when a written value expires: after a time to live (TTL), at a fixed time, or never. This type is for
- * plug-ins; applications use {@link Option#expiresAfter}.
+ * Specifies when a written value expires: after a time to live (TTL), at a fixed time, or never.
+ * Applications use {@link Option#expiresAfter}.
+ *
+ * <p><b>Internal:</b> only the modules of this library use it, and any release may change it.
  *
  * @param afterMillis the lifetime; 0 if there is none
  * @param atMillis the fixed time, in milliseconds since the Unix epoch; 0 if there is none
+ * @hidden
  */
 public record Expiry(long afterMillis, long atMillis) {
     /** The value never expires. */

@@ -6,7 +6,11 @@ import java.util.function.UnaryOperator;
 
 /**
  * Creates nodes. The module {@code dynamo-core} implements this interface, so that the API does not depend on that
- * module. This interface is for internal use.
+ * module.
+ *
+ * <p><b>Internal:</b> only the modules of this library use it, and any release may change it.
+ *
+ * @hidden
  */
 public interface NodeProvider {
 

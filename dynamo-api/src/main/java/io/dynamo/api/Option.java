@@ -179,6 +179,10 @@ public final class Option {
      * {@link io.dynamo.api.admin.RestoreLimits} then apply instead of {@code limits.record} and
      * {@code limits.siblings-max}. This is necessary because a key can grow beyond the normal limits when replicas are
      * merged.
+     *
+     * <p><b>Internal:</b> only the modules of this library use it, and any release may change it.
+     *
+     * @hidden
      */
     public static Option restored() {
         return new Option(RequestOptions.Builder::restored);

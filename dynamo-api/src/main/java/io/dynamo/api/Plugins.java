@@ -12,7 +12,11 @@ import java.util.stream.Stream;
 
 /**
  * Loads plug-ins with {@link ServiceLoader}. It tries this library's class loader first, and then the thread's context
- * class loader. This class is for internal use.
+ * class loader.
+ *
+ * <p><b>Internal:</b> only the modules of this library use it, and any release may change it.
+ *
+ * @hidden
  */
 public final class Plugins {
 

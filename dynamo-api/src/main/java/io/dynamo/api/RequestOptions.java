@@ -9,12 +9,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The resolved options of one operation, for use by plug-ins. The last {@link Option} of each kind wins; an option that
+ * The resolved options of one operation. The last {@link Option} of each kind wins; an option that
  * was not given is null.
+ *
+ * <p><b>Internal:</b> only the modules of this library use it, and any release may change it.
  *
  * @param r the number of responses that a read needs
  * @param pr how many of them must come from primary replicas
- * @param needsOwner whether {@code pr} is at least 1, however it was set
+ * @param needsPrimary whether {@code pr} is at least 1, however it was set
  * @param askAll whether a read asks all N replicas at once
  * @param session the versions that a read must include; {@link Context#none()} without a session
  * @param after the key after which a scan begins; empty to begin at the start
@@ -26,11 +28,12 @@ import org.jspecify.annotations.Nullable;
  * @param timeoutAtMost an upper limit for the timeout, however it was set
  * @param restored whether the limits of a restore apply
  * @param trace whether to record the steps
+ * @hidden
  */
 public record RequestOptions(
         @Nullable Integer r,
         @Nullable Integer pr,
-        boolean needsOwner,
+        boolean needsPrimary,
         boolean askAll,
         Context session,
         String after,
@@ -134,7 +137,7 @@ public record RequestOptions(
     /** {@return the same options with neither timeout set} */
     public RequestOptions withoutTimeouts() {
         return new RequestOptions(
-                r, pr, needsOwner, askAll, session, after, w, pw, durable, expiry, id, null, null, restored, trace);
+                r, pr, needsPrimary, askAll, session, after, w, pw, durable, expiry, id, null, null, restored, trace);
     }
 
     /** {@return the same options with no expiry set} */
@@ -142,7 +145,7 @@ public record RequestOptions(
         return new RequestOptions(
                 r,
                 pr,
-                needsOwner,
+                needsPrimary,
                 askAll,
                 session,
                 after,
@@ -161,8 +164,8 @@ public record RequestOptions(
      * {@return the given options as one, for an operation that must not mistake an unreachable key for a missing one}
      * Its read fails unless a primary replica of the key answers (ADR 0022). A higher {@code pr} still applies.
      */
-    public static Option needingOwner(Option... options) {
-        Consumer<Builder> setter = Builder::needsOwner;
+    public static Option needingPrimary(Option... options) {
+        Consumer<Builder> setter = Builder::needsPrimary;
         for (Option option : Objects.requireNonNull(options, "options")) {
             setter = setter.andThen(Objects.requireNonNull(option, "options").setter);
         }
@@ -172,9 +175,9 @@ public record RequestOptions(
     /**
      * Identifies a write.
      *
-     * @param repeated whether the write may have been tried before
+     * @param isRetry whether the write may have been tried before
      */
-    public record Id(WriteId id, boolean repeated) {}
+    public record Id(WriteId id, boolean isRetry) {}
 
     /**
      * Collects the options of one operation, on one thread. Each method throws {@link IllegalArgumentException} if its
@@ -189,7 +192,7 @@ public record RequestOptions(
         private final @Nullable Verb verb;
         private @Nullable Integer r;
         private @Nullable Integer pr;
-        private boolean needsOwner;
+        private boolean needsPrimary;
         private boolean askAll;
         private Context session = Context.none();
         private String after = "";
@@ -226,9 +229,9 @@ public record RequestOptions(
             return checkApplies("pr");
         }
 
-        /** Implements {@link RequestOptions#needingOwner}. */
-        public Builder needsOwner() {
-            needsOwner = true;
+        /** Implements {@link RequestOptions#needingPrimary}. */
+        public Builder needsPrimary() {
+            needsPrimary = true;
             return checkApplies("pr");
         }
 
@@ -332,7 +335,7 @@ public record RequestOptions(
             return new RequestOptions(
                     r,
                     pr,
-                    needsOwner,
+                    needsPrimary,
                     askAll,
                     session,
                     after,

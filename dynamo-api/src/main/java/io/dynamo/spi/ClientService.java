@@ -13,6 +13,10 @@ import java.util.concurrent.Executor;
  * client has its own codec and reconciler.
  *
  * <p>Thread-safe; no method blocks.
+ *
+ * <p><b>Internal:</b> only the modules of this library use it, and any release may change it.
+ *
+ * @hidden
  */
 public interface ClientService {
 

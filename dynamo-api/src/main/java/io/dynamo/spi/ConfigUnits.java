@@ -9,7 +9,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Parses durations and sizes in the configuration, and suggests names for unknown settings. */
+/**
+ * Parses durations and sizes in the configuration, and suggests names for unknown settings.
+ *
+ * <p><b>Internal:</b> only the modules of this library use it, and any release may change it.
+ *
+ * @hidden
+ */
 public final class ConfigUnits {
 
     private static final Pattern NUMBER_AND_UNIT = Pattern.compile("\\s*(\\d+)\\s*([a-zA-Z]*)\\s*");

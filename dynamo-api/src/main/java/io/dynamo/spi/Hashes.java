@@ -4,7 +4,13 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.zip.CRC32C;
 
-/** Provides the hash functions and the checksum that nodes, clients and plug-ins share. Thread-safe. */
+/**
+ * Provides the hash functions and the checksum that nodes, clients and storage engines share. Thread-safe.
+ *
+ * <p><b>Internal:</b> only the modules of this library use it, and any release may change it.
+ *
+ * @hidden
+ */
 public final class Hashes {
     // Only ever copied: looking up an algorithm takes as long as hashing a key.
     private static final MessageDigest MD5 = find("MD5");

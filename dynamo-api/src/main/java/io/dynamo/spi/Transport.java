@@ -79,6 +79,9 @@ public interface Transport extends AutoCloseable {
     /**
      * Starts serving clients outside the cluster, if this transport supports them. Called at most once, after
      * {@link #start}, when the node is ready. The transport must reject client calls that arrive earlier.
+     *
+     * @param node an internal interface of the node. A transport that wraps another one must pass it on, and other
+     *     plug-ins ignore it
      */
     default void serve(ClientService node) {}
 

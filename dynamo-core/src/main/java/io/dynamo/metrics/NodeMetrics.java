@@ -93,9 +93,9 @@ public final class NodeMetrics implements MeterBinder {
         meters.counter("dynamo.read.repairs", "stale replicas repaired after a read", Stats::repairs);
         meters.counter("dynamo.clock.truncations", "writes that truncated their version vector", Stats::truncations);
         meters.counter(
-                "dynamo.settling.blocked",
+                "dynamo.compaction.blocked",
                 "times a document could not compact its metadata",
-                () -> node.core().floor().blockedReads());
+                () -> node.core().lowWatermark().blockedReads());
     }
 
     private void hints(Meters meters) {

@@ -82,14 +82,14 @@ final class FailoverCall<Q, A> {
     /** A response and the node that sent it. */
     record Answered<A>(A answer, Address by) {}
 
-    FailoverCall(Operation<Q, A> operation, Calls calls, Route route, Set<Address> local, boolean repeated) {
+    FailoverCall(Operation<Q, A> operation, Calls calls, Route route, Set<Address> local, boolean isRetry) {
         this.operation = operation;
         this.channels = calls.channels;
         this.calls = calls;
         this.nodes = route.nodes();
         this.choices = route.choices();
         this.local = local;
-        this.mayHaveArrived = repeated;
+        this.mayHaveArrived = isRetry;
     }
 
     /** Starts the call. If it fails, the future has the exception that an embedded node would have thrown. */

@@ -4,8 +4,8 @@ import io.dynamo.api.UnavailableException;
 import io.dynamo.client.mapping.ErrorMapper;
 import io.dynamo.client.proto.Failure;
 import io.dynamo.client.proto.KeyValueGrpc;
-import io.dynamo.client.proto.WaitRequest;
-import io.dynamo.client.proto.WaitResponse;
+import io.dynamo.client.proto.LongPollRequest;
+import io.dynamo.client.proto.LongPollResponse;
 import io.dynamo.client.tls.ConnectionErrors;
 import io.dynamo.spi.Address;
 import io.grpc.Status;
@@ -16,16 +16,17 @@ import java.util.concurrent.TimeUnit;
  * Sends one wait to one node. Unlike a {@link FailoverCall} it asks no second node, and neither its silence nor its answer
  * counts towards the node's health. The read that follows it finds a node that works. Thread-safe.
  */
-record WaitCall(Address node, CompletableFuture<WaitResponse> result) implements Calls.Listener<WaitResponse> {
+record WaitCall(Address node, CompletableFuture<LongPollResponse> result) implements Calls.Listener<LongPollResponse> {
 
     /** Time for the answer to a wait that lasts to its end. */
     private static final long GRACE_MILLIS = 1_000;
 
     /** Starts a wait. Cancelling the future ends it on the node too. */
-    static CompletableFuture<WaitResponse> start(Calls calls, Address node, WaitRequest request) {
-        CompletableFuture<WaitResponse> result = new CompletableFuture<>();
+    static CompletableFuture<LongPollResponse> start(Calls calls, Address node, LongPollRequest request) {
+        CompletableFuture<LongPollResponse> result = new CompletableFuture<>();
         long nanos = TimeUnit.MILLISECONDS.toNanos(request.getTimeoutMillis() + GRACE_MILLIS);
-        Runnable cancel = calls.begin(node, KeyValueGrpc.getWaitMethod(), request, nanos, new WaitCall(node, result));
+        Runnable cancel =
+                calls.begin(node, KeyValueGrpc.getLongPollMethod(), request, nanos, new WaitCall(node, result));
         var unused = result.whenComplete((newer, failure) -> cancel.run());
         return result;
     }
@@ -34,7 +35,7 @@ record WaitCall(Address node, CompletableFuture<WaitResponse> result) implements
     public void onSent() {}
 
     @Override
-    public void onNext(WaitResponse response) {
+    public void onNext(LongPollResponse response) {
         result.complete(response);
     }
 

@@ -19,6 +19,8 @@ import io.dynamo.client.proto.KeysRequest;
 import io.dynamo.client.proto.KeysResponse;
 import io.dynamo.client.proto.LocateRequest;
 import io.dynamo.client.proto.LocateResponse;
+import io.dynamo.client.proto.LongPollRequest;
+import io.dynamo.client.proto.LongPollResponse;
 import io.dynamo.client.proto.Outcome;
 import io.dynamo.client.proto.PutRequest;
 import io.dynamo.client.proto.ReadOptions;
@@ -26,8 +28,6 @@ import io.dynamo.client.proto.RingRequest;
 import io.dynamo.client.proto.RingResponse;
 import io.dynamo.client.proto.Seen;
 import io.dynamo.client.proto.Value;
-import io.dynamo.client.proto.WaitRequest;
-import io.dynamo.client.proto.WaitResponse;
 import io.dynamo.client.proto.WriteName;
 import io.dynamo.client.proto.WriteOptions;
 import io.dynamo.client.proto.WriteResponse;
@@ -104,11 +104,11 @@ class KeyValueServiceIT {
     @Test
     void wait_endsWithTheNextVersion_orWithItsOwnContext() throws Exception {
         GetResponse before = get("awaited");
-        WaitRequest.Builder wait =
-                WaitRequest.newBuilder().setStore("s").setKey("awaited").setContext(before.getContext());
-        Future<WaitResponse> woken = KeyValueGrpc.newFutureStub(channelToB).wait(wait.build());
+        LongPollRequest.Builder wait =
+                LongPollRequest.newBuilder().setStore("s").setKey("awaited").setContext(before.getContext());
+        Future<LongPollResponse> woken = KeyValueGrpc.newFutureStub(channelToB).longPoll(wait.build());
 
-        assertThat(b.wait(wait.setTimeoutMillis(20).build()).getContext()).isEqualTo(before.getContext());
+        assertThat(b.longPoll(wait.setTimeoutMillis(20).build()).getContext()).isEqualTo(before.getContext());
         a.put(put("awaited", "one", seen(before)).build());
 
         ByteString news = woken.get().getContext();
@@ -120,10 +120,11 @@ class KeyValueServiceIT {
                         .setOptions(session)
                         .build())))
                 .containsExactly("one");
-        assertThatThrownBy(() -> b.wait(wait.setKey("another").build()))
+        assertThatThrownBy(() -> b.longPoll(wait.setKey("another").build()))
                 .hasMessageContaining("not valid for s/another");
-        assertThatThrownBy(() -> b.wait(wait.clearContext().build())).hasMessageContaining("context of a get");
-        assertThatThrownBy(() -> b.wait(wait.setCluster("other").build())).hasMessageContaining("belongs to cluster");
+        assertThatThrownBy(() -> b.longPoll(wait.clearContext().build())).hasMessageContaining("context of a get");
+        assertThatThrownBy(() -> b.longPoll(wait.setCluster("other").build()))
+                .hasMessageContaining("belongs to cluster");
     }
 
     @Test
@@ -172,7 +173,7 @@ class KeyValueServiceIT {
         WriteResponse first =
                 a.put(put.setName(WriteName.newBuilder().setId(id)).build());
         WriteResponse again = b.put(
-                put.setName(WriteName.newBuilder().setId(id).setRepeated(true)).build());
+                put.setName(WriteName.newBuilder().setId(id).setIsRetry(true)).build());
         assertThat(again.getContext()).isEqualTo(first.getContext());
         assertThat(texts(get("twice"))).containsExactly("once");
     }
@@ -226,7 +227,7 @@ class KeyValueServiceIT {
                 "timeout = PT0S");
         refused(
                 () -> a.put(put("k", "v", BLIND)
-                        .setName(WriteName.newBuilder().setRepeated(true))
+                        .setName(WriteName.newBuilder().setIsRetry(true))
                         .build()),
                 "name.id");
         refused(
@@ -362,7 +363,7 @@ class KeyValueServiceIT {
                 .setId(WriteId.newBuilder()
                         .setEpochMillis(System.currentTimeMillis() - 60_000)
                         .setRandom(5))
-                .setRepeated(true)
+                .setIsRetry(true)
                 .build();
         assertThatThrownBy(() -> a.put(put("k", "v", BLIND).setName(old).build()))
                 .isInstanceOfSatisfying(StatusRuntimeException.class, e -> {

@@ -116,7 +116,7 @@ class SlowNodeIT {
 
     @Test
     @Tag("deep")
-    void overdueWrite_marksItsNode_andIsNotRepeated() {
+    void overdueWrite_marksItsNode_andIsNotRetried() {
         store.put("first", "v", Context.none());
         settles(() -> channels.slow.overdueNanos(true) < Long.MAX_VALUE);
         nodes.get(0).answer(Answer.SILENCE);

@@ -5,7 +5,7 @@ import java.util.Comparator;
 
 /**
  * Records how much of another actor's share of a sum was removed. If that actor has added more concurrently, only the
- * excess counts. If the share has since been settled, the deduction removes the base of the sum.
+ * excess counts. If the share has since been compacted, the deduction removes the base of the sum.
  *
  * @param actor the owner of the share, or {@link #BASE}
  * @param path the hash of the sum's path, so that a removed name is not stored

@@ -62,7 +62,7 @@ public final class Document implements DocumentValue<Document> {
             (a, b) -> new Document(new Merge(a.stamped(), b.stamped()).result());
 
     private static final long MINUTE = 60_000;
-    private static final long ABOVE_FLOOR_MILLIS = 30_000;
+    private static final long ABOVE_LOW_WATERMARK_MILLIS = 30_000;
     private static final int OLD_ENTRIES_MAX = 16;
 
     private final Tree stored;
@@ -83,7 +83,7 @@ public final class Document implements DocumentValue<Document> {
                 common = common.before;
             }
             if (draft == null || common != applied) {
-                draft = new Draft(stored, new Dot(Deduction.BASE, 1, stored.settledMillis, stored.generation), 1);
+                draft = new Draft(stored, new Dot(Deduction.BASE, 1, stored.compactedMillis, stored.generation), 1);
                 applied = null;
             }
             apply(draft, applied, last);
@@ -185,10 +185,12 @@ public final class Document implements DocumentValue<Document> {
     }
 
     /**
-     * Continues the history of a deleted key, so that the deleted content does not come back. For implementations of
-     * {@link io.dynamo.api.Store}.
+     * Continues the history of a deleted key, so that the deleted content does not come back.
+     *
+     * <p><b>Internal:</b> only the modules of this library use it, and any release may change it.
      *
      * @return {@code cleared} with this document's pending changes; this document if it was not built from {@link #EMPTY}
+     * @hidden
      */
     public Document after(Document cleared) {
         return stored == EMPTY.stored ? cleared.then(draft -> apply(draft, null, last)) : this;
@@ -218,10 +220,13 @@ public final class Document implements DocumentValue<Document> {
     /**
      * Identifies one update of a document.
      *
+     * <p><b>Internal:</b> only the modules of this library use it, and any release may change it.
+     *
      * @param actor a writer of one key; each of its updates has seen the previous one
      * @param counter the number of the actor's updates
      * @param millis when it was stamped, in milliseconds since the Unix epoch; never below the cluster's low watermark
      * @param generation identifies the last delete that it has seen
+     * @hidden
      */
     public record Dot(long actor, long counter, long millis, long generation) {
         static final Dot LOWEST = new Dot(Long.MIN_VALUE, 0, Long.MIN_VALUE, 0);
@@ -232,25 +237,32 @@ public final class Document implements DocumentValue<Document> {
     /**
      * A document without pending changes.
      *
+     * <p><b>Internal:</b> only the modules of this library use it, and any release may change it.
+     *
      * @param dot the id of this update, which the same writer passes to its next {@link #stamp} of this key
      * @param sinceMillis the write must be rejected if the cluster's low watermark is above this time; 0 if nothing was
      *     stamped
+     * @hidden
      */
     public record Stamped(Document document, @Nullable Dot dot, long sinceMillis) {}
 
     /**
-     * Applies the pending changes. For implementations of {@link io.dynamo.api.Store}.
+     * Applies the pending changes.
+     *
+     * <p><b>Internal:</b> only the modules of this library use it, and any release may change it.
      *
      * @param write the new id of the write that will store the result
-     * @param floorMillis the low watermark that the read has returned (ADR 0046)
+     * @param lowWatermarkMillis the low watermark that the read has returned (ADR 0046)
      * @param previous the dot of this writer's last stamp of the key that may have been stored; null if unknown. Its
      *     actor is reused only if this document contains that update
+     * @hidden
      */
-    public Stamped stamp(WriteId write, long floorMillis, @Nullable Dot previous) {
+    public Stamped stamp(WriteId write, long lowWatermarkMillis, @Nullable Dot previous) {
         long wallMillis = Objects.requireNonNull(write, "write").epochMillis();
-        long millis = Math.max(wallMillis, Math.max(floorMillis + ABOVE_FLOOR_MILLIS, stored.settledMillis));
+        long millis =
+                Math.max(wallMillis, Math.max(lowWatermarkMillis + ABOVE_LOW_WATERMARK_MILLIS, stored.compactedMillis));
         long actor = write.random() ^ Long.reverse(wallMillis);
-        Dot from = previous != null && continues(previous, floorMillis, millis)
+        Dot from = previous != null && continues(previous, lowWatermarkMillis, millis)
                 ? previous
                 : new Dot(actor == Deduction.BASE ? 1 : actor, 0, millis, 0);
         Dot dot = new Dot(from.actor, from.counter + 1, Math.max(millis, from.millis), stored.generation);
@@ -262,55 +274,78 @@ public final class Document implements DocumentValue<Document> {
                 : new Stamped(new Document(stored), previous, 0);
     }
 
-    private boolean continues(Dot previous, long floorMillis, long millis) {
-        // Adds by different actors that cancel out are dropped only by settling, so retire those actors.
+    private boolean continues(Dot previous, long lowWatermarkMillis, long millis) {
+        // Adds by different actors that cancel out are dropped only by compaction, so retire those actors.
         boolean shouldEnd = previous.millis / MINUTE != millis / MINUTE
-                && millis - floorMillis < 2 * MINUTE
+                && millis - lowWatermarkMillis < 2 * MINUTE
                 && stored.zeroSums(previous.actor).size() > Math.max(Draft.ZERO_SUMS_MAX, stored.slots.size() / 8);
-        // An actor created while the clock was ahead would keep its future timestamp, and never be settled.
-        boolean isCurrent = previous.millis >= floorMillis && previous.millis <= millis + MINUTE;
+        // An actor created while the clock was ahead would keep its future timestamp, and never be compacted.
+        boolean isCurrent = previous.millis >= lowWatermarkMillis && previous.millis <= millis + MINUTE;
         return isCurrent && !shouldEnd && previous.equals(stored.lastDot(previous.actor));
     }
 
-    /** {@return the time before which the document has seen every change, in milliseconds since the Unix epoch} */
-    public long settledMillis() {
-        return stored.settledMillis;
+    /**
+     * {@return the time before which the document has seen every change, in milliseconds since the Unix epoch}
+     *
+     * <p><b>Internal:</b> only the modules of this library use it, and any release may change it.
+     *
+     * @hidden
+     */
+    public long compactedMillis() {
+        return stored.compactedMillis;
     }
 
-    /** {@return the number of uncompacted metadata entries, which record writers and removals of sums} */
-    public int unsettled() {
+    /**
+     * {@return the number of uncompacted metadata entries, which record writers and removals of sums}
+     *
+     * <p><b>Internal:</b> only the modules of this library use it, and any release may change it.
+     *
+     * @hidden
+     */
+    public int uncompacted() {
         return stored.context.size() + stored.deductions.size();
     }
 
     /**
      * {@return whether compacting up to the given time would remove enough metadata to justify a read} The time is in
      * milliseconds since the Unix epoch.
+     *
+     * <p><b>Internal:</b> only the modules of this library use it, and any release may change it.
+     *
+     * @hidden
      */
-    public boolean needsSettling(long beforeMillis) {
+    public boolean needsCompaction(long beforeMillis) {
         return stored.entriesBefore(beforeMillis) > OLD_ENTRIES_MAX;
     }
 
     /**
-     * Compacts the CRDT metadata of old writers and removals. For implementations of {@link io.dynamo.api.Store}.
+     * Compacts the CRDT metadata of old writers and removals.
+     *
+     * <p><b>Internal:</b> only the modules of this library use it, and any release may change it.
      *
      * @param beforeMillis the document must contain <b>every</b> change of its key that was stamped before this time: a
      *     later merge drops the others
+     * @hidden
      */
-    public Document settle(long beforeMillis) {
-        return new Document(stored.settled(beforeMillis), last, new Preview());
+    public Document compact(long beforeMillis) {
+        return new Document(stored.compacted(beforeMillis), last, new Preview());
     }
 
     /**
-     * Returns a function that {@linkplain #settle compacts} a later state of this document. If that state lacks a
+     * Returns a function that {@linkplain #compact compacts} a later state of this document. If that state lacks a
      * change that this document contains, the function returns it unchanged. The function retains none of the
-     * document's values. This method is for implementations of {@link io.dynamo.api.Store}.
+     * document's values.
+     *
+     * <p><b>Internal:</b> only the modules of this library use it, and any release may change it.
+     *
+     * @hidden
      */
-    public UnaryOperator<Document> settleLater(long beforeMillis) {
-        long settledMillis = stored.settledMillis;
+    public UnaryOperator<Document> compactLater(long beforeMillis) {
+        long compactedMillis = stored.compactedMillis;
         List<Dot> dots = List.copyOf(stored.context.values());
         return later ->
-                later.stored.settledMillis >= settledMillis && dots.stream().allMatch(later.stored::hasSeen)
-                        ? later.settle(beforeMillis)
+                later.stored.compactedMillis >= compactedMillis && dots.stream().allMatch(later.stored::hasSeen)
+                        ? later.compact(beforeMillis)
                         : later;
     }
 

@@ -129,7 +129,7 @@ final class Draft {
     }
 
     /**
-     * An actor's own share needs no deduction: no other actor adds to it, and it is not settled while the actor is
+     * An actor's own share needs no deduction: no other actor adds to it, and it is not compacted while the actor is
      * active.
      */
     private void removeSlot(String path) {

@@ -23,13 +23,13 @@ final class Merge {
     Merge(Tree a, Tree b) {
         this.a = a;
         this.b = b;
-        this.merged = new Tree(Math.max(a.settledMillis, b.settledMillis), Math.max(a.generation, b.generation));
+        this.merged = new Tree(Math.max(a.compactedMillis, b.compactedMillis), Math.max(a.generation, b.generation));
     }
 
     Tree result() {
         merged.context.putAll(a.context);
         b.context.forEach((actor, dot) -> merged.context.merge(actor, dot, BinaryOperator.maxBy(Dot.ORDER)));
-        merged.context.values().removeIf(dot -> dot.millis() < merged.settledMillis);
+        merged.context.values().removeIf(dot -> dot.millis() < merged.compactedMillis);
         merged.deductions.addAll(join(
                 List.copyOf(a.deductions),
                 List.copyOf(b.deductions),
@@ -72,28 +72,28 @@ final class Merge {
     }
 
     private boolean hasSeen(Tree tree, Share share) {
-        return isSettled(share.actor())
+        return isCompacted(share.actor())
                 || share.last() <= tree.lastDot(share.actor()).counter();
     }
 
-    private boolean isSettled(long actor) {
+    private boolean isCompacted(long actor) {
         return !merged.context.containsKey(actor);
     }
 
-    /** Returns the hashes of the paths from which settled adds were removed without this tree's knowledge. */
+    /** Returns the hashes of the paths from which compacted adds were removed without this tree's knowledge. */
     private Set<Long> removedBases(Tree tree) {
         Set<Long> paths = new HashSet<>();
         for (Deduction deduction : merged.deductions) {
-            if (isSettled(deduction.actor()) && !tree.hasSeen(deduction.dot())) {
+            if (isCompacted(deduction.actor()) && !tree.hasSeen(deduction.dot())) {
                 paths.add(deduction.path());
             }
         }
         return paths;
     }
 
-    /** The tree with the later settle time has bases that already include those of the other tree. */
+    /** The tree with the later compaction time has bases that already include those of the other tree. */
     private boolean keepsBase(Tree tree, String path, Set<Long> removed) {
-        return tree.settledMillis == merged.settledMillis && !removed.contains(Deduction.hash(path));
+        return tree.compactedMillis == merged.compactedMillis && !removed.contains(Deduction.hash(path));
     }
 
     /** Joins two sorted lists. */

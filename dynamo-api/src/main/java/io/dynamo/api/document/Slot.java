@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * Holds the value and the sum of one path. Immutable.
  *
  * @param cells the concurrent values in ascending order; the last one is shown
- * @param base the sum of the adds that are settled
+ * @param base the sum of the adds that are compacted
  * @param shares the other adds, in ascending order of their actors
  */
 record Slot(List<Cell> cells, long base, List<Share> shares) {

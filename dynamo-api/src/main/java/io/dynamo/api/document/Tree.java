@@ -22,9 +22,9 @@ final class Tree {
     private static final Pattern BAD_ESCAPE = Pattern.compile("~(?![01])");
 
     /** The tree has seen every dot from before this time. */
-    final long settledMillis;
+    final long compactedMillis;
 
-    /** The last dot of each actor that is not settled. */
+    /** The last dot of each actor that is not compacted. */
     final NavigableMap<Long, Dot> context = new TreeMap<>();
 
     final NavigableMap<String, Slot> slots = new TreeMap<>();
@@ -35,13 +35,13 @@ final class Tree {
 
     private volatile @Nullable List<String> finalOrphans;
 
-    Tree(long settledMillis, long generation) {
-        this.settledMillis = settledMillis;
+    Tree(long compactedMillis, long generation) {
+        this.compactedMillis = compactedMillis;
         this.generation = generation;
     }
 
     Tree copy() {
-        Tree copy = new Tree(settledMillis, generation);
+        Tree copy = new Tree(compactedMillis, generation);
         copy.context.putAll(context);
         copy.slots.putAll(slots);
         copy.deductions.addAll(deductions);
@@ -204,7 +204,7 @@ final class Tree {
     }
 
     boolean hasSeen(Dot dot) {
-        return dot.millis() < settledMillis
+        return dot.millis() < compactedMillis
                 || dot.counter() <= lastDot(dot.actor()).counter();
     }
 
@@ -212,7 +212,7 @@ final class Tree {
         return context.getOrDefault(actor, Dot.LOWEST);
     }
 
-    /** Returns whether an actor's last dot is from before a time. That is true of all settled actors. */
+    /** Returns whether an actor's last dot is from before a time. That is true of all compacted actors. */
     private boolean hasEnded(long actor, long millis) {
         return lastDot(actor).millis() < millis;
     }
@@ -221,7 +221,7 @@ final class Tree {
         return hasEnded(deduction.actor(), millis) && deduction.dot().millis() < millis;
     }
 
-    /** Returns the number of entries that settling at this time would drop. An actor and its share count as one. */
+    /** Returns the number of entries that compaction at this time would drop. An actor and its share count as one. */
     long entriesBefore(long millis) {
         long actors = context.keySet().stream()
                 .filter(actor -> hasEnded(actor, millis))
@@ -240,8 +240,8 @@ final class Tree {
      * Drops the actors that ended before a time. Does nothing while there are orphans, because resolving them needs
      * their actors.
      */
-    Tree settled(long millis) {
-        if (millis <= settledMillis || !orphans().isEmpty()) {
+    Tree compacted(long millis) {
+        if (millis <= compactedMillis || !orphans().isEmpty()) {
             return this;
         }
         Tree next = new Tree(millis, generation);
@@ -261,7 +261,7 @@ final class Tree {
     @Override
     public boolean equals(Object other) {
         return other instanceof Tree that
-                && settledMillis == that.settledMillis
+                && compactedMillis == that.compactedMillis
                 && generation == that.generation
                 && context.equals(that.context)
                 && slots.equals(that.slots)
@@ -270,7 +270,7 @@ final class Tree {
 
     @Override
     public int hashCode() {
-        return Objects.hash(settledMillis, context, slots);
+        return Objects.hash(compactedMillis, context, slots);
     }
 
     @Override

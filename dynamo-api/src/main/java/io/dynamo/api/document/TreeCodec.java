@@ -19,8 +19,8 @@ import java.util.function.Supplier;
  * Encodes a document in format 3. Numbers are zigzag varints, and all entries are in ascending order.
  *
  * <pre>
- * document  = 0xD0 0x0C 3 settled generation count dot* count slot* count deduction*
- * dot       = actor counter (millis - settled) (generation - its own)
+ * document  = 0xD0 0x0C 3 compacted generation count dot* count slot* count deduction*
+ * dot       = actor counter (millis - compacted) (generation - its own)
  * slot      = text count cell* base count share*
  * cell      = reference (rank - that of the cell before) text
  * share     = reference first (counter - last) total     the reference is to its actor's last dot
@@ -60,7 +60,7 @@ final class TreeCodec {
 
     private byte[] bytes() {
         out.putShort(MAGIC).put((byte) FORMAT);
-        write(tree.settledMillis);
+        write(tree.compactedMillis);
         write(tree.generation);
         write(tree.context.size());
         tree.context.values().forEach(this::write);
@@ -125,7 +125,7 @@ final class TreeCodec {
         indexes.put(dot, indexes.size());
         writeFixed(dot.actor());
         write(dot.counter());
-        write(dot.millis() - tree.settledMillis);
+        write(dot.millis() - tree.compactedMillis);
         write(tree.generation - dot.generation());
     }
 
@@ -173,7 +173,7 @@ final class TreeCodec {
 
         Tree tree() {
             for (Dot dot : list(this::dot, Comparator.comparingLong(Dot::actor))) {
-                require(dot.millis() >= tree.settledMillis, in, "the context has a settled actor");
+                require(dot.millis() >= tree.compactedMillis, in, "the context has a compacted actor");
                 tree.context.put(dot.actor(), dot);
             }
             for (long left = natural(in); left > 0; left--) {
@@ -232,8 +232,8 @@ final class TreeCodec {
         }
 
         private Dot dot() {
-            Dot dot =
-                    new Dot(in.getLong(), natural(in), tree.settledMillis + number(in), tree.generation - natural(in));
+            Dot dot = new Dot(
+                    in.getLong(), natural(in), tree.compactedMillis + number(in), tree.generation - natural(in));
             require(dot.generation() >= 0, in, "a generation is out of range");
             dots.add(dot);
             return dot;

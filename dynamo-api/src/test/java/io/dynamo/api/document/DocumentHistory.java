@@ -9,7 +9,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes documents as a cluster would: writers read any earlier state, and some settle after a complete
+ * Makes documents as a cluster would: writers read any earlier state, and some compact after a complete
  * read. Each state knows which changes it contains, so that a model can say what it must show.
  */
 final class DocumentHistory {
@@ -50,16 +50,16 @@ final class DocumentHistory {
     private final Document.@Nullable Dot[] dots = new Document.Dot[WRITERS];
     private final RandomGenerator random;
     private long now = 1_000 * MARGIN_MILLIS;
-    private long floorMillis;
+    private long lowWatermarkMillis;
 
     DocumentHistory(long seed, int updates) {
         random = new SplittableRandom(seed);
-        // In every other history a member is down, and the floor stands still.
-        boolean settles = seed % 2 == 0;
+        // In every other history a member is down, and the low watermark stands still.
+        boolean compacts = seed % 2 == 0;
         for (int i = 0; i < updates; i++) {
             now += 1 + random.nextInt(random.nextInt(4) == 0 ? 100_000 : 5_000);
-            if (settles && random.nextBoolean()) {
-                floorMillis = now - MARGIN_MILLIS;
+            if (compacts && random.nextBoolean()) {
+                lowWatermarkMillis = now - MARGIN_MILLIS;
             }
             states.add(update(read()));
         }
@@ -87,11 +87,11 @@ final class DocumentHistory {
     private State complete() {
         State read = states.get(0);
         for (int i = 0; i < changes.size(); i++) {
-            if (changes.get(i).sinceMillis() < floorMillis || random.nextBoolean()) {
+            if (changes.get(i).sinceMillis() < lowWatermarkMillis || random.nextBoolean()) {
                 read = read.merge(states.get(i + 1));
             }
         }
-        return new State(read.document.settle(floorMillis), read.known);
+        return new State(read.document.compact(lowWatermarkMillis), read.known);
     }
 
     private State update(State read) {
@@ -113,7 +113,8 @@ final class DocumentHistory {
 
         int writer = random.nextInt(WRITERS);
         long wallMillis = random.nextInt(8) == 0 ? now + random.nextInt(-3_600_000, 300_000) : now;
-        Document.Stamped stamped = pending.stamp(new WriteId(wallMillis, random.nextLong()), floorMillis, dots[writer]);
+        Document.Stamped stamped =
+                pending.stamp(new WriteId(wallMillis, random.nextLong()), lowWatermarkMillis, dots[writer]);
         long amount = kind == Kind.ADD || kind == Kind.SET ? bit : shown;
         Change change = new Change(kind, path, amount, wallMillis, stamped.sinceMillis(), read.known);
         dots[writer] = stamped.dot();

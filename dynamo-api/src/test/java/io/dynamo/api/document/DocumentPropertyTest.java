@@ -52,9 +52,9 @@ final class DocumentPropertyTest {
         return later.seen().get(Long.numberOfTrailingZeros(earlier.amount()));
     }
 
-    /** A removal may also take a change that it has missed, but only one that was settled without the removal. */
+    /** A removal may also take a change that it has missed, but only one that was compacted without the removal. */
     private static boolean mayBeTaken(Change change, List<Change> removals, State state) {
-        return change.sinceMillis() < state.document().settledMillis()
+        return change.sinceMillis() < state.document().compactedMillis()
                 && removals.stream()
                         .anyMatch(removal -> removal.sinceMillis() > change.sinceMillis() && !hasSeen(removal, change));
     }

@@ -28,16 +28,16 @@ final class DocumentTest {
     }
 
     @Test
-    void settleLater_settlesOnlyAStateThatHasEveryChange() {
+    void compactLater_compactsOnlyAStateThatHasEveryChange() {
         Document one = write(Document.EMPTY.add("/n", 1));
         Document complete = merge(one, write(Document.EMPTY.add("/n", 2)));
         long before = now + 1;
-        Document later = complete.settleLater(before).apply(write(complete.add("/n", 4)));
+        Document later = complete.compactLater(before).apply(write(complete.add("/n", 4)));
 
-        assertThat(later.unsettled()).isOne();
+        assertThat(later.uncompacted()).isOne();
         assertThat(later.sum("/n")).isEqualTo(7);
-        assertThat(complete.settleLater(before).apply(one)).isSameAs(one);
-        assertThat(complete.settle(before).settleLater(before + 1).apply(one)).isSameAs(one);
+        assertThat(complete.compactLater(before).apply(one)).isSameAs(one);
+        assertThat(complete.compact(before).compactLater(before + 1).apply(one)).isSameAs(one);
     }
 
     @Test
@@ -107,20 +107,20 @@ final class DocumentTest {
     }
 
     @Test
-    void settle_manyWritersAndRemovals_leavesOnlyTheValues() {
+    void compact_manyWritersAndRemovals_leavesOnlyTheValues() {
         Document grown = Document.EMPTY;
         for (int i = 0; i < 9; i++) {
-            assertThat(grown.needsSettling(Long.MAX_VALUE)).isFalse();
+            assertThat(grown.needsCompaction(Long.MAX_VALUE)).isFalse();
             grown = write(write(grown.add("/n", -1).set("/gone" + i, "1")).remove("/gone" + i));
         }
 
-        Document settled = grown.settle(now + 2 * MINUTE);
+        Document compacted = grown.compact(now + 2 * MINUTE);
 
-        assertThat(grown.needsSettling(now + 2 * MINUTE)).isTrue();
-        assertThat(grown.needsSettling(now - 2)).isFalse();
-        assertThat(settled.sum("/n")).isEqualTo(-9);
-        assertThat(Document.CODEC.encode(settled)).hasSize(17);
-        assertThat(merge(grown, settled)).isEqualTo(settled);
+        assertThat(grown.needsCompaction(now + 2 * MINUTE)).isTrue();
+        assertThat(grown.needsCompaction(now - 2)).isFalse();
+        assertThat(compacted.sum("/n")).isEqualTo(-9);
+        assertThat(Document.CODEC.encode(compacted)).hasSize(17);
+        assertThat(merge(grown, compacted)).isEqualTo(compacted);
     }
 
     @Test
@@ -135,14 +135,14 @@ final class DocumentTest {
     }
 
     @Test
-    void change_byAClockBehindTheSettledTime_survivesAMerge() {
-        Document settled = write(Document.EMPTY.add("/n", 1)).settle(now + 10 * MINUTE);
-        Document changed = write(settled.add("/n", 1).set("/x", "1"));
+    void change_byAClockBehindTheCompactedTime_survivesAMerge() {
+        Document compacted = write(Document.EMPTY.add("/n", 1)).compact(now + 10 * MINUTE);
+        Document changed = write(compacted.add("/n", 1).set("/x", "1"));
 
-        Document later = Document.RECONCILER.merge(changed, settled).settle(now + 9 * MINUTE);
+        Document later = Document.RECONCILER.merge(changed, compacted).compact(now + 9 * MINUTE);
 
         assertThat(later).hasToString("Document{/n=2, /x=1}");
-        assertThat(changed.needsSettling(now + 9 * MINUTE)).isFalse();
+        assertThat(changed.needsCompaction(now + 9 * MINUTE)).isFalse();
     }
 
     @Test
@@ -184,7 +184,7 @@ final class DocumentTest {
                 .withMessageContaining("allowed");
     }
 
-    /** Stamps as one writer does while a member is down: the floor stands still. */
+    /** Stamps as one writer does while a member is down: the low watermark stands still. */
     private final class Writer {
         private Document.Dot dot;
 
@@ -192,9 +192,9 @@ final class DocumentTest {
             return write(changed, 0);
         }
 
-        Document write(Document changed, long floorMillis) {
+        Document write(Document changed, long lowWatermarkMillis) {
             now += 15_000;
-            Document.Stamped stamped = changed.stamp(new WriteId(now, now), floorMillis, dot);
+            Document.Stamped stamped = changed.stamp(new WriteId(now, now), lowWatermarkMillis, dot);
             dot = stamped.dot();
             return stamped.document();
         }
@@ -225,7 +225,7 @@ final class DocumentTest {
         String changes = "Document{/m={}, /m/k={}, /m/k/b=2, /s={}, /s/n=1";
 
         assertThat(merge(cleared, updated)).hasToString(changes + "}");
-        assertThat(write(merge(cleared, updated).settle(now + MINUTE))).hasToString(changes + "}");
+        assertThat(write(merge(cleared, updated).compact(now + MINUTE))).hasToString(changes + "}");
         assertThat(merge(write(Document.EMPTY.set("/z", "3").after(cleared)), updated))
                 .hasToString(changes + ", /z=3}");
     }
@@ -239,7 +239,7 @@ final class DocumentTest {
     }
 
     @Test
-    void sumsThatWritersKeepReplacing_withoutSettling_keepTheSize() {
+    void sumsThatWritersKeepReplacing_withoutCompaction_keepTheSize() {
         List<Writer> writers = List.of(new Writer(), new Writer(), new Writer());
         Document document = Document.EMPTY;
         for (int i = 0; i < 1_000; i++) {
@@ -257,7 +257,7 @@ final class DocumentTest {
         Document shared = Document.EMPTY;
         Document own = Document.EMPTY;
         for (int i = 0; i < 500; i++) {
-            shared = opens.write(shared.settle(now - 2 * MINUTE).add("/" + i, 1), now - MINUTE);
+            shared = opens.write(shared.compact(now - 2 * MINUTE).add("/" + i, 1), now - MINUTE);
             shared = closes.write(shared.add("/" + i, -1), now - MINUTE);
             own = alone.write(own.add("/" + i, -1).add("/" + (i + 1), 1));
         }

@@ -4,7 +4,7 @@ import io.dynamo.core.metrics.LatencyHistogram;
 import io.dynamo.core.metrics.NodeStats;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.RoutingTable;
-import io.dynamo.spi.NodeRuntime;
+import io.dynamo.internal.runtime.NodeRuntime;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;

@@ -6,7 +6,7 @@ import io.dynamo.core.antientropy.ExchangeResult.State;
 import io.dynamo.core.antientropy.Timetable.Pair;
 import io.dynamo.core.peer.LaneServices;
 import io.dynamo.core.peer.Peer;
-import io.dynamo.spi.NodeRuntime;
+import io.dynamo.internal.runtime.NodeRuntime;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -200,8 +200,8 @@ final class MembershipCodec {
                 .setClusterState(handshake.clusterState())
                 .setCopying(handshake.copying())
                 .setWallMillis(handshake.wallMillis())
-                .setFloorMillis(handshake.floor().millis())
-                .setFloorMayRise(handshake.floor().mayRise())
+                .setLowWatermarkMillis(handshake.lowWatermark().millis())
+                .setLowWatermarkMayRise(handshake.lowWatermark().mayRise())
                 .setStoresDigest(handshake.stores().digest());
         handshake
                 .stores()
@@ -243,7 +243,7 @@ final class MembershipCodec {
                 in.getWallMillis(),
                 in.getHost().isEmpty() ? null : address(in.getHost(), in.getPort()),
                 new Handshake.Definitions(in.getStoresDigest(), decode(in.getStoresList())),
-                new Handshake.Promise(in.getFloorMillis(), in.getFloorMayRise()));
+                new Handshake.Promise(in.getLowWatermarkMillis(), in.getLowWatermarkMayRise()));
     }
 
     private static Map<String, StoreDefinition> decode(List<Wire.StoreDefinition> in) {

@@ -23,6 +23,8 @@ import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaResponse;
 import io.dynamo.core.wire.ReplicaProtocol.GroupChangesResponse;
+import io.dynamo.core.wire.ReplicaProtocol.PollGroupRequest;
+import io.dynamo.core.wire.ReplicaProtocol.PollKeyRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
@@ -68,6 +70,24 @@ final class ReplicaCodec {
                             .setIsKnown(get.isKnown())),
                     Wire.Envelope::getGetReplicaResponse,
                     in -> new GetReplicaResponse(set(in.getSet()), dot(in.getMinted()), in.getIsKnown())),
+            Row.of(
+                    MessageCase.POLL_KEY,
+                    PollKeyRequest.class,
+                    (out, poll) -> out.setPollKey(Wire.PollKeyRequest.newBuilder()
+                            .setStore(poll.store())
+                            .setKey(wrap(poll.key()))
+                            .setSeen(wrap(poll.seen()))),
+                    Wire.Envelope::getPollKey,
+                    in -> new PollKeyRequest(in.getStore(), in.getKey().toByteArray(), context(in.getSeen()))),
+            Row.of(
+                    MessageCase.POLL_GROUP,
+                    PollGroupRequest.class,
+                    (out, poll) -> out.setPollGroup(Wire.PollGroupRequest.newBuilder()
+                            .setStore(poll.store())
+                            .setPrefix(wrap(poll.key()))
+                            .setCursor(poll.cursor())),
+                    Wire.Envelope::getPollGroup,
+                    in -> new PollGroupRequest(in.getStore(), in.getPrefix().toByteArray(), in.getCursor())),
             Row.of(
                     MessageCase.GROUP_CHANGES_RESPONSE,
                     GroupChangesResponse.class,
@@ -204,12 +224,10 @@ final class ReplicaCodec {
     private static Wire.GetReplicaRequest.Builder encode(GetReplicaRequest get) {
         Wire.GetReplicaRequest.Builder out =
                 Wire.GetReplicaRequest.newBuilder().setStore(get.store()).setKey(wrap(get.key()));
-        get.repeated()
-                .ifPresent(id ->
-                        out.setRepeated(true).setIdMillis(id.epochMillis()).setIdRandom(id.random()));
-        get.newerThan().ifPresent(seen -> out.setNewerThan(wrap(seen)));
+        get.retried()
+                .ifPresent(
+                        id -> out.setIsRetry(true).setIdMillis(id.epochMillis()).setIdRandom(id.random()));
         get.known().ifPresent(digest -> out.setKnown(wrap(digest)));
-        get.cursor().ifPresent(out::setCursor);
         return out;
     }
 
@@ -217,10 +235,8 @@ final class ReplicaCodec {
         return new GetReplicaRequest(
                 in.getStore(),
                 in.getKey().toByteArray(),
-                in.getRepeated() ? Optional.of(new WriteId(in.getIdMillis(), in.getIdRandom())) : Optional.empty(),
-                in.hasNewerThan() ? Optional.of(context(in.getNewerThan())) : Optional.empty(),
-                in.getKnown().isEmpty() ? Optional.empty() : Optional.of(Fields.digest(in.getKnown())),
-                in.hasCursor() ? Optional.of(in.getCursor()) : Optional.empty());
+                in.getIsRetry() ? Optional.of(new WriteId(in.getIdMillis(), in.getIdRandom())) : Optional.empty(),
+                in.getKnown().isEmpty() ? Optional.empty() : Optional.of(Fields.digest(in.getKnown())));
     }
 
     private static Wire.CoordinatePutRequest.Builder encode(CoordinatePutRequest put) {
@@ -242,7 +258,7 @@ final class ReplicaCodec {
                 .setDurable(put.quorum().durable())
                 .setExpiresAfterMillis(write.expiry().afterMillis())
                 .setExpiresAtMillis(write.expiry().atMillis());
-        byte[] value = write.value() == null ? write.remains() : write.value();
+        byte[] value = write.value() == null ? write.tombstoneMetadata() : write.value();
         return (value == null ? out : out.setValue(wrap(value))).setTombstone(write.value() == null);
     }
 

@@ -115,7 +115,7 @@ final class StoresReader {
         atMost(pr, r);
         atMost(pw, w);
         atMost(durable, w);
-        // A request that outlasts the retention of write ids could not be repeated safely.
+        // A request that outlasts the retention of write ids could not be retried safely.
         String timeout = ownOrShared(store, "timeout", "request.timeout");
         SettingsReader.inOrder(config, timeout, "write-id.retention", config::duration);
         boolean askAll =

@@ -7,10 +7,11 @@ import io.dynamo.core.peer.Peer;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.VersionSet;
+import io.dynamo.core.wire.Message.KeyRequest;
 import io.dynamo.core.wire.Message.Response;
-import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaResponse;
-import io.dynamo.spi.NodeRuntime.Cancellable;
+import io.dynamo.core.wire.ReplicaProtocol.PollKeyRequest;
+import io.dynamo.internal.runtime.NodeRuntime.Cancellable;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -133,8 +134,7 @@ public final class ChangeWaits {
             add(result, key, nanos, misplacement(owner), result::complete);
             hold(result, key, seen);
         } else {
-            var request = new GetReplicaRequest(
-                    key.store(), key.key(), Optional.empty(), Optional.of(seen), Optional.empty(), Optional.empty());
+            var request = new PollKeyRequest(key.store(), key.key(), seen);
             Consumer<Response> listener = response -> end(
                     result,
                     response instanceof GetReplicaResponse get ? get.set().context() : CausalContext.EMPTY);
@@ -156,7 +156,7 @@ public final class ChangeWaits {
             StoredKey key,
             long nanos,
             Peer owner,
-            GetReplicaRequest request,
+            KeyRequest request,
             Consumer<Response> listener,
             Predicate<CausalContext> complete) {
         long requestId = services.requests().listen(listener);

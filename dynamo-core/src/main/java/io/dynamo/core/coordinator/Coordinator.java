@@ -28,9 +28,9 @@ import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.versioning.WriteCommand;
 import io.dynamo.core.wire.ReplicaProtocol.ScanRequest;
 import io.dynamo.internal.operation.OperationLimit;
+import io.dynamo.internal.runtime.NodeRuntime;
 import io.dynamo.spi.ByteStore.Attempt;
 import io.dynamo.spi.ByteStore.Fate;
-import io.dynamo.spi.NodeRuntime;
 import io.dynamo.spi.StorageException;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -304,7 +304,7 @@ public final class Coordinator {
             Replica.Remembered earlier =
                     command.attempt() == Attempt.ANONYMOUS ? null : replica.remembered(key, command.id());
             if (earlier != null && earlier.isHeld()) {
-                new WriteRequest(this, store, key, command, plan, result).repeat(earlier.dot(), VersionSet.EMPTY);
+                new WriteRequest(this, store, key, command, plan, result).retry(earlier.dot(), VersionSet.EMPTY);
             } else if (mustReadFirst(key, command, earlier)) {
                 readThenMint(store, key, command, plan, result);
             } else {
@@ -369,7 +369,7 @@ public final class Coordinator {
                 }
                 coordinate(store, key, command.as(Attempt.RETRY_CHECKED), rest, result);
             } else {
-                repeatOrMint(store, key, command.as(Attempt.RETRY_CHECKED), rest, result, known);
+                retryOrMint(store, key, command.as(Attempt.RETRY_CHECKED), rest, result, known);
             }
         });
     }
@@ -378,7 +378,7 @@ public final class Coordinator {
      * Continues on a fallback. It stores the versions that it has read only if the write is among them. Otherwise it
      * would later hand off data that it only read (traps T21).
      */
-    private void repeatOrMint(
+    private void retryOrMint(
             StorePolicy store,
             StoredKey key,
             WriteCommand command,
@@ -390,7 +390,7 @@ public final class Coordinator {
             if (there == null) {
                 coordinate(store, key, command, plan, result);
             } else {
-                new WriteRequest(this, store, key, command, plan, result).repeat(there, known);
+                new WriteRequest(this, store, key, command, plan, result).retry(there, known);
             }
         });
     }
@@ -425,18 +425,20 @@ public final class Coordinator {
 
     /** Throws if a write must not get a version on this node. */
     void checkMint(StorePolicy store, StoredKey key, WriteCommand command) {
-        refuseBelowFloor(key, command);
+        refuseBelowLowWatermark(key, command);
         WriteLimits.check(replica, store, key, command);
         StorageRoom.require(services.engine(), replica, store, key, command);
     }
 
-    /** A document may have been settled up to the floor, and its merge would drop an older change (ADR 0046). */
-    private void refuseBelowFloor(StoredKey key, WriteCommand command) {
-        long floorMillis = services.node().floor().millis();
-        if (command.sinceMillis() != 0 && command.sinceMillis() < floorMillis) {
+    /**
+     * A document may have been compacted up to the low watermark, and its merge would drop an older change (ADR 0046).
+     */
+    private void refuseBelowLowWatermark(StoredKey key, WriteCommand command) {
+        long lowWatermarkMillis = services.node().lowWatermark().millis();
+        if (command.sinceMillis() != 0 && command.sinceMillis() < lowWatermarkMillis) {
             throw new WriteIdException(
                     "put " + key + ": the change dates from " + Instant.ofEpochMilli(command.sinceMillis())
-                            + "; allowed: " + Instant.ofEpochMilli(floorMillis)
+                            + "; allowed: " + Instant.ofEpochMilli(lowWatermarkMillis)
                             + " or later, which update chooses by itself",
                     command.isRetry() ? Outcome.UNKNOWN : Outcome.NOT_APPLIED,
                     command.id());

@@ -218,7 +218,7 @@ final class ForwardRequest extends CoordinatedRequest {
         if (response instanceof CoordinatePutResponse late && late.dot().isPresent()) {
             // A success counts from every coordinator that was asked, however late it comes.
             if (isCoordinatedHere()) {
-                // But this node may be minting a repeat, which only its own receipt covers (ADR 0003).
+                // But this node may be minting a retry, which only its own receipt covers (ADR 0003).
                 lateSuccess = () -> succeed(from, late);
             } else {
                 succeed(from, late);

@@ -7,8 +7,8 @@ import io.dynamo.core.peer.LaneServices;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.wire.Message.Response;
-import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.GroupChangesResponse;
+import io.dynamo.core.wire.ReplicaProtocol.PollGroupRequest;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -70,16 +70,13 @@ public final class GroupWaits {
                 result.complete(changes);
             } else if (response instanceof Rejection rejection) {
                 fail(prefix, "node " + owner.id() + ": " + rejection.reason() + ", " + rejection.detail(), result);
-            } else {
-                // It has ignored the cursor, and read the prefix as a key.
-                fail(prefix, "node " + owner.id() + " does not support watching a group: upgrade it", result);
             }
             waits.end(result);
         };
         if (owner.isSelf()) {
             hold(result, prefix, cursor, nanos, answer);
         } else {
-            var request = GetReplicaRequest.ofGroup(prefix.store(), prefix.key(), cursor);
+            var request = new PollGroupRequest(prefix.store(), prefix.key(), cursor);
             waits.forward(result, prefix, nanos, owner, request, answer, none -> {
                 result.complete(new GroupChangesResponse(cursor, false, List.of()));
                 return !result.isCancelled();

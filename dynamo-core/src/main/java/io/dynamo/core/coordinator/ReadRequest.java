@@ -39,7 +39,7 @@ final class ReadRequest extends QuorumRequest {
     private final StoredKey key;
     private final CompletableFuture<CoordinatedRead> result;
     // The write that is minted after this read unless a replica knows it; null for any other read.
-    private final @Nullable WriteId repeated;
+    private final @Nullable WriteId retried;
     private final SessionGuarantee session;
     // The quorum was reached: if the read still fails, writes of the session were missing.
     private boolean hadQuorum;
@@ -57,16 +57,16 @@ final class ReadRequest extends QuorumRequest {
             StoredKey key,
             ReadPlan plan,
             CompletableFuture<CoordinatedRead> result,
-            @Nullable WriteId repeated) {
+            @Nullable WriteId retried) {
         super(
                 coordinator,
                 store,
                 coordinator.quorum(Quorum.Kind.READ, store, key.partition(), plan.r(), plan.pr()),
                 plan.timeoutNanos(),
-                repeated != null ? null : TraceRecorder.of(coordinator, key, plan.trace()));
+                retried != null ? null : TraceRecorder.of(coordinator, key, plan.trace()));
         this.key = key;
         this.result = result;
-        this.repeated = repeated;
+        this.retried = retried;
         this.session = plan.session();
     }
 
@@ -118,14 +118,13 @@ final class ReadRequest extends QuorumRequest {
      */
     @Override
     protected boolean mayHold(StoredKey other, long beforeNanos) {
-        return key.equals(other) && (repeated != null || startNanos - beforeNanos <= 0);
+        return key.equals(other) && (retried != null || startNanos - beforeNanos <= 0);
     }
 
     @Override
     Message.Request message(ReplicaCall call) {
         Optional<Digest> known = large == null ? Optional.empty() : Optional.of(Digest.of(key.bytes(), large));
-        return new GetReplicaRequest(
-                store.name(), key.key(), Optional.ofNullable(repeated), Optional.empty(), known, Optional.empty());
+        return new GetReplicaRequest(store.name(), key.key(), Optional.ofNullable(retried), known);
     }
 
     @Override
@@ -149,8 +148,8 @@ final class ReadRequest extends QuorumRequest {
         if (!(response instanceof GetReplicaResponse get)) {
             return null;
         }
-        if (repeated != null && get.minted().isPresent()) {
-            coordinator.replica().remember(key, repeated, get.minted().get());
+        if (retried != null && get.minted().isPresent()) {
+            coordinator.replica().remember(key, retried, get.minted().get());
         }
         VersionSet set = get.isKnown() ? large : get.set();
         return set == null ? null : mergeAnswer(call, set);
@@ -180,7 +179,7 @@ final class ReadRequest extends QuorumRequest {
     @Override
     boolean isEnough() {
         hadQuorum = true;
-        if (repeated == null) {
+        if (retried == null) {
             return session.isSatisfiedBy(merged);
         }
         return elapsedNanos() >= maxWaitNanos() || !quorum.awaitsHealthyReplica();
@@ -198,7 +197,7 @@ final class ReadRequest extends QuorumRequest {
 
     @Override
     void succeed() {
-        if (repeated == null) {
+        if (retried == null) {
             read(key, merged.versions().size());
         }
         recordLoad(quorum.longest(ReplicaCall::isOk, Peer::distanceNanos));
@@ -219,7 +218,7 @@ final class ReadRequest extends QuorumRequest {
     void fail() {
         String operation = "get " + key + (session.isKeptBy(merged) ? "" : " with all writes of its session");
         QuorumException failure = quorum.failure(operation, Outcome.NOT_APPLIED, null, elapsedNanos());
-        if (repeated == null) {
+        if (retried == null) {
             failed(key, failure);
         }
         result.completeExceptionally(failure);

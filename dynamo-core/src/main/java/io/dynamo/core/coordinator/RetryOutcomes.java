@@ -15,8 +15,8 @@ final class RetryOutcomes {
         if (!command.isRetry()) {
             return result;
         }
-        CompletableFuture<CoordinatedWrite> repeated = new CompletableFuture<>();
-        var unused = repeated.whenComplete((done, failure) -> {
+        CompletableFuture<CoordinatedWrite> retried = new CompletableFuture<>();
+        var unused = retried.whenComplete((done, failure) -> {
             if (failure == null) {
                 result.complete(done);
             } else {
@@ -24,6 +24,6 @@ final class RetryOutcomes {
                         failure instanceof DynamoException known ? Failures.asUnknown(command.id(), known) : failure);
             }
         });
-        return repeated;
+        return retried;
     }
 }

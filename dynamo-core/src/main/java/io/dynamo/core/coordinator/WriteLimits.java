@@ -29,7 +29,7 @@ final class WriteLimits {
         VersionSet stored = replica.peek(key);
         int before = stored.versions().size();
         int after = store.lastWriteOnly() ? 1 : stored.unseenBy(command.seen()) + 1;
-        byte[] value = command.value() == null ? command.remains() : command.value();
+        byte[] value = command.value() == null ? command.tombstoneMetadata() : command.value();
         long bytes = value == null ? 0 : value.length;
         if (command.restored() && after > 1) {
             long kept = stored.valueBytesSeenBy(stored.context()) - stored.valueBytesSeenBy(command.seen());

@@ -135,7 +135,12 @@ final class WriteRequest extends QuorumRequest {
         syncing = chooseSyncReplica();
         Replica.Minted minted = coordinator
                 .replica()
-                .mint(key, withRemains(), policy(), coordinator.owners().role(key), this::localDone);
+                .mint(
+                        key,
+                        withTombstoneMetadata(),
+                        policy(),
+                        coordinator.owners().role(key),
+                        this::localDone);
         truncated = minted.truncated();
         if (!truncated.isEmpty()) {
             coordinator.stats().truncated();
@@ -144,21 +149,21 @@ final class WriteRequest extends QuorumRequest {
     }
 
     /**
-     * Lets a delete without remains inherit the longest ones that it replaces. Otherwise a delete by token would undo
-     * an earlier delete by key (ADR 0045).
+     * Lets a delete without tombstone metadata inherit the longest that it replaces. Otherwise a delete by token would
+     * undo an earlier delete by key (ADR 0045).
      */
-    private WriteCommand withRemains() {
-        if (command.value() != null || command.remains() != null) {
+    private WriteCommand withTombstoneMetadata() {
+        if (command.value() != null || command.tombstoneMetadata() != null) {
             return command;
         }
-        return coordinator.replica().peek(key).remainsSeenBy(command.seen()).stream()
-                .max(Comparator.comparingInt(remains -> remains.length))
+        return coordinator.replica().peek(key).tombstoneMetadataSeenBy(command.seen()).stream()
+                .max(Comparator.comparingInt(tombstoneMetadata -> tombstoneMetadata.length))
                 .map(command::leaving)
                 .orElse(command);
     }
 
     /** Sends the version that an earlier attempt has minted, merged with the versions found, and mints nothing. */
-    void repeat(Dot earlier, VersionSet found) {
+    void retry(Dot earlier, VersionSet found) {
         syncing = chooseSyncReplica();
         set = coordinator.replica().peek(key).merge(found);
         coordinator

@@ -2,7 +2,7 @@ package io.dynamo.core.datadir;
 
 import io.dynamo.core.versioning.Incarnation;
 import io.dynamo.core.versioning.KnownIncarnations;
-import io.dynamo.spi.NodeRuntime;
+import io.dynamo.internal.runtime.NodeRuntime;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
 import io.dynamo.spi.WriteBatch;

@@ -37,8 +37,8 @@ public record MetaKey(String name) {
     /** This node's Paxos vote on the next cluster state. */
     public static final MetaKey VOTE = new MetaKey("vote");
 
-    /** The {@link Floor}. */
-    public static final MetaKey FLOOR = new MetaKey("floor");
+    /** The {@link LowWatermark}. */
+    public static final MetaKey LOW_WATERMARK = new MetaKey("low-watermark");
 
     /** The table of all members' data directories, which spreads by gossip. */
     public static final MetaKey DIRECTORIES = new MetaKey("members");

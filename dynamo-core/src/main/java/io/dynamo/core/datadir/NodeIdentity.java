@@ -3,7 +3,7 @@ package io.dynamo.core.datadir;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.Ring;
-import io.dynamo.spi.NodeRuntime;
+import io.dynamo.internal.runtime.NodeRuntime;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
 import io.dynamo.spi.WriteBatch;

@@ -1,7 +1,7 @@
 package io.dynamo.core.datadir;
 
+import io.dynamo.internal.runtime.NodeRuntime;
 import io.dynamo.spi.KeySpace;
-import io.dynamo.spi.NodeRuntime;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
 import io.dynamo.spi.WriteBatch;

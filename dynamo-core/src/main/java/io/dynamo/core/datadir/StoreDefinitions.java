@@ -5,7 +5,7 @@ import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.config.StoreDefinition;
 import io.dynamo.core.ring.Placement;
 import io.dynamo.core.ring.Ring;
-import io.dynamo.spi.NodeRuntime;
+import io.dynamo.internal.runtime.NodeRuntime;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.Locale;

@@ -130,11 +130,11 @@ final class NodeByteStore implements ByteStore {
         byte[] keyBytes = bytes(key);
         checkMode();
         long generation = node.stores().generation(store);
-        long beforeMillis = node.floor().completeMillis();
+        long beforeMillis = node.lowWatermark().completeMillis();
         return converted(
                 node.getComplete(store, keyBytes, leftNanos).whenComplete((read, failure) -> {
-                    node.floor().countRead(failure != null);
-                    node.membership().advanceFloor();
+                    node.lowWatermark().countRead(failure != null);
+                    node.membership().advanceLowWatermark();
                 }),
                 read -> new CompleteRead(siblings(generation, keyBytes, read), beforeMillis),
                 () -> {});
@@ -166,8 +166,8 @@ final class NodeByteStore implements ByteStore {
                 read.sessionExpired(),
                 read.answered(),
                 read.trace(),
-                node.floor().writersMillis(),
-                visible.remainsSeenBy(visible.context()));
+                node.lowWatermark().writersMillis(),
+                visible.tombstoneMetadataSeenBy(visible.context()));
     }
 
     @Override
@@ -227,10 +227,10 @@ final class NodeByteStore implements ByteStore {
         ContextTokens.Seen seen = write.seen().isNone()
                 ? null
                 : tokens.open(SessionTokens.unwrap(write.seen(), true), scope(store, generation), keyBytes);
-        // Remains above the limit are dropped, so that a key can always be deleted.
-        byte[] remains = write.remains();
-        boolean keepsRemains =
-                remains != null && remains.length <= settings.limits().valueBytesMax();
+        // Tombstone metadata above the limit is dropped, so that a key can always be deleted.
+        byte[] tombstoneMetadata = write.tombstoneMetadata();
+        boolean keepsTombstoneMetadata = tombstoneMetadata != null
+                && tombstoneMetadata.length <= settings.limits().valueBytesMax();
         return new WriteCommand(
                 write.id(),
                 seen == null ? CausalContext.EMPTY : seen.causal(),
@@ -241,7 +241,7 @@ final class NodeByteStore implements ByteStore {
                 write.attempt(),
                 options.restored(),
                 write.sinceMillis(),
-                keepsRemains ? remains : null);
+                keepsTombstoneMetadata ? tombstoneMetadata : null);
     }
 
     @Override
@@ -260,7 +260,7 @@ final class NodeByteStore implements ByteStore {
 
     private Head head(String scope, StoredKey key, VersionSet found) {
         Context context = tokens.context(scope, key.key(), found.context(), found.highestTimestamp());
-        return new Head(context, !found.isEmpty(), node.floor().writersMillis());
+        return new Head(context, !found.isEmpty(), node.lowWatermark().writersMillis());
     }
 
     @Override

@@ -3,7 +3,7 @@ package io.dynamo.core.embedded;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.admin.Health;
 import io.dynamo.internal.operation.CallerTimeout;
-import io.dynamo.spi.NodeRuntime;
+import io.dynamo.internal.runtime.NodeRuntime;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

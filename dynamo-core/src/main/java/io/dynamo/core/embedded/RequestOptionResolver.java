@@ -43,7 +43,7 @@ final class RequestOptionResolver {
         StoreQuorum quorum = routing.quorum(store);
         int members = routing.preferenceList(0).length;
         int r = count("r", 1, options.r(), quorum.r(), quorum.n(), members);
-        int prMin = options.needsOwner() ? 1 : 0;
+        int prMin = options.needsPrimary() ? 1 : 0;
         int pr = Math.max(prMin, count("pr", 0, options.pr(), ofStore.pr(), quorum.n(), members));
         boolean askAll = options.askAll() || ofStore.askAll();
         return new ReadPlan(Math.max(r, pr), pr, askAll, timeoutNanos, options.trace(), session);

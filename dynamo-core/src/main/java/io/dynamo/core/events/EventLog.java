@@ -1,8 +1,8 @@
 package io.dynamo.core.events;
 
 import io.dynamo.api.inspect.NodeEvent.MemberChanged;
+import io.dynamo.internal.runtime.NodeRuntime;
 import io.dynamo.proto.MemberStatus.State;
-import io.dynamo.spi.NodeRuntime;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;

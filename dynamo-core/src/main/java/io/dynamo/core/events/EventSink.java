@@ -1,7 +1,7 @@
 package io.dynamo.core.events;
 
 import io.dynamo.api.inspect.NodeEvent;
-import io.dynamo.spi.NodeRuntime;
+import io.dynamo.internal.runtime.NodeRuntime;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;

@@ -20,7 +20,7 @@ record LastHeartbeat(
         long clusterState,
         long wallMillis,
         long storesDigest,
-        Handshake.Promise floor) {
+        Handshake.Promise lowWatermark) {
 
     static final LastHeartbeat NONE = new LastHeartbeat(0, 1, true, false, 0, 0, 0, 0, Handshake.Promise.NONE);
 
@@ -34,7 +34,7 @@ record LastHeartbeat(
                 heartbeat.clusterState(),
                 heartbeat.wallMillis(),
                 heartbeat.stores().digest(),
-                heartbeat.floor());
+                heartbeat.lowWatermark());
     }
 
     /** Errs on the early side: the member's clock may run 0.2 % slower than this one. */

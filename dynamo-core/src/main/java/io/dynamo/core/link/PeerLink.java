@@ -163,8 +163,8 @@ public final class PeerLink implements Peer {
         return last.storesDigest();
     }
 
-    public Handshake.Promise floor() {
-        return last.floor();
+    public Handshake.Promise lowWatermark() {
+        return last.lowWatermark();
     }
 
     public long clusterState() {

@@ -63,18 +63,18 @@ final class Heartbeats {
         times.note(numbers.get() + 1, services.runtime().nanoTime());
     }
 
-    /** Passes the members' reports to the floor. Thread: the control lane. */
-    void advanceFloor(RoutingTable routing, Collection<PeerLink> links) {
+    /** Passes the members' reports to the low watermark. Thread: the control lane. */
+    void advanceLowWatermark(RoutingTable routing, Collection<PeerLink> links) {
         canReadAll = routing.obstacle().isEmpty() && services.recovery().count(services.partitions()) == 0;
         boolean mayRise = canReadAll;
-        long lowestMillis = services.floor().storedMillis();
+        long lowestMillis = services.lowWatermark().storedMillis();
         for (PeerLink link : links) {
             if (!link.isSelf() && !link.isRemoved()) {
-                lowestMillis = Math.min(lowestMillis, link.floor().millis());
-                mayRise &= link.floor().mayRise();
+                lowestMillis = Math.min(lowestMillis, link.lowWatermark().millis());
+                mayRise &= link.lowWatermark().mayRise();
             }
         }
-        services.floor()
+        services.lowWatermark()
                 .round(lowestMillis, routing.slowestMillis(services.runtime()), mayRise, routing.members().length == 1);
     }
 
@@ -155,7 +155,7 @@ final class Heartbeats {
                 services.runtime().wallMillis(),
                 states.ownAddress(),
                 new Handshake.Definitions(services.stores().digest(), news),
-                new Handshake.Promise(services.floor().storedMillis(), canReadAll));
+                new Handshake.Promise(services.lowWatermark().storedMillis(), canReadAll));
     }
 
     /**

@@ -191,7 +191,7 @@ public final class MembershipService {
         if (sendsToAll) {
             services.control().execute(gossip::round);
             services.control().execute(this::forgetClocks);
-            advanceFloor();
+            advanceLowWatermark();
             callSeeds();
         }
         long now = services.runtime().nanoTime();
@@ -226,9 +226,9 @@ public final class MembershipService {
                         id -> Objects.requireNonNull(peer(id)).isLinked());
     }
 
-    /** Raises the floor if that is due. */
-    public void advanceFloor() {
-        services.control().execute(() -> heartbeats.advanceFloor(routing(), links.values()));
+    /** Raises the low watermark if that is due. */
+    public void advanceLowWatermark() {
+        services.control().execute(() -> heartbeats.advanceLowWatermark(routing(), links.values()));
     }
 
     private void probe(PeerLink link) {
@@ -505,7 +505,7 @@ public final class MembershipService {
         boolean isNew = link.incarnationId() != handshake.incarnationId();
         long now = services.runtime().nanoTime();
         services.stores().learn(handshake.stores().news());
-        services.floor().raise(handshake.floor().millis());
+        services.lowWatermark().raise(handshake.lowWatermark().millis());
         link.linked(handshake, now);
         services.incarnations()
                 .runs()

@@ -14,8 +14,8 @@ import io.dynamo.core.coordinator.Coordinator;
 import io.dynamo.core.coordinator.PartitionPage;
 import io.dynamo.core.coordinator.ReadPlan;
 import io.dynamo.core.coordinator.WritePlan;
-import io.dynamo.core.datadir.Floor;
 import io.dynamo.core.datadir.IncarnationStore;
+import io.dynamo.core.datadir.LowWatermark;
 import io.dynamo.core.datadir.NodeIdentity;
 import io.dynamo.core.datadir.StoreDefinitions;
 import io.dynamo.core.datadir.StoredClusterState;
@@ -47,17 +47,18 @@ import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.core.wire.MembershipProtocol.ProbeResponse;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaRequest;
-import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.GroupChangesResponse;
+import io.dynamo.core.wire.ReplicaProtocol.PollGroupRequest;
+import io.dynamo.core.wire.ReplicaProtocol.PollKeyRequest;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
 import io.dynamo.core.wire.ReplicaProtocol.ScanRequest;
 import io.dynamo.internal.operation.Failures;
 import io.dynamo.internal.operation.OperationLimit;
+import io.dynamo.internal.runtime.NodeRuntime;
 import io.dynamo.proto.BackgroundWork;
 import io.dynamo.proto.MemberStatus;
 import io.dynamo.proto.RecoveryProgress;
 import io.dynamo.spi.Durability;
-import io.dynamo.spi.NodeRuntime;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
 import io.dynamo.spi.Transport;
@@ -389,7 +390,7 @@ public final class NodeCore {
         }
         NodeLane lane = lanes.of(to.partition());
         Runnable task = serving(caller, envelope, to, request);
-        if (request instanceof GetReplicaRequest get && get.isWait()) {
+        if (request instanceof PollKeyRequest || request instanceof PollGroupRequest) {
             countDropped(lane.waits().offer(task));
         } else {
             offer(lane, caller, request, task);
@@ -596,8 +597,8 @@ public final class NodeCore {
         return services.clock();
     }
 
-    public Floor floor() {
-        return services.floor();
+    public LowWatermark lowWatermark() {
+        return services.lowWatermark();
     }
 
     public StorageEngine engine() {

@@ -39,6 +39,8 @@ import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse.Failure;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaResponse;
+import io.dynamo.core.wire.ReplicaProtocol.PollGroupRequest;
+import io.dynamo.core.wire.ReplicaProtocol.PollKeyRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
@@ -108,6 +110,8 @@ final class ReplicaRequestHandler {
 
     void register(RequestHandlers handlers) {
         handlers.onKey(GetReplicaRequest.class, this::get);
+        handlers.onKey(PollKeyRequest.class, (caller, key, poll) -> waits.serve(caller, key, poll.seen()));
+        handlers.onKey(PollGroupRequest.class, (caller, prefix, poll) -> groups.serve(caller, prefix, poll.cursor()));
         handlers.onKey(PutReplicaRequest.class, this::put);
         handlers.onKey(CoordinatePutRequest.class, this::coordinate);
         handlers.on(ScanRequest.class, this::scan);
@@ -138,14 +142,6 @@ final class ReplicaRequestHandler {
     }
 
     private void get(Caller caller, StoredKey key, GetReplicaRequest request) {
-        if (request.cursor().isPresent()) {
-            groups.serve(caller, key, request.cursor().get());
-            return;
-        }
-        if (request.newerThan().isPresent()) {
-            waits.serve(caller, key, request.newerThan().get());
-            return;
-        }
         if (rejectsRead(caller, key.store(), key.partition())) {
             return;
         }
@@ -155,7 +151,7 @@ final class ReplicaRequestHandler {
                 served.run();
                 Optional<Digest> known = request.known();
                 boolean isKnown = known.isPresent() && known.get().equals(Digest.of(key.bytes(), set));
-                Optional<Dot> minted = request.repeated().flatMap(id -> replica.seenAs(key, set, id));
+                Optional<Dot> minted = request.retried().flatMap(id -> replica.seenAs(key, set, id));
                 caller.reply(new GetReplicaResponse(isKnown ? VersionSet.EMPTY : set, minted, isKnown));
             } else {
                 caller.reject(failure);

@@ -10,7 +10,7 @@ import io.dynamo.core.datadir.StoredClusterState;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.ClusterState.Member;
 import io.dynamo.core.versioning.Incarnation;
-import io.dynamo.spi.NodeRuntime;
+import io.dynamo.internal.runtime.NodeRuntime;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.WriteBatch;
 import java.util.BitSet;

@@ -8,7 +8,7 @@ import io.dynamo.core.replica.Replica;
 import io.dynamo.core.replica.StorePolicy;
 import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.runtime.NodeServices;
-import io.dynamo.spi.NodeRuntime;
+import io.dynamo.internal.runtime.NodeRuntime;
 import io.dynamo.spi.StorageEngine;
 import java.util.function.Function;
 

@@ -3,7 +3,7 @@ package io.dynamo.core.peer;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.wire.Message;
-import io.dynamo.spi.NodeRuntime;
+import io.dynamo.internal.runtime.NodeRuntime;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;

@@ -1,7 +1,7 @@
 package io.dynamo.core.peer;
 
 import io.dynamo.api.admin.StoreQuorum;
-import io.dynamo.spi.NodeRuntime;
+import io.dynamo.internal.runtime.NodeRuntime;
 import java.util.Arrays;
 import java.util.LongSummaryStatistics;
 import org.jspecify.annotations.Nullable;

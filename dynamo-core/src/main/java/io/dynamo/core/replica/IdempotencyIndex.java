@@ -90,9 +90,9 @@ final class IdempotencyIndex {
     /** Returns the dot under which a record has seen a write, live or replaced; null if that is not known. */
     @Nullable
     Dot seenAs(StoredKey key, VersionSet record, WriteId id) {
-        Dot repeat = Dot.ofRepeat(id);
-        if (record.context().contains(repeat)) {
-            return repeat;
+        Dot retry = Dot.ofRetry(id);
+        if (record.context().contains(retry)) {
+            return retry;
         }
         for (Version version : record.versions()) {
             if (version.writeId().equals(id)) {
@@ -111,11 +111,11 @@ final class IdempotencyIndex {
     }
 
     /**
-     * Returns whether a record has replaced the first attempt of a write, so that the repeat comes too late. False if
-     * the record has already seen the repeat, which may itself have replaced the first attempt.
+     * Returns whether a record has replaced the first attempt of a write, so that the retry comes too late. False if
+     * the record has already seen the retry, which may itself have replaced the first attempt.
      */
     boolean isReplaced(StoredKey key, VersionSet record, WriteId id) {
-        if (record.context().contains(Dot.ofRepeat(id))) {
+        if (record.context().contains(Dot.ofRetry(id))) {
             return false;
         }
         Dot first = first(key, id);
@@ -123,15 +123,15 @@ final class IdempotencyIndex {
     }
 
     /**
-     * Makes a hint cover the repeats of the writes that it replaces, if they may be repeated. The owners that get the hint do
-     * not know the ids of these writes.
+     * Makes a hint cover the retries of the writes that it replaces, if they may be retried. The owners that get the
+     * hint do not know the ids of these writes.
      */
-    VersionSet coveringRepeats(StoredKey key, VersionSet before, VersionSet after) {
+    VersionSet coveringRetries(StoredKey key, VersionSet before, VersionSet after) {
         VersionSet covering = after;
         for (Version version : before.versions()) {
-            if (after.isReplaced(version.dot()) && !version.isRepeat() && entry(key, version.writeId()) != null) {
-                CausalContext repeat = CausalContext.EMPTY.with(Dot.ofRepeat(version.writeId()));
-                covering = covering.merge(VersionSet.of(repeat, List.of()));
+            if (after.isReplaced(version.dot()) && !version.isRetry() && entry(key, version.writeId()) != null) {
+                CausalContext retry = CausalContext.EMPTY.with(Dot.ofRetry(version.writeId()));
+                covering = covering.merge(VersionSet.of(retry, List.of()));
             }
         }
         return covering;

@@ -9,7 +9,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers the most recently replaced versions, by write id: a late repeat of such a write must not bring it back (ADR
+ * Remembers the most recently replaced versions, by write id: a late retry of such a write must not bring it back (ADR
  * 0004). Kept in memory only, as every overwrite passes here. Confined to a lane.
  */
 final class ReplacedWrites {

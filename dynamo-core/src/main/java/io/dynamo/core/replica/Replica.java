@@ -19,9 +19,9 @@ import io.dynamo.core.versioning.Truncation;
 import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.versioning.WriteCommand;
+import io.dynamo.internal.runtime.NodeRuntime;
 import io.dynamo.spi.ByteStore.Attempt;
 import io.dynamo.spi.Durability;
-import io.dynamo.spi.NodeRuntime;
 import io.dynamo.spi.StorageException;
 import java.util.Optional;
 import java.util.Set;
@@ -168,7 +168,7 @@ public final class Replica {
      * @param truncated context entries that the coordinator truncated with this write; they are removed after merging
      * @param role whether this node is an owner of the key or a fallback
      * @param done receives null or the failure when the result is as durable as the store promises
-     * @return whether the other owners should receive the result: it replaces a late repeat, which they may keep
+     * @return whether the other owners should receive the result: it replaces a late retry, which they may keep
      * @throws HintsFullException if this node is a fallback and has no room for the hint; nothing was applied
      */
     public boolean merge(
@@ -182,8 +182,8 @@ public final class Replica {
         try {
             StoredRecord record = look(key);
             VersionSet sent = purged.withoutPruned(key, incoming);
-            VersionSet known = sent.replacingRepeats(id -> writeIds.isReplaced(key, record.set(), id));
-            VersionSet received = role.isFallback() ? writeIds.coveringRepeats(key, record.set(), known) : known;
+            VersionSet known = sent.replacingRetries(id -> writeIds.isReplaced(key, record.set(), id));
+            VersionSet received = role.isFallback() ? writeIds.coveringRetries(key, record.set(), known) : known;
             // If truncation is off here, ignore the truncations of other nodes.
             CausalContext toRemove = store.entriesMax() == Truncation.OFF ? CausalContext.EMPTY : truncated;
             StoredRecord merged = record.merge(received)
@@ -258,21 +258,23 @@ public final class Replica {
                 // A forged context may contain actors that are not drawn yet.
             } while (write.seen().highest(own) > 0 || record.set().context().highest(own) > 0);
         }
-        // Another node may have minted the write: then its version gets the dot of all repeats.
-        boolean isRepeat = write.attempt() == Attempt.RETRY_CHECKED;
-        Dot dot = isRepeat
-                ? Dot.ofRepeat(write.id())
+        // Another node may have minted the write: then its version gets the dot of all retries.
+        boolean isCheckedRetry = write.attempt() == Attempt.RETRY_CHECKED;
+        Dot dot = isCheckedRetry
+                ? Dot.ofRetry(write.id())
                 : new Dot(own, record.set().context().highest(own) + 1);
-        Version version = isRepeat ? write.repeat(skewMicrosMax) : write.version(dot, timestamp, clock.latestMillis());
-        // A client may have read its own write before it repeats it.
-        CausalContext seen = isRepeat ? write.seen().only(actor -> !actor.equals(dot.actor())) : write.seen();
+        Version version = isCheckedRetry
+                ? write.retryVersion(skewMicrosMax)
+                : write.version(dot, timestamp, clock.latestMillis());
+        // A client may have read its own write before it retries it.
+        CausalContext seen = isCheckedRetry ? write.seen().only(actor -> !actor.equals(dot.actor())) : write.seen();
         // A read after the expiry covers the expired values; a writer that read earlier is concurrent with them.
         boolean startsAfresh = seen.isEmpty() && !version.isTombstone() && !store.lastWriteOnly();
         VersionSet live = startsAfresh ? record.set().withoutExpired(clock.earliestMillis()) : record.set();
         VersionSet written = live.write(purged.withoutPruned(key, seen), version);
         VersionSet kept =
                 store.lastWriteOnly() ? written.withoutLosers(version, write.named(wallMicros), trusted) : written;
-        VersionSet whole = role.isFallback() ? writeIds.coveringRepeats(key, record.set(), kept) : kept;
+        VersionSet whole = role.isFallback() ? writeIds.coveringRetries(key, record.set(), kept) : kept;
         CausalContext truncated = Truncation.afterWrite(
                 record.set(),
                 write.seen(),

@@ -1,7 +1,7 @@
 package io.dynamo.core.runtime;
 
 import io.dynamo.core.config.NodeSettings;
-import io.dynamo.spi.NodeRuntime;
+import io.dynamo.internal.runtime.NodeRuntime;
 import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;

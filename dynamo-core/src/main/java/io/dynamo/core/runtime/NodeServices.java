@@ -1,8 +1,8 @@
 package io.dynamo.core.runtime;
 
 import io.dynamo.core.config.NodeSettings;
-import io.dynamo.core.datadir.Floor;
 import io.dynamo.core.datadir.IncarnationStore;
+import io.dynamo.core.datadir.LowWatermark;
 import io.dynamo.core.datadir.MetaStore;
 import io.dynamo.core.datadir.PurgeHistory;
 import io.dynamo.core.datadir.RecoveryState;
@@ -10,7 +10,7 @@ import io.dynamo.core.datadir.StoreDefinitions;
 import io.dynamo.core.events.EventSink;
 import io.dynamo.core.metrics.NodeStats;
 import io.dynamo.core.ring.ClusterState;
-import io.dynamo.spi.NodeRuntime;
+import io.dynamo.internal.runtime.NodeRuntime;
 import io.dynamo.spi.StorageEngine;
 import java.util.BitSet;
 
@@ -26,7 +26,7 @@ public record NodeServices(
         IncarnationStore incarnations,
         RecoveryState recovery,
         StoreDefinitions stores,
-        Floor floor,
+        LowWatermark lowWatermark,
         PurgeHistory purges,
         MedianClock clock,
         NodeStats stats,
@@ -49,7 +49,7 @@ public record NodeServices(
                 incarnations,
                 new RecoveryState(runtime, engine),
                 new StoreDefinitions(settings, runtime, new MetaStore(engine)),
-                new Floor(settings.requests(), runtime, new MetaStore(engine)),
+                new LowWatermark(settings.requests(), runtime, new MetaStore(engine)),
                 new PurgeHistory(new MetaStore(engine)),
                 new MedianClock(settings, runtime),
                 new NodeStats(),

@@ -12,7 +12,7 @@
  * </pre>
  *
  * <p>Only {@code SystemRuntime} creates threads and reads clocks. All other code gets a {@link
- * io.dynamo.spi.NodeRuntime}, which the simulator replaces.
+ * io.dynamo.internal.runtime.NodeRuntime}, which the simulator replaces.
  *
  * <p>Start with {@link io.dynamo.core.runtime.Lane}. {@link io.dynamo.core.runtime.NodeServices} has what all parts of a node share. May use {@code datadir}, {@code metrics} and the packages below them. Called from any thread.
  */

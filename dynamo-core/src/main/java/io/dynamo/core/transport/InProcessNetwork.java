@@ -1,8 +1,8 @@
 package io.dynamo.core.transport;
 
+import io.dynamo.internal.runtime.NodeRuntime;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.Frame;
-import io.dynamo.spi.NodeRuntime;
 import io.dynamo.spi.Transport;
 import java.util.Comparator;
 import java.util.concurrent.ConcurrentSkipListMap;

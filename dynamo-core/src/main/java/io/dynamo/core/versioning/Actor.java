@@ -14,25 +14,27 @@ import io.dynamo.api.WriteId;
 public record Actor(long incarnationHigh, long incarnationLow, long number) implements Comparable<Actor> {
 
     // A marker in the bits where a node's actors have the id of its data directory (see Incarnation).
-    private static final long REPEAT = 0xffff;
-    private static final int REPEAT_SHIFT = 16;
-    private static final int REPEAT_LOW_SHIFT = 48;
+    private static final long RETRY = 0xffff;
+    private static final int RETRY_SHIFT = 16;
+    private static final int RETRY_LOW_SHIFT = 48;
 
-    /** Returns the actor of every repeat of a write. As its incarnation starts with the write, it can be pruned later. */
-    static Actor ofRepeat(WriteId id) {
+    /**
+     * Returns the actor of every retry of a write. As its incarnation starts with the write, it can be pruned later.
+     */
+    static Actor ofRetry(WriteId id) {
         return new Actor(
-                id.epochMillis() << REPEAT_SHIFT | REPEAT,
-                REPEAT << REPEAT_LOW_SHIFT | id.random() >>> REPEAT_SHIFT,
-                id.random() & REPEAT);
+                id.epochMillis() << RETRY_SHIFT | RETRY,
+                RETRY << RETRY_LOW_SHIFT | id.random() >>> RETRY_SHIFT,
+                id.random() & RETRY);
     }
 
     /**
-     * Returns whether this actor stands for the repeats of one write.
+     * Returns whether this actor stands for the retries of one write.
      *
      * @return false for an actor that a node has drawn
      */
-    public boolean isRepeat() {
-        return (incarnationHigh & REPEAT) == REPEAT && incarnationLow >>> REPEAT_LOW_SHIFT == REPEAT;
+    public boolean isRetry() {
+        return (incarnationHigh & RETRY) == RETRY && incarnationLow >>> RETRY_LOW_SHIFT == RETRY;
     }
 
     @Override

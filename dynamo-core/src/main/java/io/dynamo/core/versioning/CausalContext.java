@@ -80,10 +80,10 @@ public final class CausalContext {
         return detached.length > 0 && Arrays.binarySearch(detached, dot) >= 0;
     }
 
-    /** Returns whether the repeat of any write was seen ({@link Dot#ofRepeat}). */
-    boolean hasRepeats() {
+    /** Returns whether the retry of any write was seen ({@link Dot#ofRetry}). */
+    boolean hasRetries() {
         for (Actor actor : actors) {
-            if (actor.isRepeat()) {
+            if (actor.isRetry()) {
                 return true;
             }
         }

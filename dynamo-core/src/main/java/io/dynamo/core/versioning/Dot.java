@@ -21,13 +21,13 @@ public record Dot(Actor actor, long counter) implements Comparable<Dot> {
     }
 
     /**
-     * Returns the dot of every repeat of a write. Coordinators that do not know of each other mint the same version with
+     * Returns the dot of every retry of a write. Coordinators that do not know of each other mint the same version with
      * it, and it proves that a version of the first attempt is a copy (ADR 0003).
      *
      * @return derived from the write id alone
      */
-    public static Dot ofRepeat(WriteId id) {
-        return new Dot(Actor.ofRepeat(id), 1);
+    public static Dot ofRetry(WriteId id) {
+        return new Dot(Actor.ofRetry(id), 1);
     }
 
     @Override

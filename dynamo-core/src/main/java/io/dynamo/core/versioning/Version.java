@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param timestamp the hybrid-clock timestamp; used only by last-write-wins
  * @param expiresAtMillis the wall-clock time at which it expires, unless a sibling lives longer; 0 for never
  * @param content the value's bytes; null for a tombstone
- * @param remains the cleared document that a tombstone carries (ADR 0045); null for any other version
+ * @param tombstoneMetadata the cleared document that a tombstone carries (ADR 0045); null for any other version
  */
 public record Version(
         Dot dot,
@@ -19,15 +19,15 @@ public record Version(
         long expiresAtMillis,
         WriteId writeId,
         @Nullable Slice content,
-        @Nullable Slice remains) {
+        @Nullable Slice tombstoneMetadata) {
 
     /**
-     * Orders the forms of one version; a merge keeps the greatest. A value wins over its dropped form. Repeats differ if
-     * each retry has read the key again (ADR 0003).
+     * Orders the forms of one version; a merge keeps the greatest. A value wins over its dropped form. Retries differ
+     * if each retry has read the key again (ADR 0003).
      */
     static final Comparator<Version> PRECEDENCE = Comparator.comparing((Version one) -> !one.isDropped())
             .thenComparingLong(Version::timestamp)
-            .thenComparingInt(Version::hashOfRepeatedRemains);
+            .thenComparingInt(Version::hashOfRetriedTombstoneMetadata);
 
     /**
      * Creates a version from a whole array.
@@ -47,9 +47,9 @@ public record Version(
         return content == null ? null : content.bytes();
     }
 
-    /** Returns the length of the value, or of a tombstone's remains. */
+    /** Returns the length of the value, or of a tombstone's metadata. */
     public int valueBytes() {
-        Slice bytes = content == null ? remains : content;
+        Slice bytes = content == null ? tombstoneMetadata : content;
         return bytes == null ? 0 : bytes.length();
     }
 
@@ -62,9 +62,9 @@ public record Version(
         return new Version(dot, timestamp, expiresAtMillis, writeId, null, null);
     }
 
-    /** Returns whether this version was minted for a repeat of its write ({@link Dot#ofRepeat}). */
-    public boolean isRepeat() {
-        return dot.actor().isRepeat();
+    /** Returns whether this version was minted for a retry of its write ({@link Dot#ofRetry}). */
+    public boolean isRetry() {
+        return dot.actor().isRetry();
     }
 
     /** Chooses between this version and another form of it. */
@@ -72,8 +72,8 @@ public record Version(
         return PRECEDENCE.compare(this, other) < 0 ? other : this;
     }
 
-    int hashOfRepeatedRemains() {
-        return remains != null && isRepeat() ? Arrays.hashCode(remains.bytes()) : 0;
+    int hashOfRetriedTombstoneMetadata() {
+        return tombstoneMetadata != null && isRetry() ? Arrays.hashCode(tombstoneMetadata.bytes()) : 0;
     }
 
     /** Returns whether this version is a tombstone. */

@@ -93,8 +93,8 @@ public final class VersionSet {
             }
         }
         CausalContext joined = context.join(other.context);
-        Repeats.replaceTogether(joined, versions(), kept);
-        Repeats.replaceTogether(joined, other.versions(), kept);
+        Retries.replaceTogether(joined, versions(), kept);
+        Retries.replaceTogether(joined, other.versions(), kept);
         if (joined.equals(context) && sameVersions(kept)) {
             return this;
         }
@@ -147,12 +147,12 @@ public final class VersionSet {
     }
 
     /**
-     * Returns the repeat of a write, if it is live. Its timestamp counts: a first attempt may have been minted long after the
-     * write was acknowledged.
+     * Returns the retry of a write, if it is live. Its timestamp counts: a first attempt may have been minted long
+     * after the write was acknowledged.
      */
     private Version latestAttempt(Version version) {
         for (Version other : versions) {
-            if (other.isRepeat() && other.writeId().equals(version.writeId())) {
+            if (other.isRetry() && other.writeId().equals(version.writeId())) {
                 return other;
             }
         }
@@ -173,7 +173,7 @@ public final class VersionSet {
             keepUnseen(old, seen, kept);
         }
         CausalContext joined = context.join(seen);
-        Repeats.replaceTogether(joined, versions(), kept);
+        Retries.replaceTogether(joined, versions(), kept);
         kept.add(version);
         return of(joined, kept);
     }
@@ -218,17 +218,17 @@ public final class VersionSet {
     }
 
     /**
-     * Returns this set after replacing some of its repeats.
+     * Returns this set after replacing some of its retries.
      *
-     * @param isReplaced decides by the write id of a repeat
+     * @param isReplaced decides by the write id of a retry
      * @return this, if nothing is replaced
      */
-    public VersionSet replacingRepeats(Predicate<WriteId> isReplaced) {
-        if (!context.hasRepeats()) {
+    public VersionSet replacingRetries(Predicate<WriteId> isReplaced) {
+        if (!context.hasRetries()) {
             return this;
         }
         List<Version> rest = new ArrayList<>(versions());
-        boolean isAny = rest.removeIf(version -> version.isRepeat() && isReplaced.test(version.writeId()));
+        boolean isAny = rest.removeIf(version -> version.isRetry() && isReplaced.test(version.writeId()));
         return isAny ? new VersionSet(context, rest.toArray(Version[]::new)) : this;
     }
 
@@ -241,7 +241,7 @@ public final class VersionSet {
         return unseen;
     }
 
-    /** Returns how many bytes of values and remains a write with this context would replace. */
+    /** Returns how many bytes of values and tombstone metadata a write with this context would replace. */
     public long valueBytesSeenBy(CausalContext seen) {
         long bytes = 0;
         for (Version version : versions) {
@@ -250,15 +250,15 @@ public final class VersionSet {
         return bytes;
     }
 
-    /** Returns the remains of the tombstones that a context covers; not to be changed. */
-    public List<byte[]> remainsSeenBy(CausalContext seen) {
-        List<byte[]> remains = new ArrayList<>(0);
+    /** Returns the metadata of the tombstones that a context covers; not to be changed. */
+    public List<byte[]> tombstoneMetadataSeenBy(CausalContext seen) {
+        List<byte[]> tombstoneMetadata = new ArrayList<>(0);
         for (Version version : versions) {
-            if (version.remains() != null && seen.contains(version.dot())) {
-                remains.add(version.remains().bytes());
+            if (version.tombstoneMetadata() != null && seen.contains(version.dot())) {
+                tombstoneMetadata.add(version.tombstoneMetadata().bytes());
             }
         }
-        return remains;
+        return tombstoneMetadata;
     }
 
     /** Returns the causal context. */
@@ -276,7 +276,7 @@ public final class VersionSet {
     }
 
     /**
-     * Returns the live versions without duplicates: of the versions minted for one write, the repeat counts, with its
+     * Returns the live versions without duplicates: of the versions minted for one write, the retry counts, with its
      * timestamp and expiry.
      */
     public List<Version> distinctWrites() {
@@ -302,7 +302,7 @@ public final class VersionSet {
         for (int i = 0; i < bare.length; i++) {
             Version full = versions[i];
             bare[i] = full.isTombstone()
-                    ? (full.isRepeat() ? full : full.asTombstone())
+                    ? (full.isRetry() ? full : full.asTombstone())
                     : new Version(full.dot(), full.timestamp(), full.expiresAtMillis(), full.writeId(), new byte[0]);
         }
         return new VersionSet(context, bare);

@@ -8,14 +8,15 @@ import java.util.List;
  * Encodes causal contexts and version sets for disk and wire. Canonical: equal sets have equal bytes.
  *
  * <p>Format of a set: format number 1, context, number of versions, then of each version its dot, timestamp, expiry,
- * write id, and a kind with the value or the remains. The context lists the actors; dots refer to them by index.
+ * write id, and a kind with the value or the tombstone metadata. The context lists the actors; dots refer to them by
+ * index.
  */
 public final class VersionSetCodec {
 
     private static final int FORMAT = 1;
     private static final int TOMBSTONE = 0;
     private static final int VALUE = 1;
-    private static final int REMAINS = 2;
+    private static final int TOMBSTONE_METADATA = 2;
 
     private VersionSetCodec() {}
 
@@ -49,11 +50,11 @@ public final class VersionSetCodec {
             out.varint(actors.of(version.dot().actor())).varint(version.dot().counter());
             out.varint(version.timestamp()).varint(version.expiresAtMillis());
             out.varint(version.writeId().epochMillis()).u64(version.writeId().random());
-            Slice value = version.isTombstone() ? version.remains() : version.content();
+            Slice value = version.isTombstone() ? version.tombstoneMetadata() : version.content();
             if (value == null) {
                 out.u8(TOMBSTONE);
             } else {
-                out.u8(version.isTombstone() ? REMAINS : VALUE)
+                out.u8(version.isTombstone() ? TOMBSTONE_METADATA : VALUE)
                         .varint(value.length())
                         .raw(value);
             }
@@ -63,7 +64,8 @@ public final class VersionSetCodec {
     /**
      * Encodes the causality of a set: its context and the dots of its live versions. A dot identifies one value, so
      * these bytes identify the set. Versions that were dropped beside a value are listed too, as another replica may have
-     * to restore them. Dropping all values changes nothing (ADR 0029). A repeat also lists what may differ between its coordinators.
+     * to restore them. Dropping all values changes nothing (ADR 0029). A retry also lists what may differ between its
+     * coordinators.
      */
     public static byte[] encodeCausality(VersionSet set) {
         Bytes.Writer out = new Bytes.Writer(64);
@@ -72,8 +74,9 @@ public final class VersionSetCodec {
         out.varint(set.versions().size());
         for (Version version : set.versions()) {
             out.varint(actors.of(version.dot().actor())).varint(version.dot().counter());
-            if (version.isRepeat()) {
-                out.varint(version.timestamp()).varint(Integer.toUnsignedLong(version.hashOfRepeatedRemains()));
+            if (version.isRetry()) {
+                out.varint(version.timestamp())
+                        .varint(Integer.toUnsignedLong(version.hashOfRetriedTombstoneMetadata()));
             }
         }
         for (int i = 0; i < set.versions().size(); i++) {
@@ -147,12 +150,17 @@ public final class VersionSetCodec {
         long expiresAtMillis = in.varint();
         WriteId id = new WriteId(in.varint(), in.u64());
         int kind = in.u8();
-        if (kind != TOMBSTONE && kind != VALUE && kind != REMAINS) {
+        if (kind != TOMBSTONE && kind != VALUE && kind != TOMBSTONE_METADATA) {
             throw in.malformed("kind " + kind);
         }
         Slice value = kind == TOMBSTONE ? null : in.slice(in.count(1));
         return new Version(
-                dot, timestamp, expiresAtMillis, id, kind == VALUE ? value : null, kind == REMAINS ? value : null);
+                dot,
+                timestamp,
+                expiresAtMillis,
+                id,
+                kind == VALUE ? value : null,
+                kind == TOMBSTONE_METADATA ? value : null);
     }
 
     static ActorIndex writeContext(Bytes.Writer out, CausalContext context) {

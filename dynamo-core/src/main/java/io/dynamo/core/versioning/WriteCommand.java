@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param attempt whether an earlier attempt may have been applied, and where
  * @param restored whether the limits of a restore apply
  * @param sinceMillis see {@link io.dynamo.spi.ByteStore.Write#sinceMillis}
- * @param remains see {@link Version#remains}
+ * @param tombstoneMetadata see {@link Version#tombstoneMetadata}
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record WriteCommand(
@@ -31,7 +31,7 @@ public record WriteCommand(
         Attempt attempt,
         boolean restored,
         long sinceMillis,
-        byte @Nullable [] remains) {
+        byte @Nullable [] tombstoneMetadata) {
     private static final long LATE_MICROS_MAX = TimeUnit.SECONDS.toMicros(10);
 
     public NodeEvent.Operation operation() {
@@ -44,24 +44,25 @@ public record WriteCommand(
 
     /** Returns the same write as another attempt. */
     public WriteCommand as(Attempt other) {
-        return new WriteCommand(id, seen, blind, seenTimestamp, value, expiry, other, restored, sinceMillis, remains);
+        return new WriteCommand(
+                id, seen, blind, seenTimestamp, value, expiry, other, restored, sinceMillis, tombstoneMetadata);
     }
 
-    /** Returns the same delete with other remains. */
+    /** Returns the same delete with other tombstone metadata. */
     public WriteCommand leaving(byte @Nullable [] other) {
         return new WriteCommand(id, seen, blind, seenTimestamp, value, expiry, attempt, restored, sinceMillis, other);
     }
 
     /**
-     * Returns the version of a repeat. It depends on the write alone, so it is the same at each coordinator: the
+     * Returns the version of a retry. It depends on the write alone, so it is the same at each coordinator: the
      * timestamp is the last one of the millisecond in which the write got its id, or just above what the writer has
      * seen.
      *
      * @param skewMicrosMax how far that may be ahead
      */
-    public Version repeat(long skewMicrosMax) {
-        Dot dot = Dot.ofRepeat(id);
-        // A client that has read its own write before it repeats it has seen this very timestamp.
+    public Version retryVersion(long skewMicrosMax) {
+        Dot dot = Dot.ofRetry(id);
+        // A client that has read its own write before it retries it has seen this very timestamp.
         long below = seen.contains(dot) ? seenTimestamp - 1 : seenTimestamp;
         long floor = below > HybridClock.at(namedMicros() + skewMicrosMax) ? 0 : below;
         return version(dot, HybridClock.next(namedMicros(), floor), id.epochMillis());
@@ -79,7 +80,8 @@ public record WriteCommand(
     /** Returns the version. Its expiry is fixed here for all replicas (traps T11). */
     public Version version(Dot dot, long timestamp, long bornMillis) {
         return value == null
-                ? new Version(dot, timestamp, 0, id, null, remains == null ? null : Slice.of(remains))
+                ? new Version(
+                        dot, timestamp, 0, id, null, tombstoneMetadata == null ? null : Slice.of(tombstoneMetadata))
                 : new Version(dot, timestamp, expiry.endMillis(bornMillis), id, value);
     }
 }

@@ -49,11 +49,11 @@ public final class MembershipProtocol {
             long wallMillis,
             @Nullable Address address,
             Definitions stores,
-            Promise floor)
+            Promise lowWatermark)
             implements Message.Notice {
 
         /** The protocol version of this code. */
-        public static final int PROTOCOL = 16;
+        public static final int PROTOCOL = 17;
 
         /**
          * The state of a node's data directory. Peers use it to detect that a directory was replaced by an old copy.
@@ -93,7 +93,7 @@ public final class MembershipProtocol {
         }
 
         /**
-         * The floor that a node has stored (ADR 0046).
+         * The low watermark that a node has stored (ADR 0046).
          *
          * @param mayRise whether a complete read could succeed on that node
          */

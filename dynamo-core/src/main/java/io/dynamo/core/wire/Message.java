@@ -23,6 +23,8 @@ public sealed interface Message {
     /** A request about one key. */
     sealed interface KeyRequest extends Request
             permits ReplicaProtocol.GetReplicaRequest,
+                    ReplicaProtocol.PollKeyRequest,
+                    ReplicaProtocol.PollGroupRequest,
                     ReplicaProtocol.PutReplicaRequest,
                     ReplicaProtocol.CoordinatePutRequest,
                     MerkleProtocol.CompareRecordRequest {

@@ -19,38 +19,38 @@ public final class ReplicaProtocol {
      * Reads the versions of a key from one replica (Dynamo §4.5).
      *
      * @param key the application's key
-     * @param repeated the write that the coordinator mints unless it was minted before; empty for a plain read
-     * @param newerThan makes it a wait: the replica answers when it has a version that this context lacks, with its own
-     *     context and no versions. It replaces a wait with the same request id
+     * @param retried the write that the coordinator mints unless it was minted before; empty for a plain read
      * @param known the digest of versions that the coordinator has already, and need not be sent
-     * @param cursor makes it a wait for changes of the keys that begin with {@code key}, which is answered by a {@link
-     *     GroupChangesResponse}. It is not a message of its own, because an older node would drop that silently
      */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
-    public record GetReplicaRequest(
-            String store,
-            byte[] key,
-            Optional<WriteId> repeated,
-            Optional<CausalContext> newerThan,
-            Optional<Digest> known,
-            Optional<Long> cursor)
+    public record GetReplicaRequest(String store, byte[] key, Optional<WriteId> retried, Optional<Digest> known)
             implements Message.KeyRequest {
 
         /** Creates a plain read. */
         public GetReplicaRequest(String store, byte[] key) {
-            this(store, key, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
-        }
-
-        /** Creates a wait for changes under a prefix. */
-        public static GetReplicaRequest ofGroup(String store, byte[] prefix, long cursor) {
-            return new GetReplicaRequest(
-                    store, prefix, Optional.empty(), Optional.empty(), Optional.empty(), Optional.of(cursor));
-        }
-
-        public boolean isWait() {
-            return newerThan.isPresent() || cursor.isPresent();
+            this(store, key, Optional.empty(), Optional.empty());
         }
     }
+
+    /**
+     * Long-polls a replica until it has a new version of a key (ADR 0059). The replica answers with a {@link
+     * GetReplicaResponse} that has its context and no versions. It replaces a long poll with the same request id.
+     *
+     * @param key the application's key
+     * @param seen the context of the versions that are not new
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never modified or compared
+    public record PollKeyRequest(String store, byte[] key, CausalContext seen) implements Message.KeyRequest {}
+
+    /**
+     * Long-polls a replica until it has committed a key under a prefix (ADR 0069). The replica answers with a {@link
+     * GroupChangesResponse}. It replaces a long poll with the same request id.
+     *
+     * @param key the prefix, which begins with a group
+     * @param cursor the position in the replica's change log after which commits are new
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never modified or compared
+    public record PollGroupRequest(String store, byte[] key, long cursor) implements Message.KeyRequest {}
 
     /**
      * Returns a page of the keys under a prefix that a replica has committed after a cursor (ADR 0069).
@@ -72,7 +72,7 @@ public final class ReplicaProtocol {
      * Returns a replica's versions of a key.
      *
      * @param set the versions; empty if the replica does not know the key
-     * @param minted the dot of the repeated write, live or replaced in the set; empty if the replica does not know it
+     * @param minted the dot of the retried write, live or replaced in the set; empty if the replica does not know it
      * @param isKnown whether the replica has exactly the versions that the request calls known; the set is empty then
      */
     public record GetReplicaResponse(VersionSet set, Optional<Dot> minted, boolean isKnown)

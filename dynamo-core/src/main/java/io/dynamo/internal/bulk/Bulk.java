@@ -13,7 +13,7 @@ import io.dynamo.internal.operation.Failures;
 import io.dynamo.internal.operation.OperationLimit;
 import io.dynamo.internal.operation.StoreHandle;
 import io.dynamo.internal.operation.WriteWindow;
-import io.dynamo.spi.NodeRuntime;
+import io.dynamo.internal.runtime.NodeRuntime;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs one asynchronous operation for each of many keys, within a window. The window grows with each success, and is
- * halved when an operation has to be repeated. When no key has succeeded for a few timeouts, no more operations start,
+ * halved when an operation has to be retried. When no key has succeeded for a few timeouts, no more operations start,
  * and the call ends unless one of those in flight succeeds.
  *
  * <p>A write first tries a batch, within a window of its own. It becomes a single operation unless the batch stores it.

@@ -96,7 +96,7 @@ public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Re
                     given -> writer.change(key, change, given).start();
             try {
                 Document created = change.apply(Optional.empty()).orElseThrow();
-                // This stamp only measures the document. The real one needs the floor that the read returns.
+                // This stamp only measures the document. The real one needs the low watermark that the read returns.
                 Document.Stamped sample =
                         created.stamp(writer.store.environment().newWriteId(), 0, null);
                 int bytes = writer.store.encode(sample.document()).length;

@@ -15,7 +15,7 @@ public final class DocumentContext extends Context {
 
     public static Context of(Siblings read) {
         boolean hasDocument =
-                !read.remains().isEmpty() || read.values().stream().anyMatch(one -> isDocument(one.bytes()));
+                !read.tombstoneMetadata().isEmpty() || read.values().stream().anyMatch(one -> isDocument(one.bytes()));
         return hasDocument ? new DocumentContext(read) : read.context();
     }
 

@@ -1,7 +1,7 @@
 package io.dynamo.internal.operation;
 
 import io.dynamo.api.WriteId;
-import io.dynamo.spi.NodeRuntime;
+import io.dynamo.internal.runtime.NodeRuntime;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 

@@ -61,7 +61,7 @@ public class Operation<R> {
         this.timeoutNanos = bytes.timeoutNanos(options, verb != Verb.GET && verb != Verb.KEYS && verb != Verb.SCAN);
         this.startNanos = environment.runtime.nanoTime();
         this.unconfirmed =
-                options.id() != null && options.id().repeated() ? options.id().id() : null;
+                options.id() != null && options.id().isRetry() ? options.id().id() : null;
         if (!key.isEmpty() || (verb != Verb.KEYS && verb != Verb.SCAN)) {
             checkKey(key);
         }
@@ -227,7 +227,7 @@ public class Operation<R> {
                         seen,
                         options.expiry(),
                         given.id(),
-                        given.repeated() ? Attempt.RETRY_ELSEWHERE : Attempt.FIRST,
+                        given.isRetry() ? Attempt.RETRY_ELSEWHERE : Attempt.FIRST,
                         isDocument ? given.id().epochMillis() : 0,
                         null);
     }
@@ -239,7 +239,7 @@ public class Operation<R> {
             Function<WriteResult, Step<R>> then,
             Function<DynamoException, Step<R>> otherwise) {
         boolean isRetry = write.attempt().isRetry();
-        // An update that repeats a shared write keeps its own id.
+        // An update that retries a shared write keeps its own id.
         unconfirmed = unconfirmed == null ? write.id() : unconfirmed;
         CompletableFuture<WriteResult> sent =
                 needsWindow() && !isRetry ? requestInWindow(write) : attempt(() -> request(write, leftNanos));

@@ -51,7 +51,7 @@ public final class TypedReadResult<V> implements ReadResult<V> {
 
     /** Reports whatever the application's code throws: other languages throw checked exceptions without declaring them. */
     private ValueException failed(String what, Throwable cause) {
-        return new ValueException(what + " key " + key, cause, context(), Remains.applyTo(read));
+        return new ValueException(what + " key " + key, cause, context(), TombstoneMetadata.applyTo(read));
     }
 
     @Override
@@ -98,7 +98,7 @@ public final class TypedReadResult<V> implements ReadResult<V> {
         List<V> values = decoded;
         if (values == null) {
             List<V> all = new ArrayList<>(read.values().size());
-            Remains.applyTo(read).forEach(value -> all.add(decode(value)));
+            TombstoneMetadata.applyTo(read).forEach(value -> all.add(decode(value)));
             values = Collections.unmodifiableList(all);
             decoded = values;
         }

@@ -1,6 +1,5 @@
 package io.dynamo.internal.runtime;
 
-import io.dynamo.spi.NodeRuntime;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.time.Instant;

@@ -1,4 +1,4 @@
-/** Provides the real clock and threads, which a simulation replaces. Depends on no other internal package. */
+/** Provides time, threads and random numbers, which a simulation replaces. Depends on no other internal package. */
 @NullMarked
 package io.dynamo.internal.runtime;
 

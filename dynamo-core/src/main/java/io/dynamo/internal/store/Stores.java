@@ -1,32 +1,23 @@
 package io.dynamo.internal.store;
 
 import io.dynamo.api.Codec;
-import io.dynamo.api.Entry;
-import io.dynamo.api.Option;
-import io.dynamo.api.ReadResult;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.admin.StoreMode;
 import io.dynamo.api.document.Document;
-import io.dynamo.internal.bulk.Pages;
 import io.dynamo.internal.operation.Environment;
 import io.dynamo.internal.operation.OperationLimit;
-import io.dynamo.internal.operation.Remains;
 import io.dynamo.internal.operation.StoreHandle;
-import io.dynamo.internal.operation.TypedReadResult;
-import io.dynamo.internal.update.DocumentWriter;
+import io.dynamo.internal.runtime.NodeRuntime;
 import io.dynamo.internal.update.FailedUpdates;
 import io.dynamo.internal.update.StoreWriter;
 import io.dynamo.internal.watch.Watches;
 import io.dynamo.spi.ByteStore;
-import io.dynamo.spi.NodeRuntime;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
@@ -38,13 +29,10 @@ public final class Stores {
     /** The codec that a restore uses for documents. The application may have the same store open with another codec. */
     public static final Codec<Document> RESTORED_DOCUMENTS = Codec.of(Document.CODEC::encode, Document.CODEC::decode);
 
-    private static final Codec<Document> LENIENT_DOCUMENTS =
-            Codec.of(Document.CODEC::encode, bytes -> Remains.decode(bytes).orElse(Document.EMPTY));
-
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,64}");
 
     final Watches watches;
-    private final Environment environment;
+    final Environment environment;
     private final FailedUpdates failedUpdates = new FailedUpdates();
     private final BiFunction<String, StoreMode, ByteStore> byName;
     private final Map<String, TypedStore<?>> opened = new ConcurrentHashMap<>();
@@ -109,48 +97,14 @@ public final class Stores {
         return watches.failing();
     }
 
-    /** Notes that the node or client is closed, so that updates stop repeating their writes and watches end. */
+    /** Notes that the node or client is closed, so that updates stop retrying their writes and watches end. */
     public void close() {
         environment.close();
     }
 
-    /** Asks a node for the generation of a store, which each drop raises; 0 if none answers. Defines no store. */
-    public static long generation(Store<?> store) {
-        return store instanceof TypedStore<?> typed
-                ? typed.stores
-                        .byName
-                        .apply(typed.store.name(), StoreMode.UNDECIDED)
-                        .generation()
-                : 0;
-    }
-
-    /** Returns the wall clock of a store's cluster; 0 if the application has wrapped the store. */
-    public static long millis(Store<?> store) {
-        return store instanceof TypedStore<?> typed ? typed.stores.environment.millis() : 0;
-    }
-
-    /** Requests the page of a whole store that begins at a {@link ScanPosition}. */
-    public static <V> Future<ByteStore.Page<Entry<V>>> scanPage(Store<V> store, byte[] position, Option... options) {
-        TypedStore<V> typed = (TypedStore<V>) store;
-        return Pages.ofScan(typed.store, "", options)
-                .page(position, typed::entry)
-                .start()
-                .toCompletableFuture();
-    }
-
-    /** Returns a view of a store that reads any other bytes as an empty document, so that an update replaces them. */
-    public static Store<Document> lenient(Store<Document> store) {
-        return store instanceof TypedStore<Document> typed ? typed.with(LENIENT_DOCUMENTS) : store;
-    }
-
-    /** Returns the writer of a store; empty if the application has wrapped the store. */
-    public static <V> Optional<StoreWriter<V>> writer(Store<V> store) {
-        return store instanceof TypedStore<V> typed ? Optional.of(typed.writer) : Optional.empty();
-    }
-
-    /** Returns whether a document is settled or stamped later than the cluster time that a read reported. */
-    public static boolean isAhead(Document document, ReadResult<?> read) {
-        return read instanceof TypedReadResult<?> typed && DocumentWriter.isAhead(document, typed);
+    /** Asks a node for the generation of a store; see {@link TypedStore#generation}. */
+    long generation(String name) {
+        return byName.apply(name, StoreMode.UNDECIDED).generation();
     }
 
     /** Throws if a store cannot have this name. */

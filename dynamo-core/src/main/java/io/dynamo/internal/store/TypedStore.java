@@ -11,6 +11,7 @@ import io.dynamo.api.ReadResult;
 import io.dynamo.api.Store;
 import io.dynamo.api.Watch;
 import io.dynamo.api.WriteResult;
+import io.dynamo.api.document.Document;
 import io.dynamo.internal.bulk.BulkCall;
 import io.dynamo.internal.bulk.Pages;
 import io.dynamo.internal.operation.Call;
@@ -18,6 +19,7 @@ import io.dynamo.internal.operation.Failures;
 import io.dynamo.internal.operation.Operation;
 import io.dynamo.internal.operation.StoreHandle;
 import io.dynamo.internal.operation.TypedReadResult;
+import io.dynamo.internal.update.DocumentWriter;
 import io.dynamo.internal.update.StoreWriter;
 import io.dynamo.internal.watch.GroupWatch;
 import io.dynamo.internal.watch.KeyWatch;
@@ -29,6 +31,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -37,11 +40,11 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Implements {@link Store} and its asynchronous view on a {@link ByteStore}. Thread-safe. */
-final class TypedStore<V> implements Store<V> {
+public final class TypedStore<V> implements Store<V> {
 
-    final Stores stores;
     final StoreHandle<V> store;
-    final StoreWriter<V> writer;
+    private final Stores stores;
+    private final StoreWriter<V> writer;
     private final AsyncStore<V> async = new Async();
 
     TypedStore(Stores stores, StoreHandle<V> store, StoreWriter<V> writer) {
@@ -50,10 +53,54 @@ final class TypedStore<V> implements Store<V> {
         this.writer = writer;
     }
 
-    /** Returns a view, whose updates are ordered with those of this store. */
-    TypedStore<V> with(Codec<V> codec) {
+    /**
+     * Resolves a store to its implementation. Records, backups and restores need more than the public interface, and
+     * this is the only place where they get it.
+     *
+     * @throws IllegalArgumentException if the application has replaced the store, for example with a decorator
+     */
+    public static <V> TypedStore<V> of(Store<V> store) {
+        if (store instanceof TypedStore<V> typed) {
+            return typed;
+        }
+        throw new IllegalArgumentException("dynamo returned a store of the class "
+                + store.getClass().getName()
+                + "; allowed: the stores of a DynamoNode or DynamoClient, without a wrapper. Pass the node or client"
+                + " itself, and wrap Records or Counters if you need metrics or tracing");
+    }
+
+    /** Returns a view with another codec, whose updates are ordered with those of this store. */
+    public TypedStore<V> with(Codec<V> codec) {
         StoreHandle<V> view = store.with(codec);
         return new TypedStore<>(stores, view, writer.of(view));
+    }
+
+    /** Returns the writer, which also writes batches. */
+    public StoreWriter<V> writer() {
+        return writer;
+    }
+
+    /** Asks a node for the generation of this store, which each drop raises; 0 if none answers. Defines no store. */
+    public long generation() {
+        return stores.generation(store.name());
+    }
+
+    /** Returns the wall clock of the cluster, in milliseconds since the Unix epoch. */
+    public long clusterMillis() {
+        return stores.environment.millis();
+    }
+
+    /** Requests the page of the whole store that begins at a {@link ScanPosition}. */
+    public Future<ByteStore.Page<Entry<V>>> scanPage(byte[] position, Option... options) {
+        return Pages.ofScan(store, "", options)
+                .page(position, this::entry)
+                .start()
+                .toCompletableFuture();
+    }
+
+    /** Returns whether a document is compacted or stamped later than the cluster time that a read of such a store reported. */
+    public static boolean isAhead(Document document, ReadResult<?> read) {
+        return DocumentWriter.isAhead(document, (TypedReadResult<?>) read);
     }
 
     @Override
@@ -145,7 +192,7 @@ final class TypedStore<V> implements Store<V> {
         return new Call<>(list, () -> pages.collect(list, limit, convert));
     }
 
-    Entry<V> entry(Scanned found) {
+    private Entry<V> entry(Scanned found) {
         return new Entry<>(found.key(), new TypedReadResult<>(store, found.key(), found.read()));
     }
 

@@ -14,6 +14,7 @@ import io.dynamo.internal.operation.Operation;
 import io.dynamo.internal.operation.OperationLimit;
 import io.dynamo.internal.operation.Step;
 import io.dynamo.internal.operation.StoreHandle;
+import io.dynamo.internal.runtime.NodeRuntime;
 import io.dynamo.spi.ByteStore;
 import io.dynamo.spi.ByteStore.Attempt;
 import io.dynamo.spi.ByteStore.Fate;
@@ -21,7 +22,6 @@ import io.dynamo.spi.ByteStore.Head;
 import io.dynamo.spi.ByteStore.Put;
 import io.dynamo.spi.ByteStore.Siblings;
 import io.dynamo.spi.ByteStore.Write;
-import io.dynamo.spi.NodeRuntime;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -89,16 +89,16 @@ public final class BatchWriter<V> {
 
     private @Nullable Write firstUpdate(String key, V value, Head head) {
         Siblings none = new Siblings(
-                List.of(), head.context(), true, false, List.of(), Trace.EMPTY, head.floorMillis(), List.of());
+                List.of(), head.context(), true, false, List.of(), Trace.EMPTY, head.lowWatermarkMillis(), List.of());
         return new Mutation<>(writer, key, options, new SharedWrite.State(none, null, null))
                 .apply(missing -> Optional.of(value), Snapshot.of(store, key, none))
                 .state()
                 .write();
     }
 
-    /** Returns whether a document is settled or stamped later than the cluster time that a read reported. */
+    /** Returns whether a document is compacted or stamped later than the cluster time that a read reported. */
     public boolean isAhead(Document document, Head head) {
-        return DocumentWriter.isAhead(document, store.environment(), head.floorMillis());
+        return DocumentWriter.isAhead(document, store.environment(), head.lowWatermarkMillis());
     }
 
     private synchronized @Nullable CompletableFuture<Boolean> offer(

@@ -135,7 +135,7 @@ final class CoalescingUpdate<V> extends Update<V> {
         return first();
     }
 
-    /** Repeats a write that its leader has given up on, perhaps only because of an interrupt or a shorter timeout. */
+    /** Retries a write that its leader has given up on, perhaps only because of an interrupt or a shorter timeout. */
     private Step<Optional<V>> confirm(SharedWrite shared, End end) {
         if (shared.isConfirmed) {
             return done();

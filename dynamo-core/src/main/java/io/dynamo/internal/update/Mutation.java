@@ -48,22 +48,23 @@ final class Mutation<V> {
         if (isUnchanged(current.siblings(), encoded)) {
             return new Result<>(value, encoded, before);
         }
-        byte[] remains =
+        byte[] tombstoneMetadata =
                 encoded == null && cleared.isPresent() ? Document.CODEC.encode(stamp(cleared.get(), id)) : null;
         Write earlier = before.write();
         Expiry kept =
                 earlier == null || current.value().isEmpty() ? current.read().expiry() : earlier.expiry();
         Expiry expiry = options.expiry() != null ? options.expiry() : kept;
         WriteId leader = earlier == null ? id : earlier.id();
-        Write all = new Write(encoded, before.read().context(), expiry, leader, Attempt.FIRST, sinceMillis, remains);
+        Write all = new Write(
+                encoded, before.read().context(), expiry, leader, Attempt.FIRST, sinceMillis, tombstoneMetadata);
         return new Result<>(value, encoded, new State(before.read(), all, dot));
     }
 
     private Document stamp(Document document, WriteId id) {
         Dot last = dot != null ? dot : writer.documents.lastDot(key);
-        Document.Stamped stamped = document.stamp(id, before.read().floorMillis(), last);
+        Document.Stamped stamped = document.stamp(id, before.read().lowWatermarkMillis(), last);
         dot = stamped.dot();
-        // The floor must not have passed any change of the write (ADR 0046).
+        // The low watermark must not have passed any change of the write (ADR 0046).
         if (sinceMillis == 0 || (stamped.sinceMillis() != 0 && stamped.sinceMillis() < sinceMillis)) {
             sinceMillis = stamped.sinceMillis();
         }
@@ -75,7 +76,7 @@ final class Mutation<V> {
         boolean isEqual = value == null
                 ? read.values().isEmpty()
                 : read.values().size() == 1
-                        && read.remains().isEmpty()
+                        && read.tombstoneMetadata().isEmpty()
                         && options.expiry() == null
                         && ByteBuffer.wrap(value).equals(read.values().get(0).bytes());
         return isEqual && read.isConverged();

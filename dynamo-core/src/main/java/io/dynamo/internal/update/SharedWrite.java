@@ -25,7 +25,7 @@ final class SharedWrite {
     final CompletableFuture<Void> closed = new CompletableFuture<>();
     /** Completes before the leader reads again or leaves the queue. */
     final CompletableFuture<End> ended = new CompletableFuture<>();
-    /** Whether the write was acknowledged to the leader, or to a follower that repeated it. */
+    /** Whether the write was acknowledged to the leader, or to a follower that retried it. */
     volatile boolean isConfirmed;
 
     private final Iterator<Turn> waiting;
@@ -48,9 +48,17 @@ final class SharedWrite {
             }
             List<Sibling> values =
                     write.value() == null ? List.of() : List.of(new Sibling(ByteBuffer.wrap(write.value()), 0));
-            List<byte[]> remains = write.remains() == null ? List.of() : List.of(write.remains());
+            List<byte[]> tombstoneMetadata =
+                    write.tombstoneMetadata() == null ? List.of() : List.of(write.tombstoneMetadata());
             return new Siblings(
-                    values, read.context(), true, false, List.of(), read.trace(), read.floorMillis(), remains);
+                    values,
+                    read.context(),
+                    true,
+                    false,
+                    List.of(),
+                    read.trace(),
+                    read.lowWatermarkMillis(),
+                    tombstoneMetadata);
         }
     }
 

@@ -2,8 +2,8 @@ package io.dynamo.internal.update;
 
 import io.dynamo.api.document.Document;
 import io.dynamo.api.document.DocumentValue;
-import io.dynamo.internal.operation.Remains;
 import io.dynamo.internal.operation.StoreHandle;
+import io.dynamo.internal.operation.TombstoneMetadata;
 import io.dynamo.internal.operation.TypedReadResult;
 import io.dynamo.spi.ByteStore.Siblings;
 import java.util.Optional;
@@ -20,7 +20,7 @@ record Snapshot<V>(TypedReadResult<V> read, Optional<V> value, Optional<Document
         Optional<V> value = read.value();
         Optional<Document> history = value.orElse(null) instanceof DocumentValue<?> held
                 ? Optional.of(held.document())
-                : Remains.seenBy(siblings);
+                : TombstoneMetadata.seenBy(siblings);
         return new Snapshot<>(read, value, history);
     }
 

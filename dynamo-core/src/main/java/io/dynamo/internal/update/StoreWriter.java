@@ -13,9 +13,9 @@ import io.dynamo.api.document.DocumentValue;
 import io.dynamo.internal.operation.Call;
 import io.dynamo.internal.operation.DocumentContext;
 import io.dynamo.internal.operation.Operation;
-import io.dynamo.internal.operation.Remains;
 import io.dynamo.internal.operation.Step;
 import io.dynamo.internal.operation.StoreHandle;
+import io.dynamo.internal.operation.TombstoneMetadata;
 import io.dynamo.spi.ByteStore.Siblings;
 import io.dynamo.spi.ByteStore.Write;
 import java.util.Optional;
@@ -57,8 +57,9 @@ public final class StoreWriter<V> {
     }
 
     /**
-     * Sends a put or a delete. If a delete's stamp is below the floor, reads the current floor and stamps the delete
-     * again (ADR 0046). If an id that the caller does not know is refused, tries once more with a new one (ADR 0029).
+     * Sends a put or a delete. If a delete's stamp is below the low watermark, reads the current one and stamps the
+     * delete again (ADR 0046). If an id that the caller does not know is refused, tries once more with a new one (ADR
+     * 0029).
      */
     private Step<WriteResult> send(
             Operation<WriteResult> operation,
@@ -78,7 +79,10 @@ public final class StoreWriter<V> {
             });
         }
         return operation.send(
-                clearing(operation, named.get(), read, read.floorMillis()), leftNanos, Step.Done::new, failure -> {
+                clearing(operation, named.get(), read, read.lowWatermarkMillis()),
+                leftNanos,
+                Step.Done::new,
+                failure -> {
                     if (!mayRenew(operation, failure)) {
                         throw failure;
                     }
@@ -86,7 +90,9 @@ public final class StoreWriter<V> {
                     return Step.await(
                             store.bytes().get(operation.key, operation.options, shareNanos),
                             now -> Operation.sendOnce(
-                                    operation, clearing(operation, named.get(), read, now.floorMillis()), shareNanos));
+                                    operation,
+                                    clearing(operation, named.get(), read, now.lowWatermarkMillis()),
+                                    shareNanos));
                 });
     }
 
@@ -95,15 +101,15 @@ public final class StoreWriter<V> {
     }
 
     /** Makes a delete clear the documents that its context has seen (ADR 0045). */
-    private Write clearing(Operation<?> operation, Write delete, Siblings read, long floorMillis) {
-        return Remains.seenBy(read)
+    private Write clearing(Operation<?> operation, Write delete, Siblings read, long lowWatermarkMillis) {
+        return TombstoneMetadata.seenBy(read)
                 .map(seen -> {
                     // Only operations that are serialized per key may share an actor.
                     boolean isInTurn = operation instanceof QueuedOperation;
                     Document.Dot previous = isInTurn ? documents.lastDot(operation.key) : null;
                     // A retry may have read newer versions, so it is stamped with a new id.
                     Document.Stamped cleared =
-                            seen.clear().stamp(store.environment().newWriteId(), floorMillis, previous);
+                            seen.clear().stamp(store.environment().newWriteId(), lowWatermarkMillis, previous);
                     if (isInTurn) {
                         documents.replaceDot(operation.key, previous, cleared.dot());
                     }
@@ -118,8 +124,8 @@ public final class StoreWriter<V> {
             return put(key, value, store.encode(value), options);
         }
         // A delete removes only what its read has seen, unless it wins by its timestamp (ADR 0022).
-        boolean needsOwner = store.reconciler() != Reconciler.<V>lastWriteWins();
-        Option[] all = needsOwner ? new Option[] {RequestOptions.needingOwner(options)} : options;
+        boolean needsPrimary = store.reconciler() != Reconciler.<V>lastWriteWins();
+        Option[] all = needsPrimary ? new Option[] {RequestOptions.needingPrimary(options)} : options;
         var delete = new QueuedOperation<WriteResult>(this, Verb.REMOVE, key, RequestOptions.of(Verb.REMOVE, all));
         return new Call<>(delete, () -> delete.inTurn(null, alone -> readAndSend(delete, null, null)));
     }

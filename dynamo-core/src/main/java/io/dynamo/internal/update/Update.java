@@ -56,7 +56,7 @@ abstract class Update<V> extends QueuedOperation<Optional<V>> {
     }
 
     private Step<Optional<V>> found(Siblings siblings) {
-        return new Settler<>(writer, this).settle(Snapshot.of(writer.store, key, siblings), this::apply);
+        return new Compactor<>(writer, this).compact(Snapshot.of(writer.store, key, siblings), this::apply);
     }
 
     Step<Optional<V>> apply(Snapshot<V> current) {

@@ -4,8 +4,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.dynamo.api.Context;
 import io.dynamo.api.Option;
+import io.dynamo.internal.runtime.NodeRuntime;
 import io.dynamo.spi.ByteStore.Siblings;
-import io.dynamo.spi.NodeRuntime;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -10,11 +10,11 @@ import io.dynamo.api.RequestOptions;
 import io.dynamo.api.RequestOptions.Verb;
 import io.dynamo.internal.operation.Failures;
 import io.dynamo.internal.operation.StoreHandle;
+import io.dynamo.internal.runtime.NodeRuntime;
 import io.dynamo.spi.ByteStore.CompleteRead;
 import io.dynamo.spi.ByteStore.Sibling;
 import io.dynamo.spi.ByteStore.Siblings;
 import io.dynamo.spi.Hashes;
-import io.dynamo.spi.NodeRuntime;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.HexFormat;
@@ -153,8 +153,8 @@ final class KeyReader {
             sha.update(one.bytes().duplicate());
         }
         if (!read.values().isEmpty()) {
-            // A delete beside an update changes only the remains.
-            read.remains().forEach(sha::update);
+            // A delete beside an update changes only the tombstone metadata.
+            read.tombstoneMetadata().forEach(sha::update);
         }
         return HexFormat.of().formatHex(sha.digest());
     }

@@ -2,7 +2,7 @@ package io.dynamo.internal.watch;
 
 import io.dynamo.api.LimitExceededException;
 import io.dynamo.internal.operation.StoreHandle;
-import io.dynamo.spi.NodeRuntime;
+import io.dynamo.internal.runtime.NodeRuntime;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.HashMap;

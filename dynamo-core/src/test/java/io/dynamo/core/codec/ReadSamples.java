@@ -8,12 +8,13 @@ import static io.dynamo.core.codec.MessageCodecTest.SET;
 import static java.util.Optional.empty;
 
 import io.dynamo.core.merkle.Digest;
-import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaResponse;
 import io.dynamo.core.wire.ReplicaProtocol.GroupChangesResponse;
+import io.dynamo.core.wire.ReplicaProtocol.PollGroupRequest;
+import io.dynamo.core.wire.ReplicaProtocol.PollKeyRequest;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,16 +24,16 @@ final class ReadSamples {
 
     static List<Message> ofKeys() {
         return List.of(
-                new GetReplicaRequest("carts", KEY, Optional.of(ID), empty(), empty(), empty()),
+                new GetReplicaRequest("carts", KEY, Optional.of(ID), empty()),
                 new GetReplicaResponse(SET, Optional.of(DOT), false),
-                new GetReplicaRequest("carts", KEY, empty(), Optional.of(CausalContext.EMPTY), empty(), empty()),
-                new GetReplicaRequest("carts", KEY, empty(), empty(), Optional.of(new Digest(1, 2)), empty()),
+                new PollKeyRequest("carts", KEY, SEEN),
+                new GetReplicaRequest("carts", KEY, empty(), Optional.of(new Digest(1, 2))),
                 new GetReplicaResponse(VersionSet.EMPTY, empty(), true));
     }
 
     static List<Message> ofGroups() {
         return List.of(
-                GetReplicaRequest.ofGroup("carts", KEY, 0),
+                new PollGroupRequest("carts", KEY, 4),
                 new GroupChangesResponse(5, true, List.of()),
                 new GroupChangesResponse(6, false, List.of(new GroupChangesResponse.Change("{a}1", SEEN, 77))));
     }

@@ -246,9 +246,9 @@ class FallbackTest {
         VersionSet handedOver = replica.peek(KEY);
 
         WriteId id = new WriteId(1_000, 1);
-        Dot repeat = Dot.ofRepeat(id);
+        Dot retry = Dot.ofRetry(id);
         VersionSet late =
-                VersionSet.of(CausalContext.EMPTY.with(repeat), List.of(new Version(repeat, 1, 0, id, new byte[] {1})));
+                VersionSet.of(CausalContext.EMPTY.with(retry), List.of(new Version(retry, 1, 0, id, new byte[] {1})));
 
         assertThat(handedOver.merge(late).versions()).extracting(Version::dot).containsExactly(second.dot());
     }
@@ -258,9 +258,9 @@ class FallbackTest {
         WriteCommand write = command(1, CausalContext.EMPTY, Attempt.FIRST);
         CoordinatedWrite first = put(write).join();
 
-        WriteCommand repeat = command(1, CausalContext.EMPTY, Attempt.RETRY);
+        WriteCommand retry = command(1, CausalContext.EMPTY, Attempt.RETRY);
 
-        assertThat(put(repeat).join().dot()).isEqualTo(first.dot());
+        assertThat(put(retry).join().dot()).isEqualTo(first.dot());
         assertThat(replica.peek(KEY).versions()).hasSize(1);
     }
 
@@ -271,12 +271,12 @@ class FallbackTest {
         VersionSet known = replica.peek(KEY);
         handOver();
 
-        CompletableFuture<CoordinatedWrite> repeat = put(command(1, CausalContext.EMPTY, Attempt.RETRY));
+        CompletableFuture<CoordinatedWrite> retry = put(command(1, CausalContext.EMPTY, Attempt.RETRY));
         answer(e, known);
-        assertThat(repeat).as("a majority of the owners is two").isNotDone();
+        assertThat(retry).as("a majority of the owners is two").isNotDone();
         answer(a, known);
 
-        assertThat(repeat.join().dot()).isEqualTo(first.dot());
+        assertThat(retry.join().dot()).isEqualTo(first.dot());
         assertThat(replica.peek(KEY)).as("held for the owners once more").isEqualTo(known);
     }
 
@@ -286,10 +286,10 @@ class FallbackTest {
                 put(command(1, CausalContext.EMPTY, Attempt.FIRST)).join();
         handOver();
 
-        CompletableFuture<CoordinatedWrite> repeat = put(command(1, CausalContext.EMPTY, Attempt.RETRY));
+        CompletableFuture<CoordinatedWrite> retry = put(command(1, CausalContext.EMPTY, Attempt.RETRY));
         runtime.advance(SECOND / 2 + 1);
 
-        assertThat(repeat.join().dot()).isNotEqualTo(first.dot());
+        assertThat(retry.join().dot()).isNotEqualTo(first.dot());
         assertThat(replica.peek(KEY).versions()).hasSize(1);
     }
 

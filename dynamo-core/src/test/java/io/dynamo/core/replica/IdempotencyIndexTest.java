@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Tests when a repeat of a write comes too late (traps T31), and how ids are deleted. */
+/** Tests when a retry of a write comes too late (traps T31), and how ids are deleted. */
 class IdempotencyIndexTest {
 
     private static final StoredKey KEY = StoredKey.of("carts", new byte[] {1}, 1);
@@ -29,7 +29,7 @@ class IdempotencyIndexTest {
             .configure(new PluginConfig("storage.memory", Map.of()))
             .open());
     private final VersionSet first = write(VersionSet.EMPTY, new Dot(new Actor(1, 1, 1), 1), ID);
-    private final VersionSet repeat = write(VersionSet.EMPTY, Dot.ofRepeat(ID), ID);
+    private final VersionSet retry = write(VersionSet.EMPTY, Dot.ofRetry(ID), ID);
     private final VersionSet successor = write(first, new Dot(new Actor(2, 2, 2), 1), new WriteId(6, 6));
 
     private static VersionSet write(VersionSet seen, Dot dot, WriteId id) {
@@ -37,16 +37,16 @@ class IdempotencyIndexTest {
     }
 
     @Test
-    void repeat_whoseFirstAttemptWasReplaced_isReplaced() {
+    void retry_whoseFirstAttemptWasReplaced_isReplaced() {
         index.replaced(new CommitBatch(), KEY, first, successor);
         assertThat(index.isReplaced(KEY, successor, ID)).isTrue();
-        VersionSet merged = successor.merge(repeat.replacingRepeats(id -> index.isReplaced(KEY, successor, id)));
+        VersionSet merged = successor.merge(retry.replacingRetries(id -> index.isReplaced(KEY, successor, id)));
         assertThat(merged.versions()).isEqualTo(successor.versions());
-        assertThat(merged.merge(repeat)).as("from now on its dot is known").isEqualTo(merged);
+        assertThat(merged.merge(retry)).as("from now on its dot is known").isEqualTo(merged);
     }
 
     @Test
-    void repeat_whoseFirstAttemptIsLiveOrUnknown_stays() {
+    void retry_whoseFirstAttemptIsLiveOrUnknown_stays() {
         assertThat(index.isReplaced(KEY, first, ID)).isFalse();
         assertThat(index.isReplaced(KEY, successor, ID))
                 .as("nobody knows the write")
@@ -111,7 +111,7 @@ class IdempotencyIndexTest {
     }
 
     private void remember(long millis) {
-        index.add(new CommitBatch(), KEY, new WriteId(millis, -1), Dot.ofRepeat(ID));
+        index.add(new CommitBatch(), KEY, new WriteId(millis, -1), Dot.ofRetry(ID));
     }
 
     private CommitBatch forget(long before, long after) {

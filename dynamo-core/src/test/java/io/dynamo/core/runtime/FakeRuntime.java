@@ -1,6 +1,6 @@
 package io.dynamo.core.runtime;
 
-import io.dynamo.spi.NodeRuntime;
+import io.dynamo.internal.runtime.NodeRuntime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;

@@ -24,7 +24,7 @@ class VersionSetCodecTest {
     private static final Actor B = new Actor(-2, 3, 300);
 
     @ParameterizedTest
-    @ValueSource(strings = {"empty", "one-value", "siblings-and-gaps", "remains", "largest-numbers"})
+    @ValueSource(strings = {"empty", "one-value", "siblings-and-gaps", "tombstone-metadata", "largest-numbers"})
     void set_matchesItsGoldenBytes(String name) {
         VersionSet set = goldenSets(name);
         byte[] golden = Golden.check("version-set-" + name, set.encoded());
@@ -53,7 +53,7 @@ class VersionSetCodecTest {
                                 new Version(new Dot(A, 2), 7, 1_800_000_000_000L, id, new byte[0]),
                                 new Version(new Dot(A, 5), 8, 0, id, (byte[]) null),
                                 new Version(new Dot(B, 2), 9, 0, id, "value".getBytes(StandardCharsets.UTF_8))));
-            case "remains" ->
+            case "tombstone-metadata" ->
                 VersionSet.of(
                         CausalContext.EMPTY,
                         List.of(new Version(new Dot(A, 1), 7, 0, id, null, Slice.of(new byte[] {'r'}))));

@@ -49,14 +49,14 @@ class VersionSetPropertyTest {
         });
     }
 
-    /** Three writes, each with a first attempt and repeats: replicas that have exchanged all they know are equal. */
+    /** Three writes, each with a first attempt and retries: replicas that have exchanged all they know are equal. */
     @Test
     @Tag("sampled")
-    void merge_ofRepeatedWrites_converges() {
+    void merge_ofRetriedWrites_converges() {
         Cases.sample(CASES, random -> {
-            VersionSet a = repeated(random);
-            VersionSet b = repeated(random);
-            VersionSet c = repeated(random);
+            VersionSet a = retried(random);
+            VersionSet b = retried(random);
+            VersionSet c = retried(random);
             assertSame(a.merge(b), b.merge(a));
             VersionSet one = a.merge(b).merge(c);
             VersionSet other = a.merge(b.merge(c));
@@ -65,13 +65,13 @@ class VersionSetPropertyTest {
         });
     }
 
-    private static VersionSet repeated(SplittableRandom random) {
+    private static VersionSet retried(SplittableRandom random) {
         List<Version> live = new ArrayList<>();
         List<Dot> seen = new ArrayList<>();
         for (int write = 1; write <= 3; write++) {
             WriteId id = new WriteId(write, write);
             boolean isReplaced = random.nextBoolean();
-            for (Dot dot : List.of(new Dot(new Actor(1, 1, write), 1), Dot.ofRepeat(id))) {
+            for (Dot dot : List.of(new Dot(new Actor(1, 1, write), 1), Dot.ofRetry(id))) {
                 if (random.nextBoolean()) {
                     seen.add(dot);
                     if (!isReplaced) {

@@ -145,26 +145,26 @@ class VersionSetTest {
         assertThat(dropping.merge(c)).isNotEqualTo(a.merge(b.merge(c)));
     }
 
-    /** However late a copy of a repeated write arrives, the dot of the repeats identifies it. */
+    /** However late a copy of a retried write arrives, the dot of the retries identifies it. */
     @Test
-    void firstAttempt_thatArrivesAfterItsRepeatWasReplaced_isDropped() {
+    void firstAttempt_thatArrivesAfterItsRetryWasReplaced_isDropped() {
         WriteId id = new WriteId(5, 5);
         VersionSet first = attempt(id, new Dot(A, 1));
-        VersionSet repeat = attempt(id, Dot.ofRepeat(id));
-        VersionSet replaced = put(repeat, B, repeat.context(), "new");
+        VersionSet retry = attempt(id, Dot.ofRetry(id));
+        VersionSet replaced = put(retry, B, retry.context(), "new");
 
         assertThat(values(replaced.merge(first))).containsExactly("new");
         assertThat(values(first.merge(replaced))).containsExactly("new");
-        assertThat(first.merge(repeat).distinctWrites())
+        assertThat(first.merge(retry).distinctWrites())
                 .as("live, it is shown once")
                 .hasSize(1);
     }
 
     @Test
-    void repeat_isReplacedWithItsFirstAttempt() {
+    void retry_isReplacedWithItsFirstAttempt() {
         WriteId id = new WriteId(5, 5);
         VersionSet first = attempt(id, new Dot(A, 1));
-        VersionSet both = first.merge(attempt(id, Dot.ofRepeat(id)));
+        VersionSet both = first.merge(attempt(id, Dot.ofRetry(id)));
         VersionSet replaced = put(first, B, first.context(), "new");
 
         assertThat(values(both.merge(replaced))).containsExactly("new");
@@ -172,14 +172,14 @@ class VersionSetTest {
     }
 
     @Test
-    void firstAttempt_thatWasMintedLate_hasTheTimestampOfItsRepeat() {
+    void firstAttempt_thatWasMintedLate_hasTheTimestampOfItsRetry() {
         WriteId id = new WriteId(5, 5);
         Version first = new Version(new Dot(A, 1), 9, 0, id, new byte[] {1});
-        Version repeat = new Version(Dot.ofRepeat(id), 5, 0, id, new byte[] {1});
+        Version retry = new Version(Dot.ofRetry(id), 5, 0, id, new byte[] {1});
         Version later = version(new Dot(B, 1), "later", 7);
-        VersionSet all = VersionSet.of(CausalContext.EMPTY, List.of(first, repeat, later));
+        VersionSet all = VersionSet.of(CausalContext.EMPTY, List.of(first, retry, later));
 
-        assertThat(all.distinctWrites()).containsExactlyInAnyOrder(repeat, later);
+        assertThat(all.distinctWrites()).containsExactlyInAnyOrder(retry, later);
         assertThat(values(all.lastWriteOnly())).containsExactly("later");
         assertThat(values(all.withoutLosers(later, later.timestamp(), Long.MAX_VALUE)))
                 .containsExactly("later");
@@ -237,23 +237,28 @@ class VersionSetTest {
                 .hasMessageContaining("twice");
     }
 
-    /** A put or delete by key reads again when it is retried, so two coordinators may mint different repeats. */
+    /** A put or delete by key reads again when it is retried, so two coordinators may mint different retries. */
     @ParameterizedTest
     @CsvSource({"2, old", "1, new"})
-    void retriesOfOneDelete_thatHaveReadDifferentStates_converge(long timestamp, String remains) {
+    void retriesOfOneDelete_thatHaveReadDifferentStates_converge(long timestamp, String tombstoneMetadata) {
         VersionSet first = retriedDelete(1, "old");
-        VersionSet second = retriedDelete(timestamp, remains);
+        VersionSet second = retriedDelete(timestamp, tombstoneMetadata);
 
         assertThat(first.merge(second)).isEqualTo(second.merge(first));
         assertThat(VersionSetCodec.encodeCausality(first)).isNotEqualTo(VersionSetCodec.encodeCausality(second));
         assertThat(second.merge(first.withoutValues())).isEqualTo(second.merge(first));
     }
 
-    private static VersionSet retriedDelete(long timestamp, String remains) {
+    private static VersionSet retriedDelete(long timestamp, String tombstoneMetadata) {
         WriteId id = new WriteId(1, 2);
         return VersionSet.of(
                 CausalContext.EMPTY,
                 List.of(new Version(
-                        Dot.ofRepeat(id), timestamp, 0, id, null, Slice.of(remains.getBytes(StandardCharsets.UTF_8)))));
+                        Dot.ofRetry(id),
+                        timestamp,
+                        0,
+                        id,
+                        null,
+                        Slice.of(tombstoneMetadata.getBytes(StandardCharsets.UTF_8)))));
     }
 }

@@ -66,18 +66,18 @@ public final class ApiMapper {
         return new WriteId(id.getEpochMillis(), id.getRandom());
     }
 
-    public static WriteName name(WriteId id, boolean repeated) {
-        return WriteName.newBuilder().setId(writeId(id)).setRepeated(repeated).build();
+    public static WriteName name(WriteId id, boolean isRetry) {
+        return WriteName.newBuilder().setId(writeId(id)).setIsRetry(isRetry).build();
     }
 
     /** Returns the id of a write as an option. If the client sent none, creates one. */
     public static RequestOptions.Id named(WriteName name, Supplier<WriteId> fresh) {
         if (name.hasId()) {
-            return new RequestOptions.Id(writeId(name.getId()), name.getRepeated());
+            return new RequestOptions.Id(writeId(name.getId()), name.getIsRetry());
         }
-        if (name.getRepeated()) {
+        if (name.getIsRetry()) {
             throw new IllegalArgumentException(
-                    "name.repeated = true without name.id; allowed: the id of the first try");
+                    "name.is_retry = true without name.id; allowed: the id of the first try");
         }
         return new RequestOptions.Id(fresh.get(), false);
     }
@@ -108,12 +108,13 @@ public final class ApiMapper {
         GetResponse.Builder response = GetResponse.newBuilder()
                 .setContext(UnsafeByteOperations.unsafeWrap(read.context().toBytes()))
                 .setConverged(read.isConverged())
-                .setFloorMillis(read.floorMillis())
+                .setLowWatermarkMillis(read.lowWatermarkMillis())
                 .setSessionExpired(read.sessionExpired())
                 .addAllAnswered(read.answered())
                 .setTrace(TraceMapper.toProto(read.trace()))
                 .setRing(ring);
-        read.remains().forEach(remains -> response.addRemains(remains(remains)));
+        read.tombstoneMetadata()
+                .forEach(tombstoneMetadata -> response.addTombstoneMetadata(tombstoneMetadata(tombstoneMetadata)));
         for (Sibling sibling : read.values()) {
             response.addValues(Value.newBuilder()
                     .setData(UnsafeByteOperations.unsafeWrap(sibling.bytes()))
@@ -134,16 +135,18 @@ public final class ApiMapper {
                 response.getSessionExpired(),
                 response.getAnsweredList(),
                 TraceMapper.fromProto(response.getTrace()),
-                response.getFloorMillis(),
-                response.getRemainsList().stream().map(ByteString::toByteArray).toList());
+                response.getLowWatermarkMillis(),
+                response.getTombstoneMetadataList().stream()
+                        .map(ByteString::toByteArray)
+                        .toList());
     }
 
-    public static ByteString remains(byte @Nullable [] remains) {
-        return remains == null ? ByteString.EMPTY : UnsafeByteOperations.unsafeWrap(remains);
+    public static ByteString tombstoneMetadata(byte @Nullable [] tombstoneMetadata) {
+        return tombstoneMetadata == null ? ByteString.EMPTY : UnsafeByteOperations.unsafeWrap(tombstoneMetadata);
     }
 
-    public static byte @Nullable [] remains(ByteString remains) {
-        return remains.isEmpty() ? null : remains.toByteArray();
+    public static byte @Nullable [] tombstoneMetadata(ByteString tombstoneMetadata) {
+        return tombstoneMetadata.isEmpty() ? null : tombstoneMetadata.toByteArray();
     }
 
     public static ScanResponse page(Page<Scanned> page, long ring) {

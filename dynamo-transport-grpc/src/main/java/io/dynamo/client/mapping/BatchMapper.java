@@ -15,7 +15,7 @@ public final class BatchMapper {
         BatchResponse.Head.Builder out = BatchResponse.Head.newBuilder();
         read.ifPresent(head -> out.setContext(ByteString.copyFrom(head.context().toBytes()))
                 .setHasRecord(head.hasRecord())
-                .setFloorMillis(head.floorMillis()));
+                .setLowWatermarkMillis(head.lowWatermarkMillis()));
         return out.build();
     }
 
@@ -23,7 +23,7 @@ public final class BatchMapper {
         return in.getContext().isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Head(
-                        Context.ofBytes(in.getContext().toByteArray()), in.getHasRecord(), in.getFloorMillis()));
+                        Context.ofBytes(in.getContext().toByteArray()), in.getHasRecord(), in.getLowWatermarkMillis()));
     }
 
     public static BatchResponse.Fate fate(Fate fate) {

@@ -27,7 +27,7 @@ public final class OptionMapper {
 
     public static ReadOptions read(RequestOptions options) {
         ReadOptions.Builder read = ReadOptions.newBuilder()
-                .setNeedsOwner(options.needsOwner())
+                .setNeedsPrimary(options.needsPrimary())
                 .setAskAll(options.askAll())
                 .setTrace(options.trace())
                 .setSession(ByteString.copyFrom(options.session().toBytes()));
@@ -70,8 +70,8 @@ public final class OptionMapper {
         if (read.hasPr()) {
             options.pr(read.getPr());
         }
-        if (read.getNeedsOwner()) {
-            options.needsOwner();
+        if (read.getNeedsPrimary()) {
+            options.needsPrimary();
         }
         if (read.getAskAll()) {
             options.askAll();
@@ -84,7 +84,7 @@ public final class OptionMapper {
 
     public static RequestOptions options(Verb verb, WriteOptions write, RequestOptions.Id name) {
         RequestOptions.Builder options = new RequestOptions.Builder(verb);
-        return fill(name.repeated() ? options.retryOf(name.id()) : options.writeId(name.id()), write)
+        return fill(name.isRetry() ? options.retryOf(name.id()) : options.writeId(name.id()), write)
                 .build();
     }
 

@@ -5,8 +5,8 @@ import io.dynamo.api.Context;
 import io.dynamo.api.InvalidContextException;
 import io.dynamo.api.OverloadedException;
 import io.dynamo.client.mapping.ErrorMapper;
-import io.dynamo.client.proto.WaitRequest;
-import io.dynamo.client.proto.WaitResponse;
+import io.dynamo.client.proto.LongPollRequest;
+import io.dynamo.client.proto.LongPollResponse;
 import io.dynamo.internal.operation.Failures;
 import io.dynamo.proto.Mode;
 import io.dynamo.spi.ByteStore;
@@ -20,8 +20,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves {@code KeyValue/Wait} within limits of its own. A wait is idle for seconds, so in the {@link Admission} it would
- * take the place of thousands of requests.
+ * Serves {@code KeyValue/LongPoll} within limits of its own. A wait is idle for seconds, so in the {@link Admission} it
+ * would take the place of thousands of requests.
  *
  * <p>Thread-safe.
  */
@@ -49,7 +49,7 @@ final class ClientWaits {
         this.bytesMax = bytesMax;
     }
 
-    void serve(WaitRequest request, StreamObserver<WaitResponse> answer) {
+    void serve(LongPollRequest request, StreamObserver<LongPollResponse> answer) {
         Object connection = answer instanceof CallsService.Streamed ? null : AdmittedCall.CONNECTION.get();
         // One commit can answer all polls on a group at once, so each reserves room for its response.
         long responseBytes = request.hasCursor() ? KeyGroups.CHANGE_PAGE_BYTES : 0;
@@ -59,7 +59,7 @@ final class ClientWaits {
             answer.onError(ErrorMapper.ofRead(new OverloadedException(refusal, Duration.ofMillis(MILLIS_DEFAULT))));
             return;
         }
-        CompletableFuture<WaitResponse> wait = Failures.attempt(() -> await(request));
+        CompletableFuture<LongPollResponse> wait = Failures.attempt(() -> await(request));
         if (answer instanceof CallsService.Streamed<?> streamed) {
             streamed.work = wait;
         } else {
@@ -73,7 +73,7 @@ final class ClientWaits {
         });
     }
 
-    private CompletableFuture<WaitResponse> await(WaitRequest request) {
+    private CompletableFuture<LongPollResponse> await(LongPollRequest request) {
         long millis = request.hasTimeoutMillis() ? Integer.toUnsignedLong(request.getTimeoutMillis()) : MILLIS_DEFAULT;
         if (millis < 1 || millis > MILLIS_MAX) {
             throw new IllegalArgumentException("timeout_millis = " + millis + "; allowed: 1 to " + MILLIS_MAX);
@@ -89,8 +89,8 @@ final class ClientWaits {
         return Failures.cancelling(newer, newer.thenApply(ClientWaits::response));
     }
 
-    private static WaitResponse groupResponse(ByteStore.GroupChanges changes) {
-        WaitResponse.Builder response = WaitResponse.newBuilder().setCursor(changes.cursor());
+    private static LongPollResponse groupResponse(ByteStore.GroupChanges changes) {
+        LongPollResponse.Builder response = LongPollResponse.newBuilder().setCursor(changes.cursor());
         response.setReset(changes.isReset());
         changes.contexts().forEach((key, context) -> {
             try {
@@ -103,8 +103,8 @@ final class ClientWaits {
         return response.build();
     }
 
-    private static WaitResponse response(Context newer) {
-        return WaitResponse.newBuilder()
+    private static LongPollResponse response(Context newer) {
+        return LongPollResponse.newBuilder()
                 .setContext(ByteString.copyFrom(newer.toBytes()))
                 .build();
     }

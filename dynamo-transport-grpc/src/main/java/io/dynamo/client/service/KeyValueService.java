@@ -16,13 +16,13 @@ import io.dynamo.client.proto.GetResponse;
 import io.dynamo.client.proto.KeyValueGrpc;
 import io.dynamo.client.proto.KeysRequest;
 import io.dynamo.client.proto.KeysResponse;
+import io.dynamo.client.proto.LongPollRequest;
+import io.dynamo.client.proto.LongPollResponse;
 import io.dynamo.client.proto.OpenRequest;
 import io.dynamo.client.proto.OpenResponse;
 import io.dynamo.client.proto.PutRequest;
 import io.dynamo.client.proto.ScanRequest;
 import io.dynamo.client.proto.ScanResponse;
-import io.dynamo.client.proto.WaitRequest;
-import io.dynamo.client.proto.WaitResponse;
 import io.dynamo.client.proto.WriteName;
 import io.dynamo.client.proto.WriteOptions;
 import io.dynamo.client.proto.WriteResponse;
@@ -82,7 +82,7 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
     }
 
     @Override
-    public void wait(WaitRequest request, StreamObserver<WaitResponse> answer) {
+    public void longPoll(LongPollRequest request, StreamObserver<LongPollResponse> answer) {
         services.waits().serve(request, answer);
     }
 
@@ -149,7 +149,7 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
                     name.id(),
                     attempt(request.getName(), name),
                     request.getOptions().getSinceMillis(),
-                    ApiMapper.remains(request.getRemains()));
+                    ApiMapper.tombstoneMetadata(request.getTombstoneMetadata()));
             return store.write(request.getKey(), delete, options, call.leftNanos(store.timeoutNanos(options, true)));
         });
     }
@@ -159,7 +159,7 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
         if (!given.hasId()) {
             return Attempt.ANONYMOUS;
         }
-        return name.repeated() ? Attempt.RETRY_ELSEWHERE : Attempt.FIRST;
+        return name.isRetry() ? Attempt.RETRY_ELSEWHERE : Attempt.FIRST;
     }
 
     private void write(

@@ -71,7 +71,7 @@ final class AccessControl extends ServerTransportFilter implements ServerInterce
             Map.entry("dynamo.v1.Admin/Inspect", Rule.ADMIN_AND_READ),
             Map.entry("dynamo.v1.KeyValue/Open", Rule.READ_OR_WRITE),
             Map.entry("dynamo.v1.KeyValue/Get", Rule.READ),
-            Map.entry("dynamo.v1.KeyValue/Wait", Rule.READ),
+            Map.entry("dynamo.v1.KeyValue/LongPoll", Rule.READ),
             Map.entry("dynamo.v1.KeyValue/Keys", Rule.READ),
             Map.entry("dynamo.v1.KeyValue/Scan", Rule.READ),
             Map.entry("dynamo.v1.KeyValue/Put", Rule.WRITE),

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.dynamo.api.Context;
-import io.dynamo.client.proto.WaitRequest;
-import io.dynamo.client.proto.WaitResponse;
+import io.dynamo.client.proto.LongPollRequest;
+import io.dynamo.client.proto.LongPollResponse;
 import io.dynamo.spi.ByteStore;
 import io.dynamo.spi.ClientService;
 import io.grpc.Status;
@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests the limits of waits, on a node that ends a wait only when the test says so. */
 class ClientWaitsTest {
 
-    private static final WaitRequest SMALL = WaitRequest.getDefaultInstance();
+    private static final LongPollRequest SMALL = LongPollRequest.getDefaultInstance();
 
     private final List<CompletableFuture<Context>> held = new ArrayList<>();
     private final List<Status> failures = new ArrayList<>();
@@ -115,10 +115,10 @@ class ClientWaitsTest {
         return held.get(held.size() - 1);
     }
 
-    private void send(ClientWaits waits, String connection, WaitRequest request, int times) {
-        StreamObserver<WaitResponse> answer = new StreamObserver<>() {
+    private void send(ClientWaits waits, String connection, LongPollRequest request, int times) {
+        StreamObserver<LongPollResponse> answer = new StreamObserver<>() {
             @Override
-            public void onNext(WaitResponse response) {}
+            public void onNext(LongPollResponse response) {}
 
             @Override
             public void onError(Throwable failure) {

@@ -94,7 +94,7 @@ class AccessControlTest {
     @CsvSource({
         "KeyValue/Get,    carts, a reader shop.example.com",
         "KeyValue/Get,    wages, a shop.example.com",
-        "KeyValue/Wait,   carts, a reader shop.example.com",
+        "KeyValue/LongPoll,   carts, a reader shop.example.com",
         "KeyValue/Keys,   carts, a reader shop.example.com",
         "KeyValue/Scan,   carts, a reader shop.example.com",
         "KeyValue/Put,    carts, a writer shop.example.com",

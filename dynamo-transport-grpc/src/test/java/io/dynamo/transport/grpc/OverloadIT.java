@@ -195,11 +195,11 @@ class OverloadIT {
                         .isEqualTo(outcome));
     }
 
-    private static PutRequest put(boolean repeated) {
+    private static PutRequest put(boolean isRetry) {
         return PutRequest.newBuilder()
                 .setKey("k")
                 .setSeen(Seen.newBuilder().setBlind(true))
-                .setName(ApiMapper.name(new WriteId(1, 1), repeated))
+                .setName(ApiMapper.name(new WriteId(1, 1), isRetry))
                 .setOptions(WriteOptions.newBuilder().setTimeoutMillis(20))
                 .build();
     }

@@ -14,7 +14,7 @@ import io.dynamo.api.WriteId;
 import io.dynamo.api.admin.RestoreLimits;
 import io.dynamo.api.document.Document;
 import io.dynamo.backup.Restore.Effect;
-import io.dynamo.internal.store.Stores;
+import io.dynamo.internal.store.TypedStore;
 import io.dynamo.internal.update.BatchWriter;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -90,10 +90,10 @@ final class KeyRestore {
         }
         return seen != null
                 ? write(seen)
-                : store().get(wanted.key(), RequestOptions.needingOwner()).thenCompose(read -> {
+                : store().get(wanted.key(), RequestOptions.needingPrimary()).thenCompose(read -> {
                     isAhead = target.documents != null
                             && DocumentRestore.merge(wanted.values())
-                                    .filter(saved -> Stores.isAhead(saved, read))
+                                    .filter(saved -> TypedStore.isAhead(saved, read))
                                     .isPresent();
                     return decide(SavedKey.values(read), read.context());
                 });
@@ -231,7 +231,7 @@ final class KeyRestore {
         }
         if (change != null) {
             options.add(SavedKey.expiry(wanted.values()));
-            return update(change, context, RequestOptions.needingOwner(options.toArray(Option[]::new)));
+            return update(change, context, RequestOptions.needingPrimary(options.toArray(Option[]::new)));
         }
         SavedKey.Value value = unwritten.element();
         options.addAll(List.of(SavedKey.expiry(List.of(value)), Option.restored()));

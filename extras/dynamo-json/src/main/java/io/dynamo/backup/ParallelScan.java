@@ -2,10 +2,9 @@ package io.dynamo.backup;
 
 import io.dynamo.api.Entry;
 import io.dynamo.api.Option;
-import io.dynamo.api.Store;
 import io.dynamo.internal.operation.Failures;
 import io.dynamo.internal.store.ScanPosition;
-import io.dynamo.internal.store.Stores;
+import io.dynamo.internal.store.TypedStore;
 import io.dynamo.spi.ByteStore.Page;
 import java.io.InterruptedIOException;
 import java.util.ArrayDeque;
@@ -21,12 +20,12 @@ import java.util.concurrent.Future;
  * follows this order also spreads over the nodes. Not thread-safe.
  */
 final class ParallelScan {
-    private final Store<byte[]> store;
+    private final TypedStore<byte[]> store;
     // The position of each unfinished slice, in the order of their turns, and the requests for the first of them.
     private final List<byte[]> positions = new ArrayList<>();
     private final Deque<Future<Page<Entry<byte[]>>>> requests = new ArrayDeque<>();
 
-    ParallelScan(Store<byte[]> store, int slices) {
+    ParallelScan(TypedStore<byte[]> store, int slices) {
         this.store = store;
         for (int slice = 0; slice < slices; slice++) {
             positions.add(ScanPosition.startOf(slice, slices).bytes());
@@ -40,7 +39,7 @@ final class ParallelScan {
     /** Returns the next page, which may be empty. After a failure, the next call requests the same page again. */
     List<Entry<byte[]>> next(Option quorum) throws InterruptedIOException {
         while (requests.size() < positions.size()) {
-            requests.add(Stores.scanPage(store, positions.get(requests.size()), quorum));
+            requests.add(store.scanPage(positions.get(requests.size()), quorum));
         }
         try {
             Page<Entry<byte[]>> page = requests.element().get();

@@ -7,11 +7,11 @@ import io.dynamo.api.LimitExceededException;
 import io.dynamo.api.Option;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.Reconciler;
-import io.dynamo.api.Store;
 import io.dynamo.api.admin.RestoreLimits;
 import io.dynamo.api.admin.StoreMode;
 import io.dynamo.api.document.Document;
-import io.dynamo.internal.operation.Remains;
+import io.dynamo.internal.operation.TombstoneMetadata;
+import io.dynamo.internal.store.TypedStore;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -51,7 +51,7 @@ record SavedKey(String store, String key, List<Value> values) {
                     .orElse(values);
         }
         if (values.stream().anyMatch(value -> value.bytes.capacity() > limits.valueBytes())) {
-            values = values(Remains.asSiblings(entry.read()), end);
+            values = values(TombstoneMetadata.asSiblings(entry.read()), end);
         }
         return new SavedKey(store, entry.key(), values);
     }
@@ -100,8 +100,8 @@ record SavedKey(String store, String key, List<Value> values) {
     }
 
     /** Opens a store as bytes, whatever its application stores there. */
-    static Store<byte[]> open(Dynamo dynamo, String store, StoreMode mode) {
-        return dynamo.store(
-                store, Codec.bytes(), mode == StoreMode.LWW ? Reconciler.lastWriteWins() : Reconciler.siblings());
+    static TypedStore<byte[]> open(Dynamo dynamo, String store, StoreMode mode) {
+        return TypedStore.of(dynamo.store(
+                store, Codec.bytes(), mode == StoreMode.LWW ? Reconciler.lastWriteWins() : Reconciler.siblings()));
     }
 }

@@ -8,8 +8,7 @@ import io.dynamo.api.Store;
 import io.dynamo.api.document.Document;
 import io.dynamo.internal.bulk.BulkCall;
 import io.dynamo.internal.operation.Failures;
-import io.dynamo.internal.store.Stores;
-import io.dynamo.internal.update.StoreWriter;
+import io.dynamo.internal.store.TypedStore;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -26,12 +25,12 @@ import java.util.stream.Stream;
  */
 public final class AsyncRecords<R extends Record> {
     private final AsyncStore<Document> store;
-    private final Store<Document> lenient;
+    private final TypedStore<Document> lenient;
     private final RecordMapper<R> mapper;
 
-    AsyncRecords(Store<Document> store, RecordMapper<R> mapper) {
+    AsyncRecords(Store<Document> store, TypedStore<Document> lenient, RecordMapper<R> mapper) {
         this.store = store.async();
-        this.lenient = Stores.lenient(store);
+        this.lenient = lenient;
         this.mapper = mapper;
     }
 
@@ -50,14 +49,14 @@ public final class AsyncRecords<R extends Record> {
     /** Changes a record that exists; see {@link Records#updateIfPresent}. */
     public CompletionStage<Optional<R>> updateIfPresent(String key, UnaryOperator<R> change, Option... options) {
         var update = mapper.update(key, change);
-        return store.update(key, stored -> stored.map(update::apply), RequestOptions.needingOwner(options))
+        return store.update(key, stored -> stored.map(update::apply), RequestOptions.needingPrimary(options))
                 .thenApply(changed -> changed.map(update::result));
     }
 
     /** Stores a record; see {@link Records#put}. */
     public CompletionStage<Void> put(String key, R record, Option... options) {
         return lenient.async()
-                .update(key, mapper.put(key, record), RequestOptions.needingOwner(options))
+                .update(key, mapper.put(key, record), RequestOptions.needingPrimary(options))
                 .thenAccept(changed -> {});
     }
 
@@ -70,11 +69,8 @@ public final class AsyncRecords<R extends Record> {
     Supplier<BulkCall<BulkWriteResult>> preparePutAll(
             Stream<? extends Map.Entry<String, ? extends R>> entries, Option... options) {
         Objects.requireNonNull(entries, "entries");
-        Option all = RequestOptions.needingOwner(options);
-        StoreWriter<Document> writer = Stores.writer(lenient)
-                .orElseThrow(() ->
-                        new UnsupportedOperationException("putAll needs a store of a DynamoNode or DynamoClient"));
-        return () -> BulkCall.<R>updateAll(writer, entries, mapper::put, all);
+        Option all = RequestOptions.needingPrimary(options);
+        return () -> BulkCall.<R>updateAll(lenient.writer(), entries, mapper::put, all);
     }
 
     /** Deletes a record; see {@link Records#delete}. */

@@ -1,6 +1,7 @@
 package io.dynamo.json;
 
 import io.dynamo.api.BulkWriteResult;
+import io.dynamo.api.Codec;
 import io.dynamo.api.Dynamo;
 import io.dynamo.api.DynamoException;
 import io.dynamo.api.Option;
@@ -9,7 +10,8 @@ import io.dynamo.api.RequestOptions;
 import io.dynamo.api.Store;
 import io.dynamo.api.Watch;
 import io.dynamo.api.document.Document;
-import io.dynamo.internal.store.Stores;
+import io.dynamo.internal.operation.TombstoneMetadata;
+import io.dynamo.internal.store.TypedStore;
 import io.dynamo.internal.watch.GroupWatch;
 import io.dynamo.internal.watch.KeyWatch;
 import java.util.Collection;
@@ -50,17 +52,23 @@ import java.util.stream.Stream;
  * changes a list whose elements were stored with another {@link Id}, or without {@link Whole}.
  */
 public final class Records<R extends Record> {
-    private final Store<Document> store;
+    private static final Codec<Document> LENIENT = Codec.of(
+            Document.CODEC::encode, bytes -> TombstoneMetadata.decode(bytes).orElse(Document.EMPTY));
+
+    private final TypedStore<Document> store;
+    // Reads any other bytes as an empty document, so that a put replaces them.
+    private final TypedStore<Document> lenient;
     private final RecordMapper<R> mapper;
 
     private Records(Dynamo dynamo, String name, R initial) {
         // The mapper comes first, so that a class which it refuses defines no store.
         this.mapper = new RecordMapper<>(name, initial, this::clockMillis);
-        this.store = dynamo.store(name, Document.CODEC, Document.RECONCILER);
+        this.store = TypedStore.of(dynamo.store(name, Document.CODEC, Document.RECONCILER));
+        this.lenient = store.with(LENIENT);
     }
 
     private long clockMillis() {
-        return Stores.millis(store);
+        return store.clusterMillis();
     }
 
     /**
@@ -70,7 +78,7 @@ public final class Records<R extends Record> {
      * @param initial the record that the first update of a key receives. Its values are stored with that update, but
      *     any concurrent change overrides them. Its sums must be 0, and its lists, sets and maps must be empty
      * @throws IllegalArgumentException if a field cannot be merged or would lose its order, the initial record has
-     *     entries or sums, or the store has the mode {@code lww}
+     *     entries or sums, the store has the mode {@code lww}, or {@code dynamo} wraps the stores of the node or client
      */
     public static <R extends Record> Records<R> open(Dynamo dynamo, String name, R initial) {
         Objects.requireNonNull(dynamo, "dynamo");
@@ -133,7 +141,7 @@ public final class Records<R extends Record> {
      */
     public Optional<R> updateIfPresent(String key, UnaryOperator<R> change, Option... options) {
         var update = mapper.update(key, change);
-        return store.update(key, stored -> stored.map(update::apply), RequestOptions.needingOwner(options))
+        return store.update(key, stored -> stored.map(update::apply), RequestOptions.needingPrimary(options))
                 .map(update::result);
     }
 
@@ -155,7 +163,7 @@ public final class Records<R extends Record> {
      *     thread is interrupted
      */
     public void put(String key, R record, Option... options) {
-        Stores.lenient(store).update(key, mapper.put(key, record), RequestOptions.needingOwner(options));
+        lenient.update(key, mapper.put(key, record), RequestOptions.needingPrimary(options));
     }
 
     /**
@@ -236,6 +244,6 @@ public final class Records<R extends Record> {
 
     /** {@return a non-blocking view of these records} */
     public AsyncRecords<R> async() {
-        return new AsyncRecords<>(store, mapper);
+        return new AsyncRecords<>(store, lenient, mapper);
     }
 }

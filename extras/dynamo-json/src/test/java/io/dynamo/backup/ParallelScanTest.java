@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.dynamo.api.LocalCluster;
 import io.dynamo.api.Option;
-import io.dynamo.api.Store;
+import io.dynamo.internal.store.TypedStore;
 import io.dynamo.proto.ClusterStatus;
 import io.dynamo.proto.NodeStatus;
 import java.io.IOException;
@@ -24,7 +24,7 @@ class ParallelScanTest {
     @Test
     void anyNumberOfSlices_returnsEachKeyOnce_evenAfterAFailedPage() throws IOException {
         try (LocalCluster cluster = Contents.cluster(1)) {
-            Store<byte[]> store = Contents.store(cluster.node("a"), "files");
+            TypedStore<byte[]> store = TypedStore.of(Contents.store(cluster.node("a"), "files"));
             // Each of the eight partitions has several pages.
             store.putAll(KEYS.stream().map(key -> Map.entry(key, new byte[16_000])));
 

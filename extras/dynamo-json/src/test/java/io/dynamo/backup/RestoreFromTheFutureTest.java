@@ -20,14 +20,15 @@ class RestoreFromTheFutureTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void document_takesTheTimeOfItsNewCluster(boolean isSettled, @TempDir Path directory) throws IOException {
+    void document_takesTheTimeOfItsNewCluster(boolean isCompacted, @TempDir Path directory) throws IOException {
         long now = Instant.now().toEpochMilli();
         long nextYear = now + Duration.ofDays(365).toMillis();
         Document saved = Document.EMPTY.add("/n", 5).stamp(new WriteId(nextYear, 1));
         Path file = directory.resolve("backup");
         try (LocalCluster cluster = Contents.cluster(1)) {
             DynamoNode node = cluster.node("a");
-            Contents.store(node, "old").put("k", Document.CODEC.encode(isSettled ? saved.settle(nextYear + 1) : saved));
+            Contents.store(node, "old")
+                    .put("k", Document.CODEC.encode(isCompacted ? saved.compact(nextYear + 1) : saved));
             Backup.of(node).writeTo(file);
             Restore restore = Restore.from(file).store("old").as("new");
 
@@ -39,7 +40,7 @@ class RestoreFromTheFutureTest {
             Document concurrent = Document.EMPTY.add("/n", 1).stamp(new WriteId(now, 2));
             assertThat(Document.RECONCILER.merge(restored, concurrent).sum("/n"))
                     .isEqualTo(6);
-            assertThat(restored.settle(now + Duration.ofHours(1).toMillis()).unsettled())
+            assertThat(restored.compact(now + Duration.ofHours(1).toMillis()).uncompacted())
                     .isZero();
         }
     }

@@ -29,7 +29,7 @@ import io.dynamo.api.WriteResult;
 import io.dynamo.api.admin.RestoreLimits;
 import io.dynamo.api.admin.StoreView;
 import io.dynamo.internal.operation.StoreHandle;
-import io.dynamo.internal.store.Stores;
+import io.dynamo.internal.store.TypedStore;
 import io.dynamo.internal.update.BatchWriter;
 import io.dynamo.internal.update.FailedUpdates;
 import io.dynamo.internal.update.StoreWriter;
@@ -352,7 +352,7 @@ class RestoreTest {
 
     @Test
     void batchWhoseAnswerIsLost_isRetried_andDoesNotBecomeItsOwnSibling() {
-        StoreHandle<byte[]> real = Stores.writer(carts).orElseThrow().store;
+        StoreHandle<byte[]> real = TypedStore.of(carts).writer().store;
         List<Object> applied = new ArrayList<>();
         InvocationHandler losesAnswer = (proxy, method, arguments) -> {
             Object result = method.invoke(real.bytes(), arguments);

@@ -190,7 +190,7 @@ class CutTest {
     }
 
     private void repair() {
-        cluster.repairLinks();
+        cluster.reconnectAll();
         assertThat(cluster.settle()).isTrue();
     }
 

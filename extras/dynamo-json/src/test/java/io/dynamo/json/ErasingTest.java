@@ -150,7 +150,7 @@ class ErasingTest {
         profiles(owner.equals("a") ? "b" : "a").delete("k");
         cluster.run(Duration.ofHours(1));
         profiles(owner).update("k", ErasingTest::change, Option.r(1), Option.w(1));
-        cluster.repairLinks();
+        cluster.reconnectAll();
         cluster.run(Duration.ofHours(1));
 
         assertOnlyChanges();

@@ -71,7 +71,7 @@ class KotlinRecordsTest {
                 play.invoke(null, cluster.open(node), node);
             }
         }
-        cluster.repairLinks();
+        cluster.reconnectAll();
         assertThat(cluster.settle()).isTrue();
 
         Records<InJava> players = Records.open(cluster.open("c"), "players", new InJava("", 0, Set.of(), Set.of()));

@@ -174,10 +174,10 @@ class ListMergeTest {
     void insert_thatADeleteHasMissed_survivesCompaction() {
         Document missed = writers.change(Document.EMPTY, NEW, b -> b.tags.add("x"));
         Document seen = writers.change(Document.EMPTY, NEW, b -> b.tags.add("y"));
-        Document settled = merge(missed, seen).settle(writers.millis + 60_000);
+        Document compacted = merge(missed, seen).compact(writers.millis + 60_000);
         writers.millis += 120_000;
 
-        assertThat(Json.of(merge(settled, writers.stamp(seen.clear())))).contains("\"tags\":[\"x\"]");
+        assertThat(Json.of(merge(compacted, writers.stamp(seen.clear())))).contains("\"tags\":[\"x\"]");
     }
 
     @Test

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Shows that busy records stay small while a member is down, so that nothing can be settled (ADR 0045). */
+/** Shows that busy records stay small while a member is down, so that nothing can be compacted (ADR 0045). */
 @Tag("deep")
 @Tag("nightly")
 class MemberDownTest {

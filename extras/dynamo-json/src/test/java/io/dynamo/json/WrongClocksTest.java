@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Shows that wrong clocks neither lose an add nor end settling, with the default settings (ADR 0046). */
+/** Shows that wrong clocks neither lose an add nor end compaction, with the default settings (ADR 0046). */
 @Tag("nightly")
 class WrongClocksTest {
     private static final Duration HOUR = Duration.ofHours(1);
@@ -30,7 +30,7 @@ class WrongClocksTest {
     @ValueSource(booleans = {false, true})
     @Tag("deep")
     void clocksSetBack_behindACut_loseNoAdd(boolean restarts) {
-        addUntilSettled();
+        addUntilCompacted();
         cutOffFallbacks();
         for (String id : fallbacks) {
             cluster.jumpClock(id, HOUR.negated());
@@ -47,16 +47,16 @@ class WrongClocksTest {
     }
 
     @Test
-    void allClocksSetBackTogether_loseNoAdd_andSettlingGoesOn() {
+    void allClocksSetBackTogether_loseNoAdd_andCompactionGoesOn() {
         cluster.ids().forEach(id -> cluster.jumpClock(id, HOUR));
-        addUntilSettled();
+        addUntilCompacted();
         cluster.ids().forEach(id -> cluster.jumpClock(id, HOUR.negated()));
         cutOffFallbacks();
 
         fallbacks.forEach(this::add);
 
         assertAllAddsCount();
-        addUntilSettled();
+        addUntilCompacted();
     }
 
     @Test
@@ -74,15 +74,15 @@ class WrongClocksTest {
 
     @ParameterizedTest
     @ValueSource(ints = {-30, 365})
-    void oneClockWasWrong_settlingResumes(int days) {
-        addUntilSettled();
+    void oneClockWasWrong_compactionResumes(int days) {
+        addUntilCompacted();
         cluster.jumpClock(order.get(1), Duration.ofDays(days));
         for (int round = 0; round < 4; round++) {
             addThroughAll();
         }
         cluster.jumpClock(order.get(1), Duration.ofDays(-days));
 
-        addUntilSettled();
+        addUntilCompacted();
 
         assertAllAddsCount();
     }
@@ -98,13 +98,13 @@ class WrongClocksTest {
         cluster.run(Duration.ofSeconds(100));
     }
 
-    private void addUntilSettled() {
-        long before = stored().settledMillis();
-        for (int round = 0; round < 8 && stored().settledMillis() == before; round++) {
+    private void addUntilCompacted() {
+        long before = stored().compactedMillis();
+        for (int round = 0; round < 8 && stored().compactedMillis() == before; round++) {
             addThroughAll();
         }
-        assertThat(stored().settledMillis()).isGreaterThan(before);
-        assertThat(stored().unsettled()).isLessThan(17);
+        assertThat(stored().compactedMillis()).isGreaterThan(before);
+        assertThat(stored().uncompacted()).isLessThan(17);
     }
 
     private Document stored() {
@@ -118,15 +118,15 @@ class WrongClocksTest {
     private void cutOffFallbacks() {
         for (String owner : order.subList(0, 3)) {
             for (String fallback : fallbacks) {
-                cluster.cut(owner, fallback);
-                cluster.cut(fallback, owner);
+                cluster.disconnect(owner, fallback);
+                cluster.disconnect(fallback, owner);
             }
         }
         cluster.run(Duration.ofSeconds(10));
     }
 
     private void assertAllAddsCount() {
-        cluster.repairLinks();
+        cluster.reconnectAll();
         cluster.run(Duration.ofMinutes(1));
         assertThat(Counters.open(cluster.open("a"), "likes").get("post", Option.r(3)))
                 .isEqualTo(acknowledged);

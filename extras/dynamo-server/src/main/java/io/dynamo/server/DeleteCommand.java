@@ -18,6 +18,6 @@ final class DeleteCommand extends DataCommand {
 
     @Override
     void run(Store<byte[]> store) {
-        store.delete(key, find(store, key, RequestOptions.needingOwner()).context());
+        store.delete(key, find(store, key, RequestOptions.needingPrimary()).context());
     }
 }

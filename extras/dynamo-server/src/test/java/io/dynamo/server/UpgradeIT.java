@@ -2,7 +2,6 @@ package io.dynamo.server;
 
 import static io.dynamo.testkit.ChildProcess.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.api.Codec;
 import io.dynamo.api.DynamoConfig;
@@ -86,16 +85,14 @@ class UpgradeIT {
             notes = client.store("notes", Codec.utf8(), Reconciler.lastWriteWins());
             boards = Records.open(client, "boards", acknowledged);
             boards.watch(KEY, board -> lastSeenByWatch.put("key", board));
+            boards.watchGroup(GROUP, (key, board) -> lastSeenByWatch.put("group", board));
             adds.through(IDS);
             adds.awaitMoreThrough(IDS);
             oldCommand("a", "wait-ready");
 
-            // Holds only while the baseline is older than group watches.
-            assertThatThrownBy(this::watchGroup).hasMessageContaining("does not support watching a group: upgrade it");
             for (String id : IDS) {
                 deploy(id, DynamoJar.JAR, adds);
             }
-            watchGroup();
             appendAndAwaitWatches();
             deploy("a", OLD, adds);
 
@@ -105,11 +102,6 @@ class UpgradeIT {
             mixed.assertAllWasRight();
             System.out.println(acknowledged.tasks().size() + " appends to a list");
         }
-    }
-
-    private void watchGroup() {
-        boards.watchGroup(GROUP, (key, board) -> lastSeenByWatch.put("group", board));
-        assertThat(lastSeenByWatch).containsKey("group");
     }
 
     /** Restarts a node with another build, and checks that each client reads what the other has written. */
@@ -158,7 +150,8 @@ class UpgradeIT {
         acknowledged = acknowledged.with(task);
         assertThat(boards.get(KEY, Option.r(3))).contains(acknowledged);
         patiently("the watches")
-                .untilAsserted(() -> assertThat(lastSeenByWatch.values()).containsOnly(Optional.of(acknowledged)));
+                .untilAsserted(
+                        () -> assertThat(lastSeenByWatch.values()).hasSize(2).containsOnly(Optional.of(acknowledged)));
     }
 
     private Task nextTask() {

@@ -181,7 +181,7 @@ final class DynamoSessionRepository implements FindByIndexNameSessionRepository<
                 .orElse(document));
         // Only an owner can confirm that the session has ended. Otherwise the change would be dropped silently.
         Optional<Document> written = write(key, after.timeout(), ifPresent)
-                .or(() -> store.update(key, ifPresent, RequestOptions.needingOwner(expiry(after.timeout()))));
+                .or(() -> store.update(key, ifPresent, RequestOptions.needingPrimary(expiry(after.timeout()))));
         if (!after.timeout().equals(before.timeout()) || !after.user().equals(before.user())) {
             written = mergeVersions(key);
         }

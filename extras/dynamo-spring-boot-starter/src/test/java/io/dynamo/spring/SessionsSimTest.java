@@ -147,15 +147,15 @@ class SessionsSimTest {
     private void cut() {
         for (String one : List.of("a", "b")) {
             for (String other : List.of("c", "d", "e")) {
-                cluster.cut(one, other);
-                cluster.cut(other, one);
+                cluster.disconnect(one, other);
+                cluster.disconnect(other, one);
             }
         }
         pass(DETECTION);
     }
 
     private void repair() {
-        cluster.repairLinks();
+        cluster.reconnectAll();
         pass(DETECTION);
     }
 

@@ -138,20 +138,20 @@ public final class SimulatedCluster {
         cluster.wipe(id);
     }
 
-    /** Copies the synced data of a node's disk, for {@link #putBackCopy}. */
-    public void keepCopy(String id) {
-        cluster.keepCopy(id);
+    /** Takes a snapshot of the synced data on a node's disk, for {@link #restoreDisk}. */
+    public void snapshotDisk(String id) {
+        cluster.snapshotDisk(id);
     }
 
     /**
-     * Simulates a power failure on a node and replaces its disk by the older copy, if there is one. The storage engine
+     * Simulates a power failure on a node and replaces its disk by its snapshot, if there is one. The storage engine
      * cannot detect this. The node may already be down, and stays down.
      *
-     * <p>If tombstones were purged since the copy was made, the node refuses to serve. Then either {@link #wipe} it, or
-     * restart it after {@link #acceptSnapshot}.
+     * <p>If tombstones were purged since the snapshot was taken, the node refuses to serve. Then either {@link #wipe}
+     * it, or restart it after {@link #acceptSnapshot}.
      */
-    public void putBackCopy(String id) {
-        cluster.putBackCopy(id);
+    public void restoreDisk(String id) {
+        cluster.restoreDisk(id);
     }
 
     /**
@@ -187,13 +187,13 @@ public final class SimulatedCluster {
     }
 
     /** Creates a one-way network partition, which drops all frames from one node to another. */
-    public void cut(String from, String to) {
-        cluster.cut(from, to);
+    public void disconnect(String from, String to) {
+        cluster.disconnect(from, to);
     }
 
-    /** Restores a link after {@link #cut}. */
-    public void repair(String from, String to) {
-        cluster.repair(from, to);
+    /** Restores a link after {@link #disconnect}. */
+    public void reconnect(String from, String to) {
+        cluster.reconnect(from, to);
     }
 
     /** Stalls a link in one direction. Frames are held back for the given duration, and then arrive together. */
@@ -239,7 +239,7 @@ public final class SimulatedCluster {
     }
 
     /**
-     * Creates a network partition between one zone and all others, until {@link #repairLinks} or {@link #heal} is
+     * Creates a network partition between one zone and all others, until {@link #reconnectAll} or {@link #heal} is
      * called. Links within the zone keep working.
      */
     public void isolateZone(String zone) {
@@ -247,8 +247,8 @@ public final class SimulatedCluster {
     }
 
     /** Heals all network partitions, and restores stalled and slow links. */
-    public void repairLinks() {
-        cluster.repairLinks();
+    public void reconnectAll() {
+        cluster.reconnectAll();
     }
 
     /**

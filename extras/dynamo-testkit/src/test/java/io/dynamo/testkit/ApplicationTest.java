@@ -99,10 +99,10 @@ class ApplicationTest {
             VirtualCluster cluster = VirtualCluster.start(seed, 3, ON_DISK.with("cluster.partitions", 16));
             Store<String> notes = notes(cluster.open("a"));
             IntStream.range(0, 100).forEach(i -> notes.put("key-" + i, "value", Option.w(3)));
-            cluster.keepCopy("b");
+            cluster.snapshotDisk("b");
             cluster.join();
             cluster.run(Duration.ofSeconds(30));
-            cluster.putBackCopy("b");
+            cluster.restoreDisk("b");
             cluster.restart("b");
 
             assertThat(cluster.settle()).isTrue();

@@ -24,10 +24,10 @@ public final class History {
     final Set<Integer> restoredAfterPurge = new TreeSet<>();
     final List<ReadEvent> reads = new ArrayList<>();
     final Map<String, ReadEvent> finals = new TreeMap<>();
-    /** Writes that two coordinators executed, each with the later writes whose clients had seen its repeat. */
+    /** Writes that two coordinators executed, each with the later writes whose clients had seen its retry. */
     final Map<Integer, SortedSet<Integer>> executedTwice = new TreeMap<>();
 
-    private final Map<Integer, List<LateRepeat>> lateRepeats = new TreeMap<>();
+    private final Map<Integer, List<LateRetry>> lateRetries = new TreeMap<>();
     private final List<Destruction> destructions = new ArrayList<>();
     private final Set<Integer> withoutCopy = new TreeSet<>();
     private final List<Absence> absences = new ArrayList<>();
@@ -48,13 +48,13 @@ public final class History {
     public record Rules(int n, int r, int w, boolean lastWriteOnly, List<String> owners) {}
 
     /**
-     * The arrival of a write's repeat at a replica that has already replaced the first attempt.
+     * The arrival of a write's retry at a replica that has already replaced the first attempt.
      *
      * @param isFirstCoordinator whether the replica minted the first attempt, and so stored the write id on its disk
      * @param idAge the age of the write id by the clock of the replica
      * @param hasRestarted whether the replica has restarted since it replaced the first attempt
      */
-    public record LateRepeat(boolean isFirstCoordinator, Duration idAge, boolean hasRestarted) {}
+    public record LateRetry(boolean isFirstCoordinator, Duration idAge, boolean hasRestarted) {}
 
     /** The loss of acknowledged copies on one node. */
     private record Destruction(String node, long nanos) {}
@@ -110,10 +110,10 @@ public final class History {
     /**
      * Records that two coordinators executed a write, because they could not hear each other.
      *
-     * @param coveringRepeat the writes whose contexts cover the version of the second coordinator
+     * @param coveringRetry the writes whose contexts cover the version of the second coordinator
      */
-    public void executedTwice(int number, SortedSet<Integer> coveringRepeat) {
-        executedTwice.put(number, coveringRepeat);
+    public void executedTwice(int number, SortedSet<Integer> coveringRetry) {
+        executedTwice.put(number, coveringRetry);
     }
 
     /**
@@ -125,19 +125,19 @@ public final class History {
         writeIdRetention = retention;
     }
 
-    /** Records that a replica stored the repeat of a write although it had replaced the first attempt. */
-    public void storedLate(int number, LateRepeat repeat) {
-        lateRepeats.computeIfAbsent(number, ignored -> new ArrayList<>()).add(repeat);
+    /** Records that a replica stored the retry of a write although it had replaced the first attempt. */
+    public void storedLate(int number, LateRetry retry) {
+        lateRetries.computeIfAbsent(number, ignored -> new ArrayList<>()).add(retry);
     }
 
     /**
-     * Returns whether every replica that could have recognised the repeat of a write had the right to forget its id: in
+     * Returns whether every replica that could have recognised the retry of a write had the right to forget its id: in
      * memory by a restart, and on the disk of the first coordinator after twice the retention (ADR 0004).
      */
     boolean isIdForgotten(int number) {
-        List<LateRepeat> late = lateRepeats.getOrDefault(number, List.of());
+        List<LateRetry> late = lateRetries.getOrDefault(number, List.of());
         Duration kept = writeIdRetention.multipliedBy(2);
-        return late.stream().allMatch(LateRepeat::hasRestarted)
+        return late.stream().allMatch(LateRetry::hasRestarted)
                 && late.stream()
                         .anyMatch(one -> one.isFirstCoordinator() && one.idAge().compareTo(kept) > 0);
     }

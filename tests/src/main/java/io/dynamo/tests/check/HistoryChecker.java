@@ -65,14 +65,14 @@ public final class HistoryChecker {
 
     /**
      * Returns the writes that replace a value at once, on any replica. A write that has seen only the first of two attempts
-     * replaces the repeat later, on a replica that knows both (ADR 0003).
+     * replaces the retry later, on a replica that knows both (ADR 0003).
      */
     private Collection<Integer> ableToReplace(int value, Collection<Integer> writes) {
-        Set<Integer> coveringRepeat = history.executedTwice.get(value);
-        return coveringRepeat == null
+        Set<Integer> coveringRetry = history.executedTwice.get(value);
+        return coveringRetry == null
                 ? writes
                 : writes.stream()
-                        .filter(write -> !Collections.disjoint(past(List.of(write)), coveringRepeat))
+                        .filter(write -> !Collections.disjoint(past(List.of(write)), coveringRetry))
                         .toList();
     }
 
@@ -94,7 +94,7 @@ public final class HistoryChecker {
             }
         }
         for (int value : end.values()) {
-            // A repeat whose write id was forgotten stays as a sibling until a write has seen it (ADR 0004).
+            // A retry whose write id was forgotten stays as a sibling until a write has seen it (ADR 0004).
             Collection<Integer> successors =
                     history.isIdForgotten(value) ? ableToReplace(value, end.roots()) : end.roots();
             checkDominated(end.key(), value, end.roots(), successors, "in the end");

@@ -117,7 +117,7 @@ final class Application {
                 SeededRandom random = cluster.scheduler().random("call/" + call.number());
                 List<DynamoNode> open = WatchChecker.open(cluster);
                 if (!open.isEmpty()) {
-                    Consistency usual = needsOwner(call) ? Consistency.ONE_OWNER : Consistency.SLOPPY;
+                    Consistency usual = needsPrimary(call) ? Consistency.ONE_OWNER : Consistency.SLOPPY;
                     new Invocation(
                                     call,
                                     open.get(random.below(open.size())),
@@ -128,7 +128,7 @@ final class Application {
         }
     }
 
-    private static boolean needsOwner(Call call) {
+    private static boolean needsPrimary(Call call) {
         return switch (call.method()) {
             case DELETE, UPDATE_IF_PRESENT, SCAN -> true;
             case PUT, PUT_ALL -> call.store().equals(RECORDS);

@@ -56,7 +56,7 @@ final class CompactionPhase {
         suspend();
         update(compacting, 1, 0, () -> cluster.isolate(isolated));
         update(isolated, 1, 0, () -> {});
-        cluster.repairLinks();
+        cluster.reconnectAll();
         cluster.run(RECONNECTION);
         Option[] fromAll = {Option.r(owners.size()), Option.pr(owners.size())};
         Order merged = orders(isolated).get(Disks.keyOf(key.name), fromAll).orElse(Order.EMPTY);
@@ -68,7 +68,7 @@ final class CompactionPhase {
                 .store(Application.RECORDS, Document.CODEC, Document.RECONCILER)
                 .get(Disks.keyOf(key.name), fromAll)
                 .value()
-                .filter(document -> document.settledMillis() > startMillis)
+                .filter(document -> document.compactedMillis() > startMillis)
                 .ifPresent(document -> checker.occurred(Feature.COMPACTION));
     }
 

@@ -83,7 +83,7 @@ final class CoordinationChecker {
     }
 
     /** Records that a client sends a write with its id, so the node expects an earlier attempt. */
-    void repeated(String node, WriteId id, String key) {
+    void retried(String node, WriteId id, String key) {
         find(id, node, key).isWarned = true;
     }
 

@@ -94,7 +94,7 @@ final class DiskLosses {
             history.destroyed(id, cluster.now().toNanos());
         }
         disks.replacing(id);
-        cluster.putBackCopy(id);
+        cluster.restoreDisk(id);
         recovering(id, this::hasRecovered);
     }
 

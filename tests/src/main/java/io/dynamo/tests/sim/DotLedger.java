@@ -48,8 +48,8 @@ final class DotLedger {
     private final Map<Dot, Integer> numbers = new TreeMap<>();
     private final Map<Dot, VersionSet> firstRecords = new TreeMap<>();
     private final Set<Dot> rejectedDots = new TreeSet<>();
-    // The first record with each repeat, by node.
-    private final Map<Dot, Map<String, VersionSet>> repeatRecords = new TreeMap<>();
+    // The first record with each retry, by node.
+    private final Map<Dot, Map<String, VersionSet>> retryRecords = new TreeMap<>();
     // The key of each read, by coordinator and request.
     private final Map<String, String> reads = new LinkedHashMap<>();
     private final CoordinationChecker coordinationChecker;
@@ -69,7 +69,7 @@ final class DotLedger {
             coordinationChecker.forwarded(from, to, envelope.request(), put, nameOf(put.store(), put.key()));
         } else if (message instanceof CoordinatePutResponse answer) {
             coordinationChecker.answered(from, to, envelope.request(), answer);
-        } else if (message instanceof GetReplicaRequest get && !get.isWait()) {
+        } else if (message instanceof GetReplicaRequest get) {
             coordinationChecker.looked(from, nameOf(get.store(), get.key()));
         } else if (message instanceof PutReplicaRequest put) {
             // The node that creates a version is the first to send or store it.
@@ -122,8 +122,8 @@ final class DotLedger {
     /** Records the versions that a node sent, stored or returned. */
     void enter(String node, String key, VersionSet set) {
         for (Version version : set.versions()) {
-            if (version.isRepeat()) {
-                repeatRecords
+            if (version.isRetry()) {
+                retryRecords
                         .computeIfAbsent(version.dot(), dot -> new TreeMap<>())
                         .putIfAbsent(node, set);
             }
@@ -148,14 +148,17 @@ final class DotLedger {
         }
     }
 
-    /** A replica drops an expired value. A retry that reads the key again may get another timestamp and other remains. */
+    /**
+     * A replica drops an expired value. A retry that reads the key again may get another timestamp and other tombstone
+     * metadata.
+     */
     private static boolean isSameWrite(Version first, Version other) {
         return first.writeId().equals(other.writeId())
                 && first.expiresAtMillis() == other.expiresAtMillis()
                 && (other.isDropped() || Objects.equals(first.content(), other.content()))
-                && (first.isRepeat()
+                && (first.isRetry()
                         || (first.timestamp() == other.timestamp()
-                                && Objects.equals(first.remains(), other.remains())));
+                                && Objects.equals(first.tombstoneMetadata(), other.tombstoneMetadata())));
     }
 
     private void enterWrite(String node, String key, Version version) {
@@ -208,11 +211,11 @@ final class DotLedger {
                 .values();
     }
 
-    /** Returns whether a dot is known: of a version, or of the repeat of a write, whether there was one or not. */
+    /** Returns whether a dot is known: of a version, or of the retry of a write, whether there was one or not. */
     boolean knows(Dot dot) {
         return byDot.containsKey(dot)
                 || rejectedDots.contains(dot)
-                || byWrite.keySet().stream().anyMatch(id -> Dot.ofRepeat(id).equals(dot));
+                || byWrite.keySet().stream().anyMatch(id -> Dot.ofRetry(id).equals(dot));
     }
 
     /** Returns the dots of deletes whose write ids no client knows. */
@@ -275,10 +278,10 @@ final class DotLedger {
         return firstRecords.getOrDefault(version.dot(), VersionSet.EMPTY);
     }
 
-    /** Returns whether a coordinator's record lacked a dot when it created a version. A repeat may have several. */
+    /** Returns whether a coordinator's record lacked a dot when it created a version. A retry may have several. */
     boolean wasCreatedWithout(Version version, Dot dot) {
-        Collection<VersionSet> records = repeatRecords.containsKey(version.dot())
-                ? repeatRecords.get(version.dot()).values()
+        Collection<VersionSet> records = retryRecords.containsKey(version.dot())
+                ? retryRecords.get(version.dot()).values()
                 : List.of(firstRecordOf(version));
         return records.stream().anyMatch(record -> !record.context().contains(dot));
     }

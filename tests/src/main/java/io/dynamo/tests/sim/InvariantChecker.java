@@ -101,10 +101,10 @@ final class InvariantChecker {
         this.purges = new PurgeChecker(cluster, disks, pruning, this::violated);
         this.hints = new HintChecker(cluster, shape.synced(), ledger, this::forgotten, this::violated);
         this.durability = new DurabilityChecker(cluster, this, pruning);
-        LateRepeats repeats = new LateRepeats(cluster, history::storedLate);
+        LateRetries retries = new LateRetries(cluster, history::storedLate);
         history.writeIdRetention(SimulatedSettings.idTtl(profile.bounds()));
         cluster.tapDisks((id, batch) -> {
-            repeats.stored(id, batch);
+            retries.stored(id, batch);
             pruning.stored(id, batch);
             purges.stored(id, batch);
             ledger.stored(id, batch);
@@ -167,7 +167,7 @@ final class InvariantChecker {
     /** Records that a client sends a write with its id. */
     void asked(String node, WriteEvent write, WriteId id) {
         named(write, id);
-        coordinationChecker.repeated(node, id, write.key());
+        coordinationChecker.retried(node, id, write.key());
     }
 
     private boolean mustLook(String node) {
@@ -370,7 +370,7 @@ final class InvariantChecker {
         for (Version version : ledger.executedTwice()) {
             history.executedTwice(
                     TestValues.numberIn(Objects.requireNonNull(version.value())),
-                    covering(Dot.ofRepeat(version.writeId())));
+                    covering(Dot.ofRetry(version.writeId())));
         }
         history.writes().forEach(this::findLosses);
         List<Dot> nameless = ledger.deletesOtherThan(ids.values());

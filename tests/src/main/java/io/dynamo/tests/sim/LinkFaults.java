@@ -53,8 +53,8 @@ final class LinkFaults {
         for (Link link : links) {
             int from = port(link.from());
             int to = port(link.to());
-            network.cut(from, to);
-            ends.add(() -> network.repair(from, to));
+            network.disconnect(from, to);
+            ends.add(() -> network.reconnect(from, to));
         }
         return () -> ends.forEach(Runnable::run);
     }

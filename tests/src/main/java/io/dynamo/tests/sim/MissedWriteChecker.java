@@ -41,15 +41,15 @@ final class MissedWriteChecker {
                 && disk.failedWrites() + disk.failedReads() + disk.corruptReads() == 0;
     }
 
-    /** A delivered hint may cover repeats of writes; the other owners get these entries by anti-entropy. */
-    private static VersionSet withoutRepeats(VersionSet set) {
-        return set.without(set.context().only(Actor::isRepeat), actor -> false);
+    /** A delivered hint may cover retries of writes; the other owners get these entries by anti-entropy. */
+    private static VersionSet withoutRetries(VersionSet set) {
+        return set.without(set.context().only(Actor::isRetry), actor -> false);
     }
 
     void judge() {
         if (isFor(plan.profile())) {
             List<String> differing =
-                    AntiEntropyChecker.differing(checker.disks, plan, MissedWriteChecker::withoutRepeats);
+                    AntiEntropyChecker.differing(checker.disks, plan, MissedWriteChecker::withoutRetries);
             differing.forEach(key ->
                     checker.violated("I4 " + key + ": its replicas differ although all missed writes were delivered"));
         }

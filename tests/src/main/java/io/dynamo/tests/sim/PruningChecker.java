@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checks the pruning of version vectors, by looking at every batch that a node writes. An entry may be pruned if every
  * owner has synced all writes that it covers, and none of their versions exists any more, in a record or a hint. No
- * such version may come back (I5). A write whose entry is pruned must be too old to be repeated (I3). Other checkers
+ * such version may come back (I5). A write whose entry is pruned must be too old to be retried (I3). Other checkers
  * ask here whether a missing entry was pruned.
  */
 final class PruningChecker {
@@ -112,12 +112,12 @@ final class PruningChecker {
                 violated.accept(what + " while " + id + " has a hint with a covered version");
             }
         }
-        checkNotRepeatable(node, name, pruned);
+        checkNotRetryable(node, name, pruned);
         prunings.computeIfAbsent(name, first -> new ArrayList<>())
                 .add(new Pruning(node, cluster.scheduler().nowNanos(), pruned));
     }
 
-    private void checkNotRepeatable(String node, String key, CausalContext pruned) {
+    private void checkNotRetryable(String node, String key, CausalContext pruned) {
         // The clock may have been set back since the node voted.
         long wallMillis = Math.max(
                 cluster.clock().millis(),
@@ -130,7 +130,7 @@ final class PruningChecker {
                         && -ageMillis <= skewMax.toMillis()
                         && ageMillis < SimulatedSettings.PRUNING_ID_TTL.toMillis()) {
                     violated.accept("I3 " + key + ": " + node + " prunes " + version.dot() + ", and write "
-                            + version.writeId() + ", which created it, may still be repeated");
+                            + version.writeId() + ", which created it, may still be retried");
                 }
             }
         }

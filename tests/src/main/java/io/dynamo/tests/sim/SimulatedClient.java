@@ -360,7 +360,7 @@ final class SimulatedClient {
             checker.failures++;
         }
 
-        /** Repeats the write after a pause, on the same node or another one. */
+        /** Retries the write after a pause, on the same node or another one. */
         private void retry(String id, Consumer<String> again) {
             deadlines.later(random.between(0, RETRY_NANOS_MAX), () -> {
                 String other = random.happens(0.5) ? id : randomNode(random);

@@ -42,14 +42,14 @@ final class Snapshots {
             ids.remove(random.below(ids.size()));
         }
         long spreadNanos = count == 1 || random.happens(0.3) ? 0 : lastsNanos;
-        ids.forEach(id -> after.accept(random.between(0, spreadNanos), () -> cluster.keepCopy(id)));
+        ids.forEach(id -> after.accept(random.between(0, spreadNanos), () -> cluster.snapshotDisk(id)));
         ClusterState members = cluster.members().latest();
         after.accept(lastsNanos, () -> restore(ids, members, random));
     }
 
     private void restore(List<String> ids, ClusterState before, SeededRandom random) {
         ids.removeIf(
-                id -> !cluster.ids().contains(id) || !cluster.machine(id).disk.hasOlderCopy());
+                id -> !cluster.ids().contains(id) || !cluster.machine(id).disk.hasOlderSnapshot());
         ClusterState now = cluster.members().latest();
         // A majority that forgets a membership change undoes it. The documented procedure rules that out.
         while (now.number() != before.number()

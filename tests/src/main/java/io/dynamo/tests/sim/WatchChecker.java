@@ -97,7 +97,7 @@ final class WatchChecker {
                         && !isRestoredByHint(value, current)
                         && !isRestoredSibling(value, read.siblings(), context)
                         && !wasExtendedAfterExpiry(value, context)
-                        && !hasWinnerBeenRepeated(value, context));
+                        && !hasWinnerBeenRetried(value, context));
         if ((hasLostValue || hasOldValue)
                 && !checker.history.exemptions.applies(
                         Exemption.READ_AFTER_DATA_LOSS,
@@ -118,8 +118,11 @@ final class WatchChecker {
                 && versions.stream().map(Version::dot).filter(context::contains).allMatch(seen::contains);
     }
 
-    /** A write that was executed twice gets the timestamp of its repeat, so a concurrent one may win after all (ADR 0003). */
-    private boolean hasWinnerBeenRepeated(String value, CausalContext context) {
+    /**
+     * A write that was executed twice gets the timestamp of its retry, so a concurrent one may win after all (ADR
+     * 0003).
+     */
+    private boolean hasWinnerBeenRetried(String value, CausalContext context) {
         return checker.history.exemptions.applies(
                 Exemption.EXECUTED_TWICE,
                 store.equals(VirtualCluster.LWW_STORE)

@@ -14,6 +14,7 @@ import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
+import io.dynamo.core.wire.ReplicaProtocol.PollKeyRequest;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaResponse;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
@@ -64,9 +65,9 @@ class LaneQueueTest {
         }
         try (TestCluster cluster = cluster(4)) {
             String key = cluster.keyNotOn("d", 3);
-            cluster.network.hold(message -> message.is(GetReplicaRequest.class));
+            cluster.network.hold(message -> message.is(PollKeyRequest.class));
             waits(cluster, "d", key);
-            String owner = cluster.network.sent(GetReplicaRequest.class).get(0).to();
+            String owner = cluster.network.sent(PollKeyRequest.class).get(0).to();
             whileBusy(cluster, owner, key, 1);
             cluster.time.run(Duration.ofMillis(5));
 

@@ -42,7 +42,7 @@ final class DocumentChecker {
         private final BitSet taken = new BitSet();
         private boolean readsAgain;
         private String removedSum = "";
-        private long settledMillis;
+        private long compactedMillis;
         private Duration ended = ChronoUnit.FOREVER.getDuration();
 
         private Write(int number, String node, Duration began) {
@@ -59,16 +59,16 @@ final class DocumentChecker {
 
     private final String key;
     private final Supplier<Duration> clock;
-    private final Duration settlingAge;
+    private final Duration compactionAge;
     private final Exemptions exemptions;
     private final List<Write> writes = new ArrayList<>();
 
-    /** No change is settled before it has the {@code settlingAge}, whatever the clocks say. */
-    DocumentChecker(String key, Supplier<Duration> clock, Duration settlingAge, Exemptions exemptions) {
+    /** No change is compacted before it has the {@code compactionAge}, whatever the clocks say. */
+    DocumentChecker(String key, Supplier<Duration> clock, Duration compactionAge, Exemptions exemptions) {
         this.exemptions = exemptions;
         this.key = key;
         this.clock = clock;
-        this.settlingAge = settlingAge;
+        this.compactionAge = compactionAge;
     }
 
     Write begin(String node) {
@@ -91,7 +91,7 @@ final class DocumentChecker {
         write.gone = new BitSet();
         write.taken.clear();
         write.removedSum = "";
-        write.settledMillis = document.settledMillis();
+        write.compactedMillis = document.compactedMillis();
         write.shown.stream().forEach(mark -> include(write, writes.get(mark / 2)));
         check(write, document);
     }
@@ -204,15 +204,17 @@ final class DocumentChecker {
                         || removal.readsAgain && writes.get(mark / 2).began.compareTo(removal.ended) <= 0);
     }
 
-    /** A removal that is concurrent with settling takes the whole base, with the old adds that its read has missed. */
+    /**
+     * A removal that is concurrent with compaction takes the whole base, with the old adds that its read has missed.
+     */
     private boolean mayHaveTakenBase(Write removal, int mark, Document document) {
         Write update = writes.get(mark / 2);
         return removal.fate != Fate.NOT_APPLIED
                 && mark % 2 == 1
                 && (removal.isDelete || removal.removedSum.equals(sumOf(update.number)))
                 && !update.past.get(2 * removal.number)
-                && document.settledMillis() > removal.settledMillis
-                && update.began.plus(settlingAge).compareTo(removal.ended) < 0;
+                && document.compactedMillis() > removal.compactedMillis
+                && update.began.plus(compactionAge).compareTo(removal.ended) < 0;
     }
 
     private void refuse(String what, BitSet marks, Write reader) {
@@ -249,9 +251,9 @@ final class DocumentChecker {
         List<Write> applied =
                 writes.stream().filter(write -> write.fate == Fate.APPLIED).toList();
         return key + ": " + applied.size() + " of " + writes.size() + " writes applied, "
-                + applied.stream().filter(write -> write.isDelete).count() + " deletes, settled "
+                + applied.stream().filter(write -> write.isDelete).count() + " deletes, compacted "
                 + applied.stream()
-                        .mapToLong(write -> write.settledMillis)
+                        .mapToLong(write -> write.compactedMillis)
                         .filter(time -> time > 0)
                         .distinct()
                         .count() + " times";

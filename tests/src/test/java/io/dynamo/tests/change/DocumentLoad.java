@@ -32,11 +32,11 @@ final class DocumentLoad {
     static final String STORE = "documents";
     static final Duration MESSAGE_LIFETIME = Duration.ofSeconds(5);
 
-    private static final Duration SETTLING_LIMIT = Duration.ofMinutes(8);
+    private static final Duration COMPACTION_LIMIT = Duration.ofMinutes(8);
     private static final Option[] ALL_OWNERS = {Option.r(3), Option.pr(3), Option.w(3), Option.pw(3)};
     private static final Option[] FROM_ALL_OWNERS = {Option.r(3), Option.pr(3)};
     private static final int RETRIES = 2;
-    private static final int ENOUGH_TO_SETTLE = 17;
+    private static final int ENOUGH_TO_COMPACT = 17;
 
     private final VirtualHosts hosts;
     private final Deployment cluster;
@@ -215,9 +215,9 @@ final class DocumentLoad {
 
     private Document change(Write write, Document old) {
         List<String> elements = old.children("/set");
-        boolean shouldSettle =
-                !elements.isEmpty() && random.nextInt(10) == 0 && !old.needsSettling(old.settledMillis() + 1);
-        Document changed = shouldSettle ? withOldWriters(old) : old;
+        boolean shouldCompact =
+                !elements.isEmpty() && random.nextInt(10) == 0 && !old.needsCompaction(old.compactedMillis() + 1);
+        Document changed = shouldCompact ? withOldWriters(old) : old;
         for (String element : elements) {
             if (random.nextInt(8) == 0) {
                 changed = checker.removeElement(write, changed, Integer.parseInt(element));
@@ -236,8 +236,8 @@ final class DocumentLoad {
                 old -> Optional.of(checker.update(write, old.children("").isEmpty() ? old : withOldWriters(old))));
     }
 
-    /** Starts an update, which settles the document if that is due. */
-    void settle(String through, Runnable afterRead) {
+    /** Starts an update, which compacts the document if that is due. */
+    void compact(String through, Runnable afterRead) {
         Write write = checker.begin(through);
         update(write, old -> {
             afterRead.run();
@@ -245,23 +245,23 @@ final class DocumentLoad {
         });
     }
 
-    /** Adds writers that have come and gone, so that the next update tries to settle. */
+    /** Adds writers that have come and gone, so that the next update tries to compact. */
     private Document withOldWriters(Document old) {
         Document document = Document.EMPTY;
-        for (int i = 0; i < ENOUGH_TO_SETTLE; i++) {
+        for (int i = 0; i < ENOUGH_TO_COMPACT; i++) {
             document = document.set("/old", "" + i)
-                    .stamp(new WriteId(old.settledMillis(), random.nextLong()), Long.MIN_VALUE, null)
+                    .stamp(new WriteId(old.compactedMillis(), random.nextLong()), Long.MIN_VALUE, null)
                     .document();
         }
         return Document.RECONCILER.merge(old, document).remove("/old");
     }
 
-    /** Lets one node remove the sums of another, which leaves entries that only settling can drop. */
+    /** Lets one node remove the sums of another, which leaves entries that only compaction can drop. */
     void leaveDeductions(String adder, String remover) {
         updateAllOwners(adder, old -> {
             Document document = old;
             // More than all other entries, so that the count shows when they are gone.
-            deductions = old.unsettled() + 3 * ENOUGH_TO_SETTLE;
+            deductions = old.uncompacted() + 3 * ENOUGH_TO_COMPACT;
             for (int i = 0; i < deductions; i++) {
                 document = document.add("/deducted/" + i, 1);
             }
@@ -270,19 +270,21 @@ final class DocumentLoad {
         updateAllOwners(remover, old -> old.remove("/deducted"));
     }
 
-    /** Waits until the deductions are settled. Only the entries from a clock that was ahead may stay. */
-    void awaitSettling(String through, boolean wasAnyClockAhead) {
-        int allowed = wasAnyClockAhead ? deductions - 1 : ENOUGH_TO_SETTLE;
-        Duration end = hosts.now().plus(SETTLING_LIMIT);
-        while (updateAllOwners(through, old -> old).unsettled() > allowed) {
+    /** Waits until the deductions are compacted. Only the entries from a clock that was ahead may stay. */
+    void awaitCompaction(String through, boolean wasAnyClockAhead) {
+        int allowed = wasAnyClockAhead ? deductions - 1 : ENOUGH_TO_COMPACT;
+        Duration end = hosts.now().plus(COMPACTION_LIMIT);
+        while (updateAllOwners(through, old -> old).uncompacted() > allowed) {
             assertThat(hosts.now())
-                    .withFailMessage("%s: not settled after %s", key, SETTLING_LIMIT)
+                    .withFailMessage("%s: not compacted after %s", key, COMPACTION_LIMIT)
                     .isLessThan(end);
             cluster.run(Duration.ofSeconds(10));
         }
     }
 
-    /** Checks the document. It must have been settled since the load has stopped, so that the owners have all writes. */
+    /**
+     * Checks the document. It must have been compacted since the load has stopped, so that the owners have all writes.
+     */
     void checkResult(String through) {
         Document document =
                 hosts.await(store(through).get(key, FROM_ALL_OWNERS)).value().orElse(Document.EMPTY);
@@ -295,7 +297,7 @@ final class DocumentLoad {
                 .isEqualTo(elements);
         assertThat(bytes.length())
                 .as("%s: bytes", key)
-                .isLessThan(200 + 40 * (elements + document.children("/sums").size() + 2 * document.unsettled()));
+                .isLessThan(200 + 40 * (elements + document.children("/sums").size() + 2 * document.uncompacted()));
     }
 
     void checkDeleteBesideUpdate(String deleter, String updater) {

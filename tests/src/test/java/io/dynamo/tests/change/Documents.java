@@ -24,7 +24,7 @@ import java.util.TreeSet;
 
 /**
  * The simulation profile {@code documents}: draws cuts, crashes, outages of days, wrong clocks and changes of members under a
- * {@link DocumentLoad}. The faults last long enough for documents to be settled during them.
+ * {@link DocumentLoad}. The faults last long enough for documents to be compacted during them.
  */
 public final class Documents {
     /** The name of the profile. */
@@ -92,8 +92,8 @@ public final class Documents {
         List<Runnable> faults = List.of(
                 this::cut,
                 this::cut,
-                this::missSettling,
-                this::missSettling,
+                this::missCompaction,
+                this::missCompaction,
                 this::crash,
                 this::changeMembers,
                 this::outage,
@@ -109,7 +109,7 @@ public final class Documents {
                     0.1,
                     0));
             if (i > 0 && random.nextBoolean()) {
-                // The changes so far become old enough to be settled during the next fault.
+                // The changes so far become old enough to be compacted during the next fault.
                 if (doClocksJump && random.nextInt(3) == 0) {
                     jumpClocks();
                 }
@@ -139,7 +139,7 @@ public final class Documents {
         List<String> ids = shuffled();
         loads.forEach(load -> load.leaveDeductions(ids.get(0), ids.get(1)));
         suspend(Duration.ofMinutes(2), Duration.ZERO);
-        loads.forEach(load -> load.awaitSettling(ids.get(1), wasAnyClockAhead));
+        loads.forEach(load -> load.awaitCompaction(ids.get(1), wasAnyClockAhead));
         loads.forEach(load -> load.checkResult(ids.get(0)));
         loads.forEach(load -> load.checkDeleteBesideUpdate(ids.get(0), ids.get(1)));
         loads.forEach(load -> load.checkWatchers(ids.get(0)));
@@ -222,7 +222,7 @@ public final class Documents {
 
     /**
      * Cuts one node off. Then it goes idle and reaches only the last fallback, to which it hands nothing off. So its writes
-     * stay where they are, while that fallback sees all members, and settles.
+     * stay where they are, while that fallback sees all members, and compacts.
      */
     private void cut() {
         List<String> ids = shuffled();
@@ -235,7 +235,8 @@ public final class Documents {
         story.note(ids.get(0) + " is cut off for " + alone + " ms, and from all but " + last + " for " + partly
                 + " ms more");
         for (String other : ids.subList(1, ids.size())) {
-            hosts.cut(port(ids.get(0)), port(other), Duration.ofMillis(alone + (other.equals(last) ? 0 : partly)));
+            hosts.disconnect(
+                    port(ids.get(0)), port(other), Duration.ofMillis(alone + (other.equals(last) ? 0 : partly)));
         }
         if (doClocksJump && random.nextBoolean()) {
             jumpClocks(ids.subList(0, 1), -1);
@@ -250,10 +251,10 @@ public final class Documents {
     }
 
     /**
-     * Cuts an owner off between a complete read and its write. That owner goes on with a document that is not settled,
-     * and with a clock that is set back.
+     * Cuts an owner off between a complete read and its write. That owner goes on with a document that is not
+     * compacted, and with a clock that is set back.
      */
-    private void missSettling() {
+    private void missCompaction() {
         DocumentLoad load = loads.get(random.nextInt(loads.size()));
         List<String> others = shuffled();
         String owner = NodeInspector.of(cluster.node(others.get(0)))
@@ -261,7 +262,7 @@ public final class Documents {
                 .preferenceList()
                 .get(0);
         others.remove(owner);
-        story.note(owner + " misses that " + load.key + " is settled");
+        story.note(owner + " misses that " + load.key + " is compacted");
         idle.addAll(cluster.running());
         load.addOldWriters(others.get(0));
         cluster.run(Duration.ofSeconds(1));
@@ -269,7 +270,7 @@ public final class Documents {
         cluster.run(Duration.ofSeconds(14));
 
         Duration time = Duration.ofSeconds(8);
-        load.settle(others.get(0), () -> others.forEach(other -> hosts.cut(port(owner), port(other), time)));
+        load.compact(others.get(0), () -> others.forEach(other -> hosts.disconnect(port(owner), port(other), time)));
         Duration back = Duration.ofHours(doClocksJump ? 1 : 0);
         hosts.jumpClock(port(owner), back.negated());
         idle.remove(owner);

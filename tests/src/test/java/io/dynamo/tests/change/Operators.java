@@ -430,7 +430,7 @@ public final class Operators {
             Duration time = Duration.ofMillis(500 + random.nextInt(12_000));
             story.note(side + " are cut off for " + time.toMillis() + " ms");
             for (String other : ids.subList(side.size(), ids.size())) {
-                side.forEach(id -> hosts.cut(live.ports.get(id), live.ports.get(other), time));
+                side.forEach(id -> hosts.disconnect(live.ports.get(id), live.ports.get(other), time));
             }
         }
     }

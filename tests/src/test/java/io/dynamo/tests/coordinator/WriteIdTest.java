@@ -32,7 +32,7 @@ class WriteIdTest {
     private static final WriteId ID = new WriteId(START_MILLIS, 7);
 
     @Test
-    void writeId_repeated_givesTheFirstReceiptAndMintsNothing() {
+    void writeId_retried_givesTheFirstReceiptAndMintsNothing() {
         try (TestCluster cluster = TestCluster.of(3)) {
             WriteResult first = cluster.text("a").put("k", "one", Context.none(), Option.retryOf(ID));
 
@@ -115,7 +115,7 @@ class WriteIdTest {
     }
 
     @Test
-    void writeId_repeatedWithNoReplicaReachable_isUnknown() {
+    void writeId_retriedWithNoReplicaReachable_isUnknown() {
         try (TestCluster cluster = TestCluster.of(3)) {
             cluster.network.lose(message -> message.is(PutReplicaRequest.class));
             assertUnknown(cluster);
@@ -129,7 +129,7 @@ class WriteIdTest {
     }
 
     @Test
-    void writeId_repeatedElsewhereAfterBeingRead_isFound() {
+    void writeId_retriedElsewhereAfterBeingRead_isFound() {
         try (TestCluster cluster = TestCluster.of(3)) {
             cluster.network.lose(message -> message.is(PutReplicaRequest.class));
             assertUnknown(cluster);
@@ -152,7 +152,7 @@ class WriteIdTest {
     }
 
     @Test
-    void writeId_repeatedAfterItsVersionWasReplaced_resurrectsNothing() {
+    void writeId_retriedAfterItsVersionWasReplaced_resurrectsNothing() {
         try (TestCluster cluster = TestCluster.of(4)) {
             String key = cluster.keyNotOn("d", 3);
             for (String node : List.of("a", "d")) {
@@ -171,7 +171,7 @@ class WriteIdTest {
     }
 
     @Test
-    void plainPut_repeatedByTheIdOfItsReceipt_doesNotComeBack() {
+    void plainPut_retriedByTheIdOfItsReceipt_doesNotComeBack() {
         try (TestCluster cluster = TestCluster.of(3)) {
             WriteResult first = cluster.text("a").put("k", "old", Context.none());
             cluster.text("a").put("k", "new", first.context());
@@ -184,7 +184,7 @@ class WriteIdTest {
     }
 
     @Test
-    void writeId_repeatedAfterTheCoordinatorRestarted_givesTheFirstReceipt() {
+    void writeId_retriedAfterTheCoordinatorRestarted_givesTheFirstReceipt() {
         try (TestCluster cluster = TestCluster.of(3)) {
             WriteResult first = cluster.text("a").put("k", "old", Context.none(), Option.retryOf(ID));
             cluster.text("a").put("k", "new", first.context());
@@ -199,7 +199,7 @@ class WriteIdTest {
     }
 
     @Test
-    void writeId_repeatedBeforeTheFirstIsDurable_mintsNothing() {
+    void writeId_retriedBeforeTheFirstIsDurable_mintsNothing() {
         try (TestCluster cluster = TestCluster.of(3)) {
             cluster.engine("a").holdsWrites = true;
             WriteResult first = cluster.text("a").put("k", "old", Context.none(), Option.retryOf(ID));
@@ -215,7 +215,7 @@ class WriteIdTest {
     }
 
     @Test
-    void writeId_repeatedAfterTheRecordWasLost_isWrittenAgain() {
+    void writeId_retriedAfterTheRecordWasLost_isWrittenAgain() {
         try (TestCluster cluster = TestCluster.of(1, "cache.bytes", "0B")) {
             cluster.text("a").put("k", "one", Context.none(), Option.retryOf(ID));
             cluster.engine("a").forgetRecords();
@@ -227,7 +227,7 @@ class WriteIdTest {
     }
 
     @Test
-    void forwardedPut_answerLost_isRepeatedAndMintedOnce() {
+    void forwardedPut_answerLost_isRetriedAndMintedOnce() {
         try (TestCluster cluster = TestCluster.of(4)) {
             String key = cluster.keyNotOn("d", 3);
             int[] answers = {0};
@@ -260,7 +260,7 @@ class WriteIdTest {
         }
     }
 
-    /** All owners' clocks run ahead. The node that forwards the write repeats it itself. */
+    /** All owners' clocks run ahead. The node that forwards the write retries it itself. */
     @Test
     void forwardedPut_answerLostAndRetryTooOldForAllOwners_isAppliedOnce() {
         try (TestCluster cluster = TestCluster.unstarted(4, "write-id.retention", "10s")) {
@@ -319,7 +319,7 @@ class WriteIdTest {
     }
 
     @Test
-    void writeId_repeatedAtAnotherCoordinator_mergedToOneVersion() {
+    void writeId_retriedAtAnotherCoordinator_mergedToOneVersion() {
         try (TestCluster cluster = TestCluster.of(3)) {
             cluster.network.lose(message -> message.touches("a"));
             cluster.text("a").put("k", "one", Context.none(), Option.retryOf(ID), Option.w(1));
@@ -338,12 +338,12 @@ class WriteIdTest {
     }
 
     @Test
-    void firstAttempt_thatArrivesAfterItsRepeatWasReplaced_doesNotComeBack() {
+    void firstAttempt_thatArrivesAfterItsRetryWasReplaced_doesNotComeBack() {
         try (TestCluster cluster = TestCluster.of(3)) {
             cluster.network.lose(message -> message.touches("a"));
             cluster.text("a").put("k", "old", Context.none(), Option.writeId(ID), Option.w(1));
-            WriteResult repeat = cluster.text("b").put("k", "old", Context.none(), Option.retryOf(ID));
-            cluster.text("b").put("k", "new", repeat.context());
+            WriteResult retry = cluster.text("b").put("k", "old", Context.none(), Option.retryOf(ID));
+            cluster.text("b").put("k", "new", retry.context());
             cluster.network.heal();
 
             assertThat(cluster.text("c").get("k", Option.r(3)).siblings()).containsExactly("new");
@@ -387,7 +387,7 @@ class WriteIdTest {
     }
 
     @Test
-    void interruptedPut_repeatedAfterItsVersionWasReplaced_mintsNothing() {
+    void interruptedPut_retriedAfterItsVersionWasReplaced_mintsNothing() {
         for (int nodes : new int[] {1, 3}) {
             try (TestCluster cluster = TestCluster.of(nodes)) {
                 // On one node the write is done before the interrupt; on three it is still waiting for the others.
@@ -439,7 +439,7 @@ class WriteIdTest {
     }
 
     @Test
-    void put_acksLost_outcomeUnknown_thenRepeatSucceedsOnce() {
+    void put_acksLost_outcomeUnknown_thenRetrySucceedsOnce() {
         try (TestCluster cluster = TestCluster.of(3)) {
             cluster.network.lose(message -> message.to().equals("a"));
             QuorumException[] unknown = {null};
@@ -463,7 +463,7 @@ class WriteIdTest {
         }
     }
 
-    /** A refusal, or the dot of a repeat in the receipt, would show that the other store had this write. */
+    /** A refusal, or the dot of a retry in the receipt, would show that the other store had this write. */
     @Test
     void writeId_usedInAnotherStore_isLikeANewOne() {
         try (TestCluster cluster = TestCluster.of(3)) {
@@ -475,7 +475,7 @@ class WriteIdTest {
             for (WriteId id : List.of(replaced.id(), ID)) {
                 Context receipt = shop.put("k", "mine", Context.none(), Option.writeId(id))
                         .context();
-                assertThat(TestCluster.seen(receipt).contains(Dot.ofRepeat(id))).isFalse();
+                assertThat(TestCluster.seen(receipt).contains(Dot.ofRetry(id))).isFalse();
             }
 
             cluster.text("a").put("k", "one", Context.none(), Option.retryOf(ID));

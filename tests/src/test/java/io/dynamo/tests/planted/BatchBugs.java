@@ -29,7 +29,7 @@ final class BatchBugs {
                     .in("BatchWrite", "coordinator.replica().remembered(key, command.id()) != null", "false"),
             named("a batch records no missed writes", "batch_thatAnOwnerMisses_isDeliveredLater")
                     .in("BatchWrite", "!missing.isEmpty()", "false"),
-            named("a batch skips the checks of a write", "batch_withAChangeFromBelowTheFloor_isNotApplied")
+            named("a batch skips the checks of a write", "batch_withAChangeFromBelowTheLowWatermark_isNotApplied")
                     .in("BatchWrite", "coordinator.checkMint(store, key, command);", ""),
             named("a batch overtakes the queued writes of a key", "putAll_followsTheQueuedWritesOfItsKey")
                     .in("UpdateQueue", "queues.containsKey(key)", "false"));

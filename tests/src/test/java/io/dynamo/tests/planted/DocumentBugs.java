@@ -18,13 +18,13 @@ final class DocumentBugs {
                     .in("Document", " && previous.equals(stored.lastDot(previous.actor))", ""),
             named("a writer of a document starts an actor for each update")
                     .in("Document", "previous != null && continues(", "false && continues("),
-            named("a writer of a document keeps an actor from below the floor")
-                    .in("Document", "previous.millis >= floorMillis && ", "")
+            named("a writer of a document keeps an actor from below the low watermark")
+                    .in("Document", "previous.millis >= lowWatermarkMillis && ", "")
                     .in("Document", "draft.finish(), from.millis)", "draft.finish(), millis)")
-                    .failsTest("FloorTest", "add_onACopyThatMissedSettling_countsOnce"),
+                    .failsTest("LowWatermarkTest", "add_onACopyThatMissedCompaction_countsOnce"),
             named("a shared write has the stamp of its last change")
                     .in("update/Mutation", "before.write() == null ? 0 : before.write().sinceMillis()", "0")
-                    .failsTest("SharedWriteTest", "group_whoseFirstChangeFallsBelowTheFloor_countsOnce"),
+                    .failsTest("SharedWriteTest", "group_whoseFirstChangeFallsBelowTheLowWatermark_countsOnce"),
             named("updates that share a write report one id")
                     .in(
                             "CoalescingUpdate",
@@ -42,7 +42,7 @@ final class DocumentBugs {
                     .inProfile("swarm")
                     .failsTest("RecordPutTest", "concurrentPuts_thatLeaveASumUnchanged_doNotDoubleIt"),
             named("a delete trusts a read that only fallbacks have answered")
-                    .in("RequestOptionResolver", "options.needsOwner() ? 1 : 0", "0")
+                    .in("RequestOptionResolver", "options.needsPrimary() ? 1 : 0", "0")
                     .inProfile("swarm")
                     .failsTest("UnreachableOwnersTest", "deletePutAndUpdateIfPresent_withoutAnOwner_areNotApplied"),
             named("a merge of documents ignores the context").in("document/Merge", "tree.hasSeen(cell.dot())", "false"),
@@ -52,48 +52,51 @@ final class DocumentBugs {
                     .in("document/Merge", " && !removed.contains(Deduction.hash(path))", ""),
             named("a delete of a document starts no generation")
                     .in("document/Draft", "Math.max(tree.generation + 1, dot.millis())", "tree.generation"),
-            named("a read ignores the remains of a deleted document")
-                    .in("Remains", "!read.remains().isEmpty() && ", "false && "),
-            named("a read applies the remains to each sibling")
+            named("a read ignores the tombstone metadata of a deleted document")
+                    .in("TombstoneMetadata", "!read.tombstoneMetadata().isEmpty() && ", "false && "),
+            named("a read applies the tombstone metadata to each sibling")
                     .in(
-                            "Remains",
+                            "TombstoneMetadata",
                             "values.add(Document.CODEC",
                             "for (var each : read.values()) values.add(Document.CODEC")
                     .inProfile("swarm")
-                    .failsTest("RemainsTest", "read_ofManySiblingsAndLargeRemains_isNoLargerThanWhatIsStored"),
-            named("a watch overlooks the remains of a deleted document")
-                    .in("KeyReader", "read.remains().forEach(sha::update);", "")
+                    .failsTest(
+                            "TombstoneMetadataTest",
+                            "read_ofManySiblingsAndLargeTombstoneMetadata_isNoLargerThanWhatIsStored"),
+            named("a watch overlooks the tombstone metadata of a deleted document")
+                    .in("KeyReader", "read.tombstoneMetadata().forEach(sha::update);", "")
                     .inProfile("swarm")
-                    .failsTest("RemainsTest", "watch_seesADelete_thatChangesOnlyTheRemains"),
-            named("the floor of documents waits for clocks that were set back")
-                    .in("Floor", "millis + STEP_MILLIS / 2", "millis")
-                    .failsTest("FloorTest", "floor_thatIsAheadOfAllClocks_keepsRising"),
-            named("a change is stamped and accepted below the floor")
-                    .in("Document", "floorMillis + ABOVE_FLOOR_MILLIS", "0")
-                    .in("Coordinator", "refuseBelowFloor(key, command);", "")
-                    .failsTest("FloorTest", "put_stampedBelowTheFloor_isRefused_unlessItWasApplied"),
+                    .failsTest("TombstoneMetadataTest", "watch_seesADelete_thatChangesOnlyTheTombstoneMetadata"),
+            named("the low watermark of documents waits for clocks that were set back")
+                    .in("LowWatermark", "millis + STEP_MILLIS / 2", "millis")
+                    .failsTest("LowWatermarkTest", "lowWatermark_thatIsAheadOfAllClocks_keepsRising"),
+            named("a change is stamped and accepted below the low watermark")
+                    .in("Document", "lowWatermarkMillis + ABOVE_LOW_WATERMARK_MILLIS", "0")
+                    .in("Coordinator", "refuseBelowLowWatermark(key, command);", "")
+                    .failsTest("LowWatermarkTest", "put_stampedBelowTheLowWatermark_isRefused_unlessItWasApplied"),
             named("a complete read ignores hints")
                     .in("CompleteReadRequest", "askedNext : asked)", "askedNext : new ArrayList<Peer>())")
-                    .failsTest("SettlingTest", "addInAHintOnly_survivesSettling"),
+                    .failsTest("CompactionTest", "addInAHintOnly_survivesCompaction"),
             named("a complete read asks two of three owners")
                     .in(
                             "CompleteReadRequest",
                             "asked.addAll(askedNext);",
                             "asked.addAll(askedNext.stream().limit(2).toList());")
-                    .failsTest("SettlingTest", "addOnOneOwnerOnly_survivesSettling"),
+                    .failsTest("CompactionTest", "addOnOneOwnerOnly_survivesCompaction"),
             named("a complete read asks owners before fallbacks")
                     .in("CompleteReadRequest", "askedNext : asked)", "asked : askedNext)")
-                    .failsTest("SettlingTest", "addInAHint_thatIsHandedOffDuringTheRead_survivesSettling"),
+                    .failsTest("CompactionTest", "addInAHint_thatIsHandedOffDuringTheRead_survivesCompaction"),
             named("a complete read does not allow for writes that are under way")
-                    .in("Floor", " + TimeUnit.MILLISECONDS.toNanos(flightMillis)", "")
-                    .failsTest("FloorTest", "completeRead_waitsForEveryMembersFloor_andForWritesInFlight"),
-            named("a coordinator takes a change from below its floor")
-                    .in("Coordinator", "refuseBelowFloor(key, command);", "")
-                    .failsTest("FloorTest", "update_whenTheFloorLeapsBetweenReadAndWrite_runsAgain"),
-            named("a restart forgets the floor")
-                    .in("Floor", "meta.get(MetaKey.FLOOR)", "null")
-                    .failsTest("FloorTest", "floor_survivesARestart_andALostDisk"),
+                    .in("LowWatermark", " + TimeUnit.MILLISECONDS.toNanos(flightMillis)", "")
+                    .failsTest(
+                            "LowWatermarkTest", "completeRead_waitsForEveryMembersLowWatermark_andForWritesInFlight"),
+            named("a coordinator takes a change from below its low watermark")
+                    .in("Coordinator", "refuseBelowLowWatermark(key, command);", "")
+                    .failsTest("LowWatermarkTest", "update_whenTheLowWatermarkLeapsBetweenReadAndWrite_runsAgain"),
+            named("a restart forgets the low watermark")
+                    .in("LowWatermark", "meta.get(MetaKey.LOW_WATERMARK)", "null")
+                    .failsTest("LowWatermarkTest", "lowWatermark_survivesARestart_andALostDisk"),
             named("a complete read trusts its own clock")
-                    .in("NodeByteStore", "node.floor().completeMillis()", "node.runtime().wallMillis()")
-                    .failsTest("SettlingTest", "updateThroughANodeWhoseClockIsAhead_settlesNoRecentChange"));
+                    .in("NodeByteStore", "node.lowWatermark().completeMillis()", "node.runtime().wallMillis()")
+                    .failsTest("CompactionTest", "updateThroughANodeWhoseClockIsAhead_compactsNoRecentChange"));
 }

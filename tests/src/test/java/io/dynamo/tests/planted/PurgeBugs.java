@@ -46,7 +46,7 @@ final class PurgeBugs {
                     .breaks("I1", "I3", "I5", "I6", "BROKEN", "THREW")
                     .inProfile("swarm")
                     .failsTest("VectorPruningTest", "entryOfALiveVersion_stays"),
-            PlantedBug.named("entries are pruned while their writes may still be repeated")
+            PlantedBug.named("entries are pruned while their writes may still be retried")
                     .in("ObsoleteEntries", "nowMillis - policy.millis()", "nowMillis")
                     .in(
                             "ObsoleteEntries",

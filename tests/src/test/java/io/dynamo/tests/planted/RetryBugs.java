@@ -2,7 +2,7 @@ package io.dynamo.tests.planted;
 
 import java.util.List;
 
-/** Lists the planted bugs in forwarded and repeated writes. */
+/** Lists the planted bugs in forwarded and retried writes. */
 final class RetryBugs {
 
     private RetryBugs() {}
@@ -16,7 +16,7 @@ final class RetryBugs {
                             "null")
                     .breaks("I3")
                     .inProfile("swarm")
-                    .failsTest("WriteIdTest", "forwardedPut_answerLost_isRepeatedAndMintedOnce"),
+                    .failsTest("WriteIdTest", "forwardedPut_answerLost_isRetriedAndMintedOnce"),
             PlantedBug.named("a second coordinator is not warned of the first")
                     .in("ForwardRequest", "mayBeMintedElsewhere |= mayBeMinted;", "")
                     .in("ForwardRequest", "incarnationId != lastIncarnationId", "false")
@@ -44,16 +44,16 @@ final class RetryBugs {
                     .breaks("I8")
                     .inProfile("swarm")
                     .failsTest("OutcomeTest", "forwardedPut_minted_thenTooFewReplicasForTheSender_isUnknown"),
-            PlantedBug.named("each repeat of a write gets a dot of its own")
+            PlantedBug.named("each retry of a write gets a dot of its own")
                     .in("Replica", "write.attempt() == Attempt.RETRY_CHECKED", "false")
                     .breaks("I3")
                     .inProfile("forwarded")
-                    .failsTest("WriteIdTest", "firstAttempt_thatArrivesAfterItsRepeatWasReplaced_doesNotComeBack"),
-            PlantedBug.named("a late first attempt survives the replacement of its repeat")
-                    .in("Repeats", "if (!seen.hasRepeats()) {", "if (!seen.hasRepeats() || kept.size() < 9) {")
+                    .failsTest("WriteIdTest", "firstAttempt_thatArrivesAfterItsRetryWasReplaced_doesNotComeBack"),
+            PlantedBug.named("a late first attempt survives the replacement of its retry")
+                    .in("Retries", "if (!seen.hasRetries()) {", "if (!seen.hasRetries() || kept.size() < 9) {")
                     .breaks("I3")
                     .inProfile("forwarded")
-                    .failsTest("WriteIdTest", "firstAttempt_thatArrivesAfterItsRepeatWasReplaced_doesNotComeBack"),
+                    .failsTest("WriteIdTest", "firstAttempt_thatArrivesAfterItsRetryWasReplaced_doesNotComeBack"),
             PlantedBug.named("a late last-write-wins write removes newer versions")
                     .in("VersionSet", "Math.min(named, newest.timestamp())", "newest.timestamp()")
                     .breaks("I12")

@@ -35,8 +35,8 @@ final class VersionBugs {
                     .breaks("I1", "I6")
                     .inProfile("swarm"),
             PlantedBug.named("a blind put replaces the versions of its coordinator")
-                    .in("WriteRequest", "mint(key, withRemains(),", """
-        mint(key, new WriteCommand(command.id(), command.blind() ? coordinator.replica().peek(key).context() : command.seen(),
+                    .in("WriteRequest", "withTombstoneMetadata(),", """
+        new WriteCommand(command.id(), command.blind() ? coordinator.replica().peek(key).context() : command.seen(),
                 command.blind(), command.seenTimestamp(), command.value(), command.expiry(), command.attempt(), false, 0, null),
         """)
                     .breaks("I1", "I6")

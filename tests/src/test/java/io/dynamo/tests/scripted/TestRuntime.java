@@ -1,6 +1,6 @@
 package io.dynamo.tests.scripted;
 
-import io.dynamo.spi.NodeRuntime;
+import io.dynamo.internal.runtime.NodeRuntime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -86,13 +86,13 @@ class CoordinationCheckerTest {
     @Test
     void secondNode_isolated_mayMintWithoutALookup() {
         CoordinationChecker alone = new CoordinationChecker(node -> false);
-        alone.repeated("b", WRITE, "k");
+        alone.retried("b", WRITE, "k");
         assertThat(alone.executed("b", WRITE, "k")).isEmpty();
     }
 
     @Test
     void retryByAClient_needsALookup() {
-        coordinationChecker.repeated("b", WRITE, "k");
+        coordinationChecker.retried("b", WRITE, "k");
         assertThat(coordinationChecker.executed("b", WRITE, "k")).contains("without reading first");
     }
 
@@ -101,7 +101,7 @@ class CoordinationCheckerTest {
         ask("a", Attempt.FIRST);
         coordinationChecker.answered("a", "asker", 7, refusal());
         ask("b", Attempt.FIRST);
-        coordinationChecker.repeated("a", WRITE, "k");
+        coordinationChecker.retried("a", WRITE, "k");
         coordinationChecker.looked("a", "k");
         assertThat(coordinationChecker.executed("a", WRITE, "k")).isEmpty();
         assertThat(coordinationChecker.executed("b", WRITE, "k")).isEmpty();

@@ -87,8 +87,8 @@ class CutDuringChangeTest extends GrowingCluster {
                 .isTrue();
         for (String one : side) {
             cluster.ids().stream().filter(other -> !side.contains(other)).forEach(other -> {
-                cluster.cut(one, other);
-                cluster.cut(other, one);
+                cluster.disconnect(one, other);
+                cluster.disconnect(other, one);
             });
         }
     }
@@ -105,7 +105,7 @@ class CutDuringChangeTest extends GrowingCluster {
     }
 
     private void repair() {
-        cluster.repairLinks();
+        cluster.reconnectAll();
         awaitSettled();
         cluster.run(Duration.ofSeconds(10));
     }

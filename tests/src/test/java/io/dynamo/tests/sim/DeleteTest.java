@@ -113,7 +113,7 @@ class DeleteTest {
         story.silently(() -> story.cluster.run(Duration.ofMinutes(5)));
         disks();
         story.narrate("The links work again.");
-        story.cluster.repairLinks();
+        story.cluster.reconnectAll();
         story.silently(() -> story.cluster.run(Duration.ofSeconds(60)));
         disks();
         story.get(third, KEY, Option.r(1));
@@ -197,12 +197,12 @@ class DeleteTest {
         Context seen = story.put(first, KEY, "book", Context.none(), Option.w(3));
         story.narrate(
                 "The data directory of " + third + " is copied. Then the book is deleted, and the tombstone purged.");
-        story.cluster.keepCopy(third);
+        story.cluster.snapshotDisk(third);
         story.delete(second, KEY, seen, Option.w(3));
         story.silently(() -> story.cluster.run(LONG_ENOUGH));
         disks();
         story.narrate(third + " crashes and restarts on the copy, which contains the book and no sign of its age.");
-        story.cluster.putBackCopy(third);
+        story.cluster.restoreDisk(third);
         disks();
         story.silently(() -> {
             story.cluster.restart(third);

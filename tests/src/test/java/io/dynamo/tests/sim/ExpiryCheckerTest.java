@@ -86,18 +86,18 @@ class ExpiryCheckerTest {
     }
 
     @Test
-    void expiredValueThatReturnsWithARepeat_isExemptOnlyIfOneOfItsCoordinatorsLackedIt() {
+    void expiredValueThatReturnsWithARetry_isExemptOnlyIfOneOfItsCoordinatorsLackedIt() {
         Version expired = written(KEY, 0, 1, LIFE);
         cluster.run(Duration.ofSeconds(2));
         judge.writesBlindly(1);
         WriteId id = new WriteId(cluster.clock().millis(), 1);
-        Version repeat =
-                new Version(Dot.ofRepeat(id), 2, 0, id, TestValues.of(KEY, 1).getBytes(StandardCharsets.UTF_8));
-        VersionSet replacing = VersionSet.of(CausalContext.EMPTY.with(expired.dot()), List.of(repeat));
-        VersionSet alone = VersionSet.of(CausalContext.EMPTY, List.of(repeat));
+        Version retry =
+                new Version(Dot.ofRetry(id), 2, 0, id, TestValues.of(KEY, 1).getBytes(StandardCharsets.UTF_8));
+        VersionSet replacing = VersionSet.of(CausalContext.EMPTY.with(expired.dot()), List.of(retry));
+        VersionSet alone = VersionSet.of(CausalContext.EMPTY, List.of(retry));
         ledger.enter("a", KEY, replacing);
         ledger.enter("b", KEY, replacing);
-        // A node that forgets what the repeat has replaced is no excuse.
+        // A node that forgets what the retry has replaced is no excuse.
         ledger.enter("b", KEY, alone);
         judge.judge(KEY, List.of(0, 1), replacing.context(), time.now());
         assertThat(violations).singleElement().asString().endsWith("has returned with a later write");

@@ -62,10 +62,10 @@ class ForwardedWriteTest {
         assertTakesEffectOnce(store, w, (cluster, client, owner) -> {
             for (String other : cluster.ids()) {
                 if (!other.equals(owner)) {
-                    cluster.cut(owner, other);
+                    cluster.disconnect(owner, other);
                 }
             }
-            cluster.after(Duration.ofSeconds(30), cluster::repairLinks);
+            cluster.after(Duration.ofSeconds(30), cluster::reconnectAll);
         });
     }
 
@@ -94,9 +94,11 @@ class ForwardedWriteTest {
         }
     }
 
-    /** The owner is out of reach when the value is replaced, so only the receipt can say that the repeat is replaced too. */
+    /**
+     * The owner is out of reach when the value is replaced, so only the receipt can say that the retry is replaced too.
+     */
     @Test
-    void lateSuccess_whileTheSenderRepeatsTheWrite_givesAReceiptThatReplacesTheRepeat() {
+    void lateSuccess_whileTheSenderRetriesTheWrite_givesAReceiptThatReplacesTheRetry() {
         VirtualCluster cluster = new VirtualCluster(1, SimulationProfile.calm().with(ONE_OWNER));
         AsyncStore<String> sender = senderWithLateAnswer(cluster);
 
@@ -134,7 +136,7 @@ class ForwardedWriteTest {
             if (batch.changes().stream().anyMatch(change -> change.space() == KeySpace.RECORDS)) {
                 if (writers.isEmpty()) {
                     cluster.fillDisk(id, true);
-                    cluster.cut(id, others.get(0));
+                    cluster.disconnect(id, others.get(0));
                 }
                 writers.add(id);
             }
@@ -146,7 +148,7 @@ class ForwardedWriteTest {
         String coordinator = writers.get(0);
         cluster.crash(coordinator);
         cluster.fillDisk(coordinator, false);
-        cluster.repairLinks();
+        cluster.reconnectAll();
         AsyncStore<String> owner = store(cluster, writers.get(1), VirtualCluster.SIBLINGS_STORE);
         ReadResult<String> read = cluster.await(owner.get("k"), SOON);
         cluster.await(owner.put("k", "new", read.context()), SOON);

@@ -50,7 +50,7 @@ class FoundingSimTest {
         if (isDetected) {
             cluster.goBack(owner);
         } else {
-            cluster.putBackCopy(owner);
+            cluster.restoreDisk(owner);
         }
         cluster.restart(owner);
 
@@ -72,7 +72,7 @@ class FoundingSimTest {
         VirtualCluster cluster = new VirtualCluster(1, SimulationProfile.calm(), null, true);
         cluster.run(Duration.ofSeconds(1));
         cluster.machines().forEach(machine -> machine.disk.remember());
-        cluster.ids().forEach(cluster::keepCopy);
+        cluster.ids().forEach(cluster::snapshotDisk);
         assertThat(cluster.settle()).isTrue();
         return cluster;
     }

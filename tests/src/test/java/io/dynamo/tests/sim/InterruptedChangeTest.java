@@ -77,8 +77,8 @@ class InterruptedChangeTest extends GrowingCluster {
             write("before");
             for (String few : List.of("a", "b")) {
                 for (String most : List.of("c", "d", "e")) {
-                    cluster.cut(few, most);
-                    cluster.cut(most, few);
+                    cluster.disconnect(few, most);
+                    cluster.disconnect(most, few);
                 }
             }
             cluster.run(SECOND.multipliedBy(5));
@@ -89,7 +89,7 @@ class InterruptedChangeTest extends GrowingCluster {
             assertThat(cluster.core("a").membership().state().phase()).isEqualTo(Phase.STABLE);
             assertThat(cluster.core("c").membership().state().phase()).isEqualTo(Phase.COPYING);
 
-            cluster.repairLinks();
+            cluster.reconnectAll();
             ends.forEach(end -> cluster.await(end, LIMIT));
             awaitSettled();
             assertThat(cluster.ids())
@@ -118,11 +118,11 @@ class InterruptedChangeTest extends GrowingCluster {
     void join_ofANodeThatOneMemberCannotReach_beginsOnlyWhenItCan() {
         open(3, 3);
         cluster.join();
-        cluster.cut("c", "d");
+        cluster.disconnect("c", "d");
         cluster.run(SECOND.multipliedBy(15));
         assertThat(cluster.members().latest().currentIds()).containsExactly("a", "b", "c");
 
-        cluster.repairLinks();
+        cluster.reconnectAll();
         cluster.run(SECOND.multipliedBy(15));
         assertThat(cluster.members().latest().voters()).containsExactly("a", "b", "c", "d");
     }
@@ -142,7 +142,7 @@ class InterruptedChangeTest extends GrowingCluster {
         cluster.wipe("d");
         change("b", state -> state.remove("d"));
         cluster.run(SECOND);
-        cluster.repairLinks();
+        cluster.reconnectAll();
         cluster.run(SECOND.multipliedBy(30));
 
         assertThat(cluster.members().latest().currentIds()).containsExactly("a", "b", "c");

@@ -125,7 +125,7 @@ class InvariantCheckerTest {
         assertThat(checker.reachable("a", KEY).ofCoordinator()).isEqualTo(3);
 
         List<String> others = List.of("b", "c", "d");
-        others.forEach(from -> others.forEach(to -> cluster.cut(from, to)));
+        others.forEach(from -> others.forEach(to -> cluster.disconnect(from, to)));
         cluster.run(Duration.ofSeconds(10));
 
         assertThat(checker.reachable("a", KEY).ofCoordinator())

@@ -65,7 +65,7 @@ class MovingWatcherTest {
         }
         assertThat(calls).containsExactly("old", "none");
 
-        cluster.repairLinks();
+        cluster.reconnectAll();
         cluster.settle();
         notes.put(KEY, "new", Option.w(3));
         cluster.run(Watcher.LIMIT);

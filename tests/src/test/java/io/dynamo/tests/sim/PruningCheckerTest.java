@@ -145,6 +145,6 @@ class PruningCheckerTest {
         write(owners.get(0), set(BOTH, OLD, now));
         owners.forEach(id -> write(id, set(BOTH, NEW)));
         forget(owners.get(0));
-        assertThat(found()).singleElement().asString().startsWith("I3").contains("may still be repeated");
+        assertThat(found()).singleElement().asString().startsWith("I3").contains("may still be retried");
     }
 }

@@ -42,9 +42,9 @@ class PublicFaultsTest {
 
     @Test
     void brokenLinkOrFullDisk_failsAWrite() {
-        cluster.cut("a", "b");
+        cluster.disconnect("a", "b");
         assertThatThrownBy(this::timeOfPut).isInstanceOf(DynamoException.class);
-        cluster.repair("a", "b");
+        cluster.reconnect("a", "b");
         assertThat(cluster.runUntil(() -> cluster.open("a").health().ready(), Duration.ofMinutes(1)))
                 .isTrue();
         timeOfPut();
@@ -56,11 +56,11 @@ class PublicFaultsTest {
     @Test
     void snapshots_keepOnlyEarlierWrites_andWipingKeepsNone() {
         store().put("early", VALUE);
-        cluster.ids().forEach(cluster::keepCopy);
+        cluster.ids().forEach(cluster::snapshotDisk);
         store().put("late", VALUE);
         for (String id : cluster.ids()) {
             cluster.acceptSnapshot(id, true);
-            cluster.putBackCopy(id);
+            cluster.restoreDisk(id);
         }
         restart();
         assertThat(store().keys()).containsExactly("early");

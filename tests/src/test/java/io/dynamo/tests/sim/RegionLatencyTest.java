@@ -154,7 +154,7 @@ class RegionLatencyTest {
             assertRequestsTake(0);
             cluster.run(ofSeconds(5));
             assertRequestsTake(0);
-            cluster.repairLinks();
+            cluster.reconnectAll();
             assertRequestsTake(0);
             assertRequestsTake(0);
         }
@@ -260,7 +260,7 @@ class RegionLatencyTest {
     @MethodSource("trips")
     @Tag("deep")
     @Tag("nightly")
-    void counters_settle_andOnlyTheFirstUpdateWaitsForThat(int trip) {
+    void counters_compact_andOnlyTheFirstUpdateWaitsForThat(int trip) {
         start(Map.of("eu", 4, "us", 3), 6, 2, trip);
         List<String> posts = IntStream.range(0, 12).mapToObj(i -> "post" + i).toList();
         for (String post : posts) {
@@ -285,7 +285,7 @@ class RegionLatencyTest {
         for (String post : posts) {
             Document document = likes("e").get(post).value().orElseThrow();
             assertThat(document.sum("/count")).isEqualTo(23);
-            assertThat(document.unsettled()).isOne();
+            assertThat(document.uncompacted()).isOne();
         }
     }
 
@@ -321,7 +321,7 @@ class RegionLatencyTest {
         cluster.isolateZone("eu");
         cluster.run(ofSeconds(4));
         shareAfter(40);
-        cluster.repairLinks();
+        cluster.reconnectAll();
         double share = shareAfter(12);
         assertThat(share).isGreaterThan(0.5);
 
@@ -337,7 +337,7 @@ class RegionLatencyTest {
         for (int i = 0; i < 5_000; i++) {
             notes("a").put("k" + i, "v", Context.none());
         }
-        cluster.repairLinks();
+        cluster.reconnectAll();
 
         writeUntil("a", 15, this::areAllReady);
     }

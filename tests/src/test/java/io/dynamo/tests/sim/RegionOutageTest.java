@@ -227,8 +227,8 @@ class RegionOutageTest {
     @Tag("nightly")
     void onlyCopyThatCrossed_isFoundWithRThree_andSpreadsWithoutARead() {
         start(Layout.TWO, 80, SMALL);
-        cluster.cut("d", "a");
-        cluster.cut("d", "b");
+        cluster.disconnect("d", "a");
+        cluster.disconnect("d", "b");
         List<String> keys = put("us", "safe", Option.pw(4));
         destroy();
 
@@ -267,7 +267,7 @@ class RegionOutageTest {
         cluster.isolateZone("us");
         cluster.ids("us").forEach(cluster::wipe);
         cluster.run(NOTICED);
-        cluster.repairLinks();
+        cluster.reconnectAll();
     }
 
     /** Takes the steps of the page under writes. A new node must find the old keys once it has its links. */

@@ -106,7 +106,7 @@ final class Regions {
             pause(2_000);
         }
         note("the cut ends");
-        cluster.repairLinks();
+        cluster.reconnectAll();
     }
 
     /** Restarts the nodes of a region, each when all are ready. */

@@ -42,10 +42,10 @@ class SimulatedClusterTest {
 
     @Test
     void pausedNode_doesNotSuspectOthersAfterwards() {
-        cluster.cut("a", "b");
+        cluster.disconnect("a", "b");
         var unused = store("a").get("k", Option.askAll());
         cluster.run(Duration.ofMillis(700));
-        cluster.repair("a", "b");
+        cluster.reconnect("a", "b");
         cluster.pause("a", Duration.ofMillis(1_500));
         cluster.run(SOON);
         EmbeddedNode node = (EmbeddedNode) Objects.requireNonNull(cluster.node("a"));
@@ -79,7 +79,7 @@ class SimulatedClusterTest {
         assertThatThrownBy(() -> cluster.await(store("c").put("k", "right", seen.context()), SOON))
                 .isInstanceOfSatisfying(
                         QuorumException.class, e -> assertThat(e.outcome()).isEqualTo(Outcome.UNKNOWN));
-        cluster.repairLinks();
+        cluster.reconnectAll();
         cluster.run(SOON);
         cluster.await(store("b").get("k", Option.askAll()), SOON);
         // Read repair is still in flight when the read returns.
@@ -168,9 +168,9 @@ class SimulatedClusterTest {
     @Test
     void cutLink_canBeMendedSeparately() {
         cluster.isolate("b");
-        cluster.cut("a", "c");
-        cluster.repair("a", "b");
-        cluster.repair("b", "a");
+        cluster.disconnect("a", "c");
+        cluster.reconnect("a", "b");
+        cluster.reconnect("b", "a");
         cluster.run(SOON);
         assertThat(cluster.await(store("a").get("k"), SOON).siblings()).isEmpty();
     }

@@ -70,8 +70,8 @@ class StoreDropTest {
         fill(siblings("c", "doomed"), OLD);
         fill(siblings("c", "kept"), "kept");
         cluster.run(Duration.ofSeconds(1));
-        cluster.keepCopy("c");
-        cluster.repairLinks();
+        cluster.snapshotDisk("c");
+        cluster.reconnectAll();
         isLoaded = true;
         cluster.ids().forEach(id -> load(siblings(id, "doomed"), id, random));
         cluster.run(Duration.ofMillis(random.nextInt(300)));
@@ -85,7 +85,7 @@ class StoreDropTest {
         Store<String> anew = cluster.open("a").store("doomed", Codec.utf8(), Reconciler.lastWriteWins());
         anew.put("k0", "new");
         if (absence == Absence.OLD_COPY) {
-            cluster.putBackCopy("c");
+            cluster.restoreDisk("c");
         }
         cluster.heal();
         cluster.run(Duration.ofSeconds(15));

@@ -259,7 +259,7 @@ final class Transcript {
         if (envelope.incarnationId() != 0) {
             heard.put(id(to), envelope);
         }
-        isLost = lost.test(route, message) || cluster.network().isCut(from, to);
+        isLost = lost.test(route, message) || cluster.network().isDisconnected(from, to);
         String what = describe(message, envelope.request());
         // Exchanges start again and again; a lost one is not worth recording.
         if (what != null && !(isLost && message instanceof CompareTreesRequest)) {

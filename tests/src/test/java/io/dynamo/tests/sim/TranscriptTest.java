@@ -213,7 +213,7 @@ class TranscriptTest {
         story.narrate("The others continue.");
         story.put(second, KEY, "book+ink", seen);
         story.narrate("The links work again. One read of all replicas updates the stale one.");
-        story.cluster.repairLinks();
+        story.cluster.reconnectAll();
         story.cluster.run(Duration.ofSeconds(6));
         story.get(first, KEY, Option.askAll());
         isAsWritten("isolated-node");

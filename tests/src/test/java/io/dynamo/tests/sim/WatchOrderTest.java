@@ -71,8 +71,8 @@ class WatchOrderTest {
         nodes.stream()
                 .filter(id -> !island.contains(id))
                 .forEach(id -> island.forEach(other -> {
-                    cluster.cut(id, other);
-                    cluster.cut(other, id);
+                    cluster.disconnect(id, other);
+                    cluster.disconnect(other, id);
                 }));
         cluster.run(ofSeconds(15));
         notes().put("k", last, notes().put("k", "between", old).context());

@@ -21,7 +21,7 @@ import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaResponse;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.internal.operation.StoreHandle;
-import io.dynamo.internal.store.Stores;
+import io.dynamo.internal.store.TypedStore;
 import io.dynamo.internal.update.BatchWriter;
 import io.dynamo.internal.update.StoreWriter;
 import io.dynamo.json.Records;
@@ -80,7 +80,7 @@ class BatchTest {
     }
 
     private ByteStore bytes() {
-        return Stores.writer(store).orElseThrow().store.bytes();
+        return TypedStore.of(store).writer().store.bytes();
     }
 
     /** Reads the key k0 as a batch does, and returns its write. */
@@ -179,14 +179,14 @@ class BatchTest {
     void batch_thatIsServedAfterItsRetry_isNeverReportedAsNotApplied() {
         Write late = prepare(1);
         await(bytes().write("k0", late.again(), RequestOptions.NONE, LIMIT.toNanos()));
-        cluster.core("a").floor().raise(2);
+        cluster.core("a").lowWatermark().raise(2);
 
         assertThat(await(send(late))).containsExactly(Fate.UNKNOWN);
     }
 
     @Test
     void batch_thatIsKeptOpen_collectsEntriesThatArriveSlowly() {
-        var batches = new BatchWriter<>(Stores.writer(store).orElseThrow());
+        var batches = new BatchWriter<>(TypedStore.of(store).writer());
         CompletableFuture<Void> offered = new CompletableFuture<>();
         batches.collectUntil(offered);
         var first = batches.put("{g}1", new byte[1], null, head -> true);
@@ -212,7 +212,7 @@ class BatchTest {
         };
         var denying = (ByteStore)
                 Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {ByteStore.class}, deniesRetries);
-        StoreWriter<String> writer = Stores.writer(store).orElseThrow();
+        StoreWriter<String> writer = TypedStore.of(store).writer();
         StoreHandle<String> real = writer.store;
         var handle = new StoreHandle<>(real.environment(), denying, real.name(), real.codec(), real.reconciler());
         cluster.network.lose(BatchTest::isBatchWrite);
@@ -247,8 +247,8 @@ class BatchTest {
     }
 
     @Test
-    void batch_withAChangeFromBelowTheFloor_isNotApplied() {
-        cluster.core("a").floor().raise(2);
+    void batch_withAChangeFromBelowTheLowWatermark_isNotApplied() {
+        cluster.core("a").lowWatermark().raise(2);
 
         assertThat(await(send(prepare(1)))).containsExactly(Fate.NOT_APPLIED);
     }

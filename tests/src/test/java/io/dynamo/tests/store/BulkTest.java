@@ -222,7 +222,7 @@ class BulkTest {
     }
 
     @Test
-    void putAll_repeatsAWriteThatTimedOut_underItsId() {
+    void putAll_retriesAWriteThatTimedOut_underItsId() {
         try (TestCluster cluster = TestCluster.of(3, "request.timeout", "1s")) {
             cluster.network.lose(BulkTest::isWrite);
             CompletableFuture<BulkWriteResult> result =

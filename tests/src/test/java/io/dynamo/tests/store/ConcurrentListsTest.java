@@ -47,7 +47,7 @@ class ConcurrentListsTest {
         boards("a").put("k", earlier, Option.r(1), Option.w(1));
         cluster.run(Duration.ofSeconds(1));
         boards("b").put("k", later, Option.r(1), Option.w(1));
-        cluster.repairLinks();
+        cluster.reconnectAll();
         cluster.run(Duration.ofSeconds(5));
         return boards("a").get("k", Option.r(3)).orElseThrow();
     }

@@ -9,19 +9,15 @@ import io.dynamo.api.Option;
 import io.dynamo.api.RequestOptions;
 import io.dynamo.api.RequestOptions.Verb;
 import io.dynamo.api.Store;
-import io.dynamo.api.UnavailableException;
 import io.dynamo.api.admin.MemberChange;
 import io.dynamo.api.admin.StoreDrop;
 import io.dynamo.api.admin.StoreMode;
-import io.dynamo.core.wire.Envelope;
 import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaRequest;
-import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.GroupChangesResponse;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.spi.ByteStore;
 import io.dynamo.spi.ByteStore.GroupChanges;
 import io.dynamo.tests.scripted.TestCluster;
-import io.dynamo.tests.scripted.TestNetwork.Sent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -246,23 +242,6 @@ class GroupPollTest {
         assertThat(quiet.next().isReset()).isTrue();
         notes.put("{g}quiet", "w");
         assertThat(quiet.next().contexts()).containsOnlyKeys("{g}quiet");
-    }
-
-    @Test
-    void ownerThatIgnoresTheCursor_isReportedAsTooOld() {
-        cluster.network.lose(sent -> sent.is(GetReplicaRequest.class));
-        var poll = bytes(outsider).awaitGroup(GROUP, 0, 0, SECOND.toNanos());
-        Envelope sent = cluster.network.sent(GetReplicaRequest.class).get(0).envelope();
-        var plain = new GetReplicaRequest("notes", TestCluster.TEXT.encode(GROUP));
-        Envelope understood = new Envelope(
-                outsider, sent.incarnationId(), sent.placement(), sent.heard(), sent.request(), 1_000, plain);
-
-        cluster.network.repeat(new Sent(outsider, first, understood));
-
-        assertThatThrownBy(() -> await(poll, AT_ONCE))
-                .hasCauseInstanceOf(UnavailableException.class)
-                .hasMessageContaining("node " + first + " does not support watching a group: upgrade it");
-        assertThat(waitCounts()).containsOnly(0);
     }
 
     private Map<String, String> putAll(String prefix, int count) {

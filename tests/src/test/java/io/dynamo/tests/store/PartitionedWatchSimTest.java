@@ -55,8 +55,8 @@ class PartitionedWatchSimTest {
                 .toList();
         cluster.run(ofSeconds(2));
         for (String other : unreachable) {
-            cluster.cut(node, other);
-            cluster.cut(other, node);
+            cluster.disconnect(node, other);
+            cluster.disconnect(other, node);
         }
         IntStream.range(0, 100).forEach(i -> notes("b").async().put("k" + (i * keys / 100), "v", Context.none()));
         cluster.run(limit);

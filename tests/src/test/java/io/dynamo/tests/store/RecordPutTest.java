@@ -105,7 +105,7 @@ class RecordPutTest {
         DynamoException failure =
                 catchThrowableOfType(DynamoException.class, () -> players("a").put("k", ALICE, Option.r(1)));
         assertThat(failure.outcome()).isEqualTo(Outcome.UNKNOWN);
-        cluster.repairLinks();
+        cluster.reconnectAll();
         assertThat(cluster.settle()).isTrue();
 
         players("a").put("k", ALICE, Option.retryOf(failure.writeId().orElseThrow()));

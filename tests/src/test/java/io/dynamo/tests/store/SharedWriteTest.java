@@ -128,7 +128,7 @@ class SharedWriteTest {
 
         assertThat(writes()).isEqualTo(3);
         assertThat(last.sum("/n")).isEqualTo(129);
-        assertThat(last.unsettled()).isOne();
+        assertThat(last.uncompacted()).isOne();
     }
 
     @Test
@@ -196,7 +196,7 @@ class SharedWriteTest {
     }
 
     @Test
-    void forbiddenWrite_isNotRepeated_andEachUpdateLearnsWhy() {
+    void forbiddenWrite_isNotRetried_andEachUpdateLearnsWhy() {
         var missing = new ByteStore.Siblings(List.of(), Context.none(), true, false, List.of(), null, 0, List.of());
         List<ByteStore.Attempt> attempts = new ArrayList<>();
         InvocationHandler readOnly = (proxy, method, arguments) -> switch (method.getName()) {
@@ -250,7 +250,7 @@ class SharedWriteTest {
     }
 
     @Test
-    void leaderWithAShortTimeout_failsAlone_andOneFollowerRepeatsItsWrite() {
+    void leaderWithAShortTimeout_failsAlone_andOneFollowerRetriesItsWrite() {
         cluster.network.lose(
                 sent -> sent.is(PutReplicaRequest.class) && !calls.get(0).isDone());
         update(sums, plus(1), BRIEFLY);
@@ -262,7 +262,7 @@ class SharedWriteTest {
         assertThat(cluster.node("a").stats().writes()).isLessThanOrEqualTo(2);
         Document next = sums.update("k", plus(1)).orElseThrow();
         assertThat(next.sum("/n")).isEqualTo(11);
-        assertThat(next.unsettled()).isOne();
+        assertThat(next.uncompacted()).isOne();
     }
 
     @Test
@@ -347,17 +347,17 @@ class SharedWriteTest {
     }
 
     @Test
-    void group_whoseFirstChangeFallsBelowTheFloor_countsOnce() {
+    void group_whoseFirstChangeFallsBelowTheLowWatermark_countsOnce() {
         Document first = sums.update("k", plus(1)).orElseThrow();
         long later = cluster.core("a").runtime().wallMillis() + 1;
         update(sums, plus(10));
         update(sums, old -> {
-            cluster.core("a").floor().raise(later);
+            cluster.core("a").lowWatermark().raise(later);
             return plus(100).apply(old);
         });
 
         assertThat(Document.RECONCILER
-                        .merge(first.settle(later), (Document) results().get(1))
+                        .merge(first.compact(later), (Document) results().get(1))
                         .sum("/n"))
                 .isEqualTo(111);
     }

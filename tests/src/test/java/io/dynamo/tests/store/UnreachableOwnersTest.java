@@ -140,15 +140,15 @@ class UnreachableOwnersTest {
     private void partition() {
         for (String one : MINORITY) {
             for (String other : MAJORITY) {
-                cluster.cut(one, other);
-                cluster.cut(other, one);
+                cluster.disconnect(one, other);
+                cluster.disconnect(other, one);
             }
         }
         cluster.run(LIMIT);
     }
 
     private void heal() {
-        cluster.repairLinks();
+        cluster.reconnectAll();
         cluster.run(Duration.ofSeconds(15));
     }
 }

@@ -92,7 +92,7 @@ class UpdateTest {
     }
 
     @Test
-    void update_afterUnknown_repeatsTheSameWriteId() {
+    void update_afterUnknown_retriesTheSameWriteId() {
         for (boolean async : new boolean[] {false, true}) {
             try (TestCluster cluster = TestCluster.of(3)) {
                 refuseNextWrite(cluster);
@@ -147,7 +147,7 @@ class UpdateTest {
     }
 
     @Test
-    void update_whoseNodeIsClosed_stopsRepeatingItsWrite() {
+    void update_whoseNodeIsClosed_stopsRetryingItsWrite() {
         try (TestCluster cluster = TestCluster.of(3)) {
             Store<AddWinsCart> carts = carts(cluster, "a");
             cluster.network.lose(message -> message.is(PutReplicaResponse.class));
@@ -192,7 +192,7 @@ class UpdateTest {
             });
 
             assertThat(cluster.node("a").stats().failures())
-                    .as("it was unknown, and repeated")
+                    .as("it was unknown, and retried")
                     .isOne();
             assertThat(calls).hasValue(1);
             assertThat(cluster.held("a", "carts", "k").versions()).hasSize(2);

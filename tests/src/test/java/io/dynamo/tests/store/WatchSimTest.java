@@ -24,6 +24,7 @@ import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaResponse;
+import io.dynamo.core.wire.ReplicaProtocol.PollKeyRequest;
 import io.dynamo.testkit.internal.VirtualCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -192,9 +193,7 @@ class WatchSimTest {
     @Test
     void lostWaits_delayAChangeUntilTheNextPoll() {
         start("");
-        cluster.network()
-                .lose((from, to, frame) -> MessageFrame.open(frame).message() instanceof GetReplicaRequest get
-                        && get.newerThan().isPresent());
+        cluster.network().lose((from, to, frame) -> MessageFrame.open(frame).message() instanceof PollKeyRequest);
         watch();
         afterPoll();
         put("v");
@@ -212,8 +211,7 @@ class WatchSimTest {
         Set<Long> begun = new HashSet<>();
         cluster.network().lose((from, to, frame) -> {
             var sent = MessageFrame.open(frame);
-            if (sent.message() instanceof GetReplicaRequest get
-                    && get.newerThan().isEmpty()) {
+            if (sent.message() instanceof GetReplicaRequest) {
                 begun.add(sent.request());
             }
             return sent.message() instanceof GetReplicaResponse;
@@ -294,7 +292,7 @@ class WatchSimTest {
         cluster.open(late).store("notes", Codec.utf8()).put("k", "loser", Context.none(), Option.w(1));
         cluster.run(ofSeconds(10));
         cluster.open(writer).store("notes", Codec.utf8()).put("k", "winner", Context.none());
-        cluster.repairLinks();
+        cluster.reconnectAll();
         cluster.run(ofSeconds(15));
 
         assertThat(calls).containsExactly("[]", "[winner]");

@@ -154,8 +154,8 @@ class WatchedGroupSimTest {
 
         cluster.isolate(watcher);
         cluster.run(ofSeconds(10));
-        cluster.repair(watcher, stale);
-        cluster.repair(stale, watcher);
+        cluster.reconnect(watcher, stale);
+        cluster.reconnect(stale, watcher);
         assertCalls(ofSeconds(80));
         assertThat(watch.problem()).isPresent();
         cluster.heal();

@@ -76,7 +76,7 @@ class LastWriteWinsTest {
         }
     }
 
-    /** The first attempt is minted after "new", but its repeat shows that the write began earlier. */
+    /** The first attempt is minted after "new", but its retry shows that the write began earlier. */
     @Test
     void lww_firstAttemptArrivesLate_doesNotRemoveANewerWrite() {
         try (TestCluster cluster = TestCluster.of(3, LWW)) {

@@ -42,8 +42,8 @@ final class Carts {
      */
     private static final long ANSWER_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** A cart is settled when it remembers many writers from before this time. */
-    private static final long SETTLE_AFTER_MILLIS = TimeUnit.MINUTES.toMillis(5);
+    /** A cart is compacted when it remembers many writers from before this time. */
+    private static final long COMPACT_AFTER_MILLIS = TimeUnit.MINUTES.toMillis(5);
 
     private static final SecureRandom WRITE_IDS = new SecureRandom();
 
@@ -104,7 +104,7 @@ final class Carts {
             written = update(id, change, left(start));
         }
         try {
-            if (written.cart().document().needsSettling(System.currentTimeMillis() - SETTLE_AFTER_MILLIS)) {
+            if (written.cart().document().needsCompaction(System.currentTimeMillis() - COMPACT_AFTER_MILLIS)) {
                 // Only an update drops what a cart remembers of old writers.
                 store.update(id, UnaryOperator.identity(), Option.timeout(left(start)));
             }

@@ -110,7 +110,7 @@ class OwnReconcilerTest {
             if (i % 10 == 5) {
                 cluster.isolate(cluster.ids().get(random.nextInt(3)));
             } else if (i % 10 == 9) {
-                cluster.repairLinks();
+                cluster.reconnectAll();
             }
             // Half of the time, the next wish comes before this one is done.
             cluster.run(Duration.ofMillis(random.nextBoolean() ? 0 : random.nextInt(300)));

@@ -3,7 +3,7 @@ package io.dynamo.dashboard.backend;
 import io.dynamo.api.Codec;
 import io.dynamo.api.document.Document;
 import io.dynamo.dashboard.http.Json;
-import io.dynamo.spi.JsonDocuments;
+import io.dynamo.internal.JsonDocuments;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.ServiceLoader;

@@ -274,12 +274,12 @@ public final class VirtualCluster {
         lose(id, VirtualDisk::goBack);
     }
 
-    public void keepCopy(String id) {
-        machine(id).disk.keepCopy();
+    public void snapshotDisk(String id) {
+        machine(id).disk.snapshotDisk();
     }
 
-    public void putBackCopy(String id) {
-        lose(id, VirtualDisk::putBackCopy);
+    public void restoreDisk(String id) {
+        lose(id, VirtualDisk::restoreDisk);
         machine(id).isOpening = true;
     }
 
@@ -319,12 +319,12 @@ public final class VirtualCluster {
         machine(id).clock.jump(by.toMillis());
     }
 
-    public void cut(String from, String to) {
-        network.cut(machine(from).port(), machine(to).port());
+    public void disconnect(String from, String to) {
+        network.disconnect(machine(from).port(), machine(to).port());
     }
 
-    public void repair(String from, String to) {
-        network.repair(machine(from).port(), machine(to).port());
+    public void reconnect(String from, String to) {
+        network.reconnect(machine(from).port(), machine(to).port());
     }
 
     public void clog(String from, String to, Duration duration) {
@@ -352,13 +352,13 @@ public final class VirtualCluster {
     public void isolate(String id) {
         for (String other : machines.keySet()) {
             if (!other.equals(id)) {
-                cut(id, other);
-                cut(other, id);
+                disconnect(id, other);
+                disconnect(other, id);
             }
         }
     }
 
-    public void repairLinks() {
+    public void reconnectAll() {
         network.heal();
     }
 

@@ -27,7 +27,7 @@ public final class VirtualDisk {
     private @Nullable DiskImage truth;
     private final List<WriteBatch> unsynced = new ArrayList<>();
     private @Nullable DiskImage remembered;
-    private @Nullable DiskImage kept;
+    private @Nullable DiskImage snapshot;
     private long busyUntilNanos;
     private SimulationProfile.Disk profile;
     private int slowness = 1;
@@ -184,7 +184,7 @@ public final class VirtualDisk {
         visible = new DiskImage();
         truth = null;
         remembered = null;
-        kept = null;
+        snapshot = null;
     }
 
     /** Remembers the synced state for {@link #goBack}. */
@@ -227,8 +227,8 @@ public final class VirtualDisk {
     }
 
     /** Copies the synced state, like a nightly backup. */
-    public void keepCopy() {
-        kept = durable.copy();
+    public void snapshotDisk() {
+        snapshot = durable.copy();
     }
 
     /** Fills this new disk with the synced state of another one. */
@@ -237,21 +237,21 @@ public final class VirtualDisk {
         visible = other.durable.copy();
     }
 
-    /** Returns whether there is a copy that is older than the disk. */
-    public boolean hasOlderCopy() {
-        return kept != null && truth == null && kept.commits() < durable.commits();
+    /** Returns whether there is a snapshot that is older than the disk. */
+    public boolean hasOlderSnapshot() {
+        return snapshot != null && truth == null && snapshot.commits() < durable.commits();
     }
 
-    /** Replaces the disk by the copy, after a crash. The storage engine cannot detect this. */
-    public void putBackCopy() {
-        DiskImage copy = kept;
-        if (copy != null && hasOlderCopy()) {
+    /** Replaces the disk by the snapshot, after a crash. The storage engine cannot detect this. */
+    public void restoreDisk() {
+        DiskImage copy = snapshot;
+        if (copy != null && hasOlderSnapshot()) {
             unsynced.clear();
             durable = copy.copy();
             visible = copy.copy();
             remembered = null;
         }
-        kept = null;
+        snapshot = null;
     }
 
     /** Accepts the older state for good, after the storage engine has detected it. */

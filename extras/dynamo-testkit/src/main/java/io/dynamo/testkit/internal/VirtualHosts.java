@@ -110,19 +110,19 @@ public final class VirtualHosts {
         on(port).runtime().pauseUntil(scheduler.nowNanos() + time.toNanos());
     }
 
-    /** Changes the delays and losses of frames, and repairs all cuts. */
+    /** Changes the delays and losses of frames, and reconnects all links. */
     public void network(SimulationProfile.Network profile) {
         network.heal();
         network.become(profile);
     }
 
     /** Drops all frames between two ports for a time. */
-    public void cut(int port, int otherPort, Duration time) {
-        network.cut(port, otherPort);
-        network.cut(otherPort, port);
+    public void disconnect(int port, int otherPort, Duration time) {
+        network.disconnect(port, otherPort);
+        network.disconnect(otherPort, port);
         after(time, () -> {
-            network.repair(port, otherPort);
-            network.repair(otherPort, port);
+            network.reconnect(port, otherPort);
+            network.reconnect(otherPort, port);
         });
     }
 

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A network that loses, duplicates, delays and reorders frames, as decided by its profile and the seed. Links can also
- * be cut, slowed down, or clogged: frames are delayed and then arrive all at once.
+ * be disconnected, slowed down, or clogged: frames are delayed and then arrive all at once.
  */
 public final class VirtualNetwork {
 
@@ -21,8 +21,8 @@ public final class VirtualNetwork {
     private final SeededRandom random;
     private final TraceHash trace = new TraceHash();
     private final Map<Integer, VirtualTransport> listening = new TreeMap<>();
-    // The number of active faults that cut each link.
-    private final Map<Long, Integer> cuts = new TreeMap<>();
+    // The number of active faults that disconnect each link.
+    private final Map<Long, Integer> disconnections = new TreeMap<>();
     // The end of the clogging of each link.
     private final Map<Long, Long> clogged = new TreeMap<>();
     private final Map<Integer, Integer> slowness = new TreeMap<>();
@@ -76,13 +76,13 @@ public final class VirtualNetwork {
         profile = other;
     }
 
-    public void cut(int fromPort, int toPort) {
-        cuts.merge(link(fromPort, toPort), 1, Integer::sum);
+    public void disconnect(int fromPort, int toPort) {
+        disconnections.merge(link(fromPort, toPort), 1, Integer::sum);
     }
 
-    /** Undoes one {@link #cut}. The link stays cut while another fault cuts it. */
-    public void repair(int fromPort, int toPort) {
-        cuts.computeIfPresent(link(fromPort, toPort), (link, count) -> count > 1 ? count - 1 : null);
+    /** Undoes one {@link #disconnect}. The link stays down while another fault disconnects it. */
+    public void reconnect(int fromPort, int toPort) {
+        disconnections.computeIfPresent(link(fromPort, toPort), (link, count) -> count > 1 ? count - 1 : null);
     }
 
     /** Delays all frames of a link until a given time. */
@@ -120,18 +120,18 @@ public final class VirtualNetwork {
     /** Ends all faults of links. Distances stay. */
     public void heal() {
         isolatedZones.clear();
-        cuts.clear();
+        disconnections.clear();
         clogged.clear();
         slowness.clear();
     }
 
-    public boolean isCut(int fromPort, int toPort) {
+    public boolean isDisconnected(int fromPort, int toPort) {
         for (String zone : isolatedZones) {
             if (zone.equals(zone(fromPort)) != zone.equals(zone(toPort))) {
                 return true;
             }
         }
-        return !cuts.isEmpty() && cuts.containsKey(link(fromPort, toPort));
+        return !disconnections.isEmpty() && disconnections.containsKey(link(fromPort, toPort));
     }
 
     public Transport transport(Address address, VirtualRuntime runtime) {
@@ -145,7 +145,7 @@ public final class VirtualNetwork {
     private boolean send(int from, int to, Frame frame) {
         tap.sent(from, to, frame);
         VirtualTransport receiver = listening.get(to);
-        if (receiver == null || isCut(from, to)) {
+        if (receiver == null || isDisconnected(from, to)) {
             // The sender may or may not notice that the receiver is unreachable.
             return random.happens(0.5);
         }
@@ -180,7 +180,7 @@ public final class VirtualNetwork {
 
     private void arrive(int from, int to, Frame frame, VirtualTransport meant) {
         VirtualTransport receiver = listening.get(to);
-        if (receiver == null || isCut(from, to)) {
+        if (receiver == null || isDisconnected(from, to)) {
             return;
         }
         // The receiving incarnation has ended; the next one at the same address may get the frame.

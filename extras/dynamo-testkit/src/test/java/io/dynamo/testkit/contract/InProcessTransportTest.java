@@ -3,9 +3,9 @@ package io.dynamo.testkit.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.core.transport.InProcessNetwork;
+import io.dynamo.internal.runtime.NodeRuntime;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.Frame;
-import io.dynamo.spi.NodeRuntime;
 import io.dynamo.spi.Transport;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

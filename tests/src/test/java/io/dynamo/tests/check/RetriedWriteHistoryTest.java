@@ -3,7 +3,7 @@ package io.dynamo.tests.check;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Named.named;
 
-import io.dynamo.tests.check.History.LateRepeat;
+import io.dynamo.tests.check.History.LateRetry;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeSet;
@@ -14,12 +14,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests when the checker lets a write that two coordinators executed stand beside its successors (ADR 0003, 0004). */
-class RepeatedWriteHistoryTest {
+class RetriedWriteHistoryTest {
 
     private static final String OBSOLETE = "I3 k: value #0 stands beside #2";
     private static final Duration RETENTION = Duration.ofSeconds(10);
     private static final Duration TOO_OLD = RETENTION.multipliedBy(2).plusMillis(1);
-    private static final LateRepeat FORGOTTEN = new LateRepeat(true, TOO_OLD, true);
+    private static final LateRetry FORGOTTEN = new LateRetry(true, TOO_OLD, true);
 
     private final History history = new History();
     private final ReadEvent firstAndLast = new ReadEvent(
@@ -36,7 +36,7 @@ class RepeatedWriteHistoryTest {
     }
 
     @Test
-    void value_whoseRepeatWasReplaced_mustNeverBeRead() {
+    void value_whoseRetryWasReplaced_mustNeverBeRead() {
         history.executedTwice(0, new TreeSet<>(List.of(1)));
         assertThat(HistoryChecker.check(history)).singleElement().asString().startsWith(OBSOLETE);
     }
@@ -53,29 +53,29 @@ class RepeatedWriteHistoryTest {
     void value_whoseWriteIdWasForgotten_mayStay() {
         history.executedTwice(0, new TreeSet<>());
 
-        assertThat(violationsInTheEnd(FORGOTTEN, new LateRepeat(false, RETENTION, true)))
+        assertThat(violationsInTheEnd(FORGOTTEN, new LateRetry(false, RETENTION, true)))
                 .isEmpty();
     }
 
     @ParameterizedTest
     @MethodSource("remembered")
-    void value_whoseWriteIdAReplicaMustRemember_mustNotStay(List<LateRepeat> repeats) {
+    void value_whoseWriteIdAReplicaMustRemember_mustNotStay(List<LateRetry> retries) {
         history.executedTwice(0, new TreeSet<>());
 
-        assertThat(violationsInTheEnd(repeats.toArray(LateRepeat[]::new)))
+        assertThat(violationsInTheEnd(retries.toArray(LateRetry[]::new)))
                 .singleElement()
                 .asString()
                 .startsWith(OBSOLETE);
     }
 
-    static List<Named<List<LateRepeat>>> remembered() {
+    static List<Named<List<LateRetry>>> remembered() {
         return List.of(
-                named("only twice the retention", List.of(new LateRepeat(true, RETENTION.multipliedBy(2), true))),
-                named("no restart", List.of(new LateRepeat(true, TOO_OLD, false))),
-                named("another replica has not restarted", List.of(FORGOTTEN, new LateRepeat(false, TOO_OLD, false))),
+                named("only twice the retention", List.of(new LateRetry(true, RETENTION.multipliedBy(2), true))),
+                named("no restart", List.of(new LateRetry(true, TOO_OLD, false))),
+                named("another replica has not restarted", List.of(FORGOTTEN, new LateRetry(false, TOO_OLD, false))),
                 named(
                         "late only at another replica",
-                        List.of(new LateRepeat(true, RETENTION, true), new LateRepeat(false, TOO_OLD, true))));
+                        List.of(new LateRetry(true, RETENTION, true), new LateRetry(false, TOO_OLD, true))));
     }
 
     @Test
@@ -84,7 +84,7 @@ class RepeatedWriteHistoryTest {
     }
 
     @Test
-    void value_whoseRepeatWasReplaced_mustNotStay_evenIfItsWriteIdWasForgotten() {
+    void value_whoseRetryWasReplaced_mustNotStay_evenIfItsWriteIdWasForgotten() {
         history.executedTwice(0, new TreeSet<>(List.of(1)));
 
         assertThat(violationsInTheEnd(FORGOTTEN)).singleElement().asString().startsWith(OBSOLETE);
@@ -99,8 +99,8 @@ class RepeatedWriteHistoryTest {
         assertThat(violationsInTheEnd()).singleElement().asString().startsWith(OBSOLETE);
     }
 
-    private List<String> violationsInTheEnd(LateRepeat... ofFirstWrite) {
-        List.of(ofFirstWrite).forEach(repeat -> history.storedLate(0, repeat));
+    private List<String> violationsInTheEnd(LateRetry... ofFirstWrite) {
+        List.of(ofFirstWrite).forEach(retry -> history.storedLate(0, retry));
         history.end(firstAndLast);
         return HistoryChecker.check(history).stream()
                 .filter(violation -> violation.endsWith("in the end"))

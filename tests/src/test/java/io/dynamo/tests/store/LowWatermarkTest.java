@@ -22,8 +22,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests the floor of the members, and the writers that stamp above it (ADR 0046). */
-class FloorTest {
+/** Tests the low watermark of the members, and the writers that stamp above it (ADR 0046). */
+class LowWatermarkTest {
     private static final Duration STEP = Duration.ofSeconds(35);
     private static final List<String> ALL = List.of("a", "b", "c", "d");
 
@@ -40,14 +40,14 @@ class FloorTest {
                 .orElseThrow();
     }
 
-    private long floor(String id) {
-        return cluster.core(id).floor().millis();
+    private long lowWatermark(String id) {
+        return cluster.core(id).lowWatermark().millis();
     }
 
     @Test
-    void floor_survivesARestart_andALostDisk() {
+    void lowWatermark_survivesARestart_andALostDisk() {
         cluster.time.run(STEP);
-        long promised = floor("b");
+        long promised = lowWatermark("b");
         cluster.kill("b", "c");
         cluster.changeEngine("c", new TestEngine());
         cluster.network.lose(sent -> sent.touches("b"));
@@ -55,20 +55,20 @@ class FloorTest {
         cluster.start("c");
         cluster.time.runUntil(() -> cluster.core("c").membership().peer("a").isLinked(), STEP);
 
-        assertThat(promised).isPositive().isEqualTo(floor("b")).isEqualTo(floor("c"));
+        assertThat(promised).isPositive().isEqualTo(lowWatermark("b")).isEqualTo(lowWatermark("c"));
     }
 
     @Test
-    void completeRead_waitsForEveryMembersFloor_andForWritesInFlight() {
+    void completeRead_waitsForEveryMembersLowWatermark_andForWritesInFlight() {
         cluster.network.lose(sent -> sent.touches("d"));
-        cluster.core("a").floor().raise(1_000);
+        cluster.core("a").lowWatermark().raise(1_000);
         cluster.time.run(STEP);
         cluster.network.heal();
         cluster.time.run(Duration.ofSeconds(25));
-        assertThat(cluster.core("a").floor().completeMillis()).isZero();
+        assertThat(cluster.core("a").lowWatermark().completeMillis()).isZero();
 
         cluster.time.run(Duration.ofSeconds(10));
-        assertThat(cluster.core("a").floor().completeMillis()).isGreaterThanOrEqualTo(1_000);
+        assertThat(cluster.core("a").lowWatermark().completeMillis()).isGreaterThanOrEqualTo(1_000);
     }
 
     @Test
@@ -79,11 +79,11 @@ class FloorTest {
         add("k");
         cluster.time.run(Duration.ofMinutes(2));
 
-        assertThat(add("k").unsettled()).isOne();
+        assertThat(add("k").uncompacted()).isOne();
     }
 
     @Test
-    void update_whenTheFloorLeapsBetweenReadAndWrite_runsAgain() {
+    void update_whenTheLowWatermarkLeapsBetweenReadAndWrite_runsAgain() {
         String forwarded = cluster.keyNotOn("a", 3);
         add(forwarded);
         AtomicInteger runs = new AtomicInteger();
@@ -93,7 +93,7 @@ class FloorTest {
 
                 long leap = cluster.core("a").runtime().wallMillis()
                         + Duration.ofHours(1).toMillis();
-                ALL.forEach(id -> cluster.core(id).floor().raise(leap));
+                ALL.forEach(id -> cluster.core(id).lowWatermark().raise(leap));
             }
             return old.map(document -> document.add("/n", 1));
         });
@@ -103,32 +103,32 @@ class FloorTest {
     }
 
     @Test
-    void delete_whenTheFloorLeapsBetweenReadAndWrite_isSentAgain() {
+    void delete_whenTheLowWatermarkLeapsBetweenReadAndWrite_isSentAgain() {
         String forwarded = cluster.keyNotOn("a", 3);
         add(forwarded);
         long leap =
                 cluster.core("a").runtime().wallMillis() + Duration.ofHours(1).toMillis();
         cluster.network.lose(sent -> {
             if (sent.message().toString().contains("WriteCommand")) {
-                ALL.forEach(id -> cluster.core(id).floor().raise(leap));
+                ALL.forEach(id -> cluster.core(id).lowWatermark().raise(leap));
             }
             return false;
         });
 
         store.delete(forwarded);
 
-        assertThat(floor("a")).isEqualTo(leap);
+        assertThat(lowWatermark("a")).isEqualTo(leap);
         assertThat(store.get(forwarded).value()).isEmpty();
     }
 
     @Test
-    void delete_withAContextFromBeforeTheFloorLeapt_takesOnlyWhatItHasSeen() {
+    void delete_withAContextFromBeforeTheLowWatermarkLeapt_takesOnlyWhatItHasSeen() {
         add("k");
         Context seen = store.get("k").context();
         add("k");
         long leap =
                 cluster.core("a").runtime().wallMillis() + Duration.ofHours(1).toMillis();
-        ALL.forEach(id -> cluster.core(id).floor().raise(leap));
+        ALL.forEach(id -> cluster.core(id).lowWatermark().raise(leap));
 
         store.delete("k", seen);
 
@@ -136,13 +136,13 @@ class FloorTest {
     }
 
     @Test
-    void put_stampedBelowTheFloor_isRefused_unlessItWasApplied() {
+    void put_stampedBelowTheLowWatermark_isRefused_unlessItWasApplied() {
         long now = cluster.core("a").runtime().wallMillis();
         WriteId applied = new WriteId(now, 1);
         WriteId late = new WriteId(now, 2);
         Document one = Document.EMPTY.add("/n", 1);
         store.put("k", one.stamp(applied), Context.none(), Option.writeId(applied));
-        ALL.forEach(id -> cluster.core(id).floor().raise(now + 1));
+        ALL.forEach(id -> cluster.core(id).lowWatermark().raise(now + 1));
 
         store.put("k", one.stamp(applied), Context.none(), Option.retryOf(applied));
         assertThatThrownBy(() -> store.put("k", one.stamp(late), Context.none(), Option.writeId(late)))
@@ -155,22 +155,22 @@ class FloorTest {
     }
 
     @Test
-    void floor_thatIsAheadOfAllClocks_keepsRising() {
+    void lowWatermark_thatIsAheadOfAllClocks_keepsRising() {
         long ahead =
                 cluster.core("a").runtime().wallMillis() + Duration.ofDays(1).toMillis();
-        cluster.core("a").floor().raise(ahead);
+        cluster.core("a").lowWatermark().raise(ahead);
         cluster.time.run(STEP);
 
-        assertThat(floor("a")).isGreaterThan(ahead);
+        assertThat(lowWatermark("a")).isGreaterThan(ahead);
     }
 
     @Test
-    void add_onACopyThatMissedSettling_countsOnce() {
+    void add_onACopyThatMissedCompaction_countsOnce() {
         Document first = add("k");
         long later = cluster.core("a").runtime().wallMillis() + 1;
-        ALL.forEach(id -> cluster.core(id).floor().raise(later));
+        ALL.forEach(id -> cluster.core(id).lowWatermark().raise(later));
 
-        assertThat(Document.RECONCILER.merge(first.settle(later), add("k")).sum("/n"))
+        assertThat(Document.RECONCILER.merge(first.compact(later), add("k")).sum("/n"))
                 .isEqualTo(2);
     }
 
@@ -179,7 +179,7 @@ class FloorTest {
         add("Aa");
         add("BB");
 
-        assertThat(add("Aa").unsettled()).isOne();
+        assertThat(add("Aa").uncompacted()).isOne();
     }
 
     @Test
@@ -193,11 +193,11 @@ class FloorTest {
                 .isInstanceOfSatisfying(
                         QuorumException.class, e -> assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED));
 
-        assertThat(add(key).unsettled()).isOne();
+        assertThat(add(key).uncompacted()).isOne();
     }
 
     @Test
-    void documentThatCannotSettle_isCounted_andSaysWhyItIsFull() {
+    void documentThatCannotCompact_isCounted_andSaysWhyItIsFull() {
         SimpleMeterRegistry meters = new SimpleMeterRegistry();
         new NodeMetrics(cluster.node("a")).bindTo(meters);
         Document grown = Document.EMPTY;
@@ -210,7 +210,7 @@ class FloorTest {
 
         assertThatThrownBy(() -> store.update("k", old -> old.map(document -> document.set("/x", "x".repeat(900)))))
                 .hasMessageContainingAll("limits.value", "compact its metadata", "member d is down");
-        assertThat(meters.get("dynamo.settling.blocked").functionCounter().count())
+        assertThat(meters.get("dynamo.compaction.blocked").functionCounter().count())
                 .isOne();
         meters.close();
     }

@@ -27,8 +27,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Tests that nodes pass the remains of deleted documents on, and that readers apply them once (ADR 0045). */
-class RemainsTest {
+/** Tests that nodes pass the tombstone metadata of deleted documents on, and that readers apply it once (ADR 0045). */
+class TombstoneMetadataTest {
     private static final Duration LIMIT = Duration.ofSeconds(1);
     private static final int LARGE_BYTES = 10_000;
 
@@ -44,7 +44,7 @@ class RemainsTest {
     private final Store<Document> documents = node.store("shop", Document.CODEC, Document.RECONCILER);
 
     @Test
-    void read_ofManySiblingsAndLargeRemains_isNoLargerThanWhatIsStored() {
+    void read_ofManySiblingsAndLargeTombstoneMetadata_isNoLargerThanWhatIsStored() {
         delete(emptySiblings(20).get(0), large(0));
 
         assertThat(bytes.get("k").siblings().stream()
@@ -58,7 +58,7 @@ class RemainsTest {
     }
 
     @Test
-    void remains_countTowardsTheRecordLimit_butTheKeyCanBeDeleted() {
+    void tombstoneMetadata_countTowardsTheRecordLimit_butTheKeyCanBeDeleted() {
         List<Context> receipts = emptySiblings(5);
         for (int i = 0; i < 3; i++) {
             delete(receipts.get(i), large(i));
@@ -82,7 +82,7 @@ class RemainsTest {
     }
 
     @Test
-    void watch_seesADelete_thatChangesOnlyTheRemains() {
+    void watch_seesADelete_thatChangesOnlyTheTombstoneMetadata() {
         add(100);
         Context seen = documents.get("k").context();
         add(1);
@@ -96,7 +96,7 @@ class RemainsTest {
     }
 
     @Test
-    void deleteByToken_ofATombstone_keepsItsRemains() {
+    void deleteByToken_ofATombstone_keepsItsTombstoneMetadata() {
         add(100);
         Context seen = documents.get("k").context();
         add(1);
@@ -108,7 +108,7 @@ class RemainsTest {
     }
 
     @Test
-    void read_withRemains_keepsSiblingsThatAreNotDocuments() {
+    void read_withTombstoneMetadata_keepsSiblingsThatAreNotDocuments() {
         byte[] truncated = Arrays.copyOf(large(0), 10);
         delete(emptySiblings(3).get(0), large(0));
         bytes.put("k", truncated, Context.none());
@@ -132,10 +132,10 @@ class RemainsTest {
                 Document.EMPTY.set("/" + writer, "x".repeat(LARGE_BYTES)).stamp(new WriteId(1, writer)));
     }
 
-    /** Deletes as a remote client does, which may send any remains. */
-    private void delete(Context seen, byte[] remains) {
-        WriteId id = new WriteId(cluster.clock().millis(), Arrays.hashCode(remains));
-        Write write = new Write(null, seen, null, id, Attempt.ANONYMOUS, 0, remains);
+    /** Deletes as a remote client does, which may send any tombstone metadata. */
+    private void delete(Context seen, byte[] tombstoneMetadata) {
+        WriteId id = new WriteId(cluster.clock().millis(), Arrays.hashCode(tombstoneMetadata));
+        Write write = new Write(null, seen, null, id, Attempt.ANONYMOUS, 0, tombstoneMetadata);
         cluster.await(served().write("k", write, RequestOptions.NONE, LIMIT.toNanos()), LIMIT);
     }
 

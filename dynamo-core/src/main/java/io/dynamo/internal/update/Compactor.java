@@ -9,7 +9,7 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /** Drops old writers from a document before an update changes it (ADR 0045). */
-record Settler<V>(StoreWriter<V> writer, QueuedOperation<?> update) {
+record Compactor<V>(StoreWriter<V> writer, QueuedOperation<?> update) {
     /** The least timeout of a complete read that no update waits for. A local update may have a much shorter one. */
     private static final long UNAWAITED_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** Among nearby members, a longer wait means that one of them has stalled. */
@@ -19,22 +19,22 @@ record Settler<V>(StoreWriter<V> writer, QueuedOperation<?> update) {
     /** The read's share of the remaining time across regions, where it takes two round trips and the write one. */
     private static final double DISTANT_SHARE = 5.0 / 8;
 
-    /** Continues unsettled if the read from all members fails. If it is slow, a later update uses its result. */
-    <R> Step<R> settle(Snapshot<V> current, Function<Snapshot<V>, Step<R>> then) {
+    /** Continues uncompacted if the read from all members fails. If it is slow, a later update uses its result. */
+    <R> Step<R> compact(Snapshot<V> current, Function<Snapshot<V>, Step<R>> then) {
         DocumentWriter documents = writer.documents;
         Document history = current.history().orElse(null);
         if (history == null
-                || !documents.shouldSettle(history, current.siblings().floorMillis())) {
+                || !documents.shouldCompact(history, current.siblings().lowWatermarkMillis())) {
             return then.apply(current);
         }
-        UnaryOperator<Document> prepared = documents.takeSettling(update.key);
+        UnaryOperator<Document> prepared = documents.takeCompaction(update.key);
         if (prepared != null) {
             return then.apply(current.map(prepared));
         }
         if (documents.shouldAwaitRead(history)) {
-            return new Step.Await<>(readAll(0), all -> then.apply(settled(all)), failure -> then.apply(current));
+            return new Step.Await<>(readAll(0), all -> then.apply(compacted(all)), failure -> then.apply(current));
         }
-        documents.settleLater(
+        documents.compactLater(
                 update.key,
                 readAll(UNAWAITED_NANOS)
                         .thenApplyAsync(
@@ -56,15 +56,15 @@ record Settler<V>(StoreWriter<V> writer, QueuedOperation<?> update) {
                         writer.documents.readUpTo(failure == null ? all.beforeMillis() : 0, startNanos));
     }
 
-    private Snapshot<V> settled(CompleteRead all) {
+    private Snapshot<V> compacted(CompleteRead all) {
         return Snapshot.of(writer.store, update.key, all.siblings())
-                .map(document -> document.settle(all.beforeMillis()));
+                .map(document -> document.compact(all.beforeMillis()));
     }
 
     private UnaryOperator<Document> prepare(CompleteRead all) {
         return Snapshot.of(writer.store, update.key, all.siblings())
                 .history()
-                .map(document -> document.settleLater(all.beforeMillis()))
+                .map(document -> document.compactLater(all.beforeMillis()))
                 .orElse(UnaryOperator.identity());
     }
 }

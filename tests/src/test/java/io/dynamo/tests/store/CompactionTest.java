@@ -27,11 +27,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Shows that documents stay small, and that settling loses no update, wherever it is stored (ADR 0045, 0046). */
-class SettlingTest {
+/** Shows that documents stay small, and that compaction loses no update, wherever it is stored (ADR 0045, 0046). */
+class CompactionTest {
     private static final String KEY = "k";
-    private static final Duration SETTLED = Duration.ofSeconds(135);
-    // Nothing repairs by itself, and the floor is at least 10 s behind the clocks.
+    private static final Duration COMPACTED = Duration.ofSeconds(135);
+    // Nothing repairs by itself, and the low watermark is at least 10 s behind the clocks.
     private static final String[] SETTINGS = {
         "anti-entropy.interval",
         "off",
@@ -57,7 +57,7 @@ class SettlingTest {
         return old -> Optional.of(old.orElse(Document.EMPTY).add("/n", amount));
     }
 
-    /** Leaves enough writers for a later update to settle. */
+    /** Leaves enough writers for a later update to compact. */
     private static void litter(TestCluster cluster, String node) {
         documents(cluster, node)
                 .update(
@@ -89,7 +89,7 @@ class SettlingTest {
     }
 
     @Test
-    void addInAHintOnly_survivesSettling() {
+    void addInAHintOnly_survivesCompaction() {
         try (TestCluster cluster = TestCluster.of(5, SETTINGS)) {
             litter(cluster, "a");
             String fallback = cluster.preferenceList(KEY).get(3);
@@ -99,9 +99,11 @@ class SettlingTest {
             add(cluster, fallback, 1, Option.r(1), Option.w(1));
             cluster.network.heal();
             cluster.network.lose(sent -> sent.touches(fallback) && !sent.touches(other));
-            // The floor does not rise by itself during a cut.
-            cluster.core(other).floor().raise(cluster.core(other).runtime().wallMillis() + 1);
-            cluster.time.run(SETTLED);
+            // The low watermark does not rise by itself during a cut.
+            cluster.core(other)
+                    .lowWatermark()
+                    .raise(cluster.core(other).runtime().wallMillis() + 1);
+            cluster.time.run(COMPACTED);
 
             assertThat(bytes(add(cluster, other, 2))).isLessThan(50);
             assertThat(total(cluster)).isEqualTo(3);
@@ -109,7 +111,7 @@ class SettlingTest {
     }
 
     @Test
-    void addInAHint_thatIsHandedOffDuringTheRead_survivesSettling() {
+    void addInAHint_thatIsHandedOffDuringTheRead_survivesCompaction() {
         try (TestCluster cluster = TestCluster.of(4, SETTINGS)) {
             litter(cluster, "a");
             String owner = cluster.preferenceList(KEY).get(0);
@@ -119,7 +121,7 @@ class SettlingTest {
             add(cluster, fallback, 1, Option.r(1), Option.w(1));
             cluster.network.heal();
             cluster.network.lose(sent -> sent.is(PutReplicaRequest.class));
-            cluster.time.run(SETTLED);
+            cluster.time.run(COMPACTED);
 
             cluster.network.heal();
             cluster.network.hold(
@@ -141,14 +143,14 @@ class SettlingTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"b", "c"})
-    void addOnOneOwnerOnly_survivesSettling(String owner) {
+    void addOnOneOwnerOnly_survivesCompaction(String owner) {
         try (TestCluster cluster = TestCluster.of(3, SETTINGS)) {
             litter(cluster, "a");
             cluster.network.lose(sent -> sent.touches(owner));
             add(cluster, owner, 1, Option.r(1), Option.w(1));
             cluster.network.heal();
             cluster.restart(owner);
-            cluster.time.run(SETTLED);
+            cluster.time.run(COMPACTED);
 
             assertThat(bytes(add(cluster, "a", 2, Option.r(1)))).isLessThan(50);
             assertThat(total(cluster)).isEqualTo(3);
@@ -156,10 +158,10 @@ class SettlingTest {
     }
 
     @Test
-    void updateThatIsStillUnderWay_survivesSettling() {
+    void updateThatIsStillUnderWay_survivesCompaction() {
         try (TestCluster cluster = TestCluster.of(3, SETTINGS)) {
             litter(cluster, "a");
-            cluster.time.run(SETTLED);
+            cluster.time.run(COMPACTED);
             WriteId late = new WriteId(cluster.core("b").runtime().wallMillis(), 1);
             ReadResult<Document> read = documents(cluster, "b").get(KEY);
             Document stamped = read.value().orElseThrow().set("/late", "1").stamp(late);
@@ -173,28 +175,28 @@ class SettlingTest {
     }
 
     @Test
-    void updateThroughANodeWhoseClockIsAhead_settlesNoRecentChange() {
+    void updateThroughANodeWhoseClockIsAhead_compactsNoRecentChange() {
         try (TestCluster cluster = TestCluster.of(3, SETTINGS)) {
             litter(cluster, "a");
             cluster.setClock("a", Duration.ofHours(1));
             cluster.restart("a");
-            cluster.time.run(SETTLED);
+            cluster.time.run(COMPACTED);
             Document before = documents(cluster, "b").get(KEY).value().orElseThrow();
 
-            Document settled = add(cluster, "a", 1);
+            Document compacted = add(cluster, "a", 1);
             Document stale = before.add("/n", 2)
                     .stamp(new WriteId(cluster.core("b").runtime().wallMillis(), 1));
 
-            assertThat(bytes(settled)).isLessThan(50);
-            assertThat(Document.RECONCILER.merge(settled, stale).sum("/n")).isEqualTo(3);
+            assertThat(bytes(compacted)).isLessThan(50);
+            assertThat(Document.RECONCILER.merge(compacted, stale).sum("/n")).isEqualTo(3);
         }
     }
 
     @Test
-    void update_whileAMemberIsDown_succeedsAndSettlesLater() {
+    void update_whileAMemberIsDown_succeedsAndCompactsLater() {
         try (TestCluster cluster = TestCluster.of(4, SETTINGS)) {
             litter(cluster, "a");
-            cluster.time.run(SETTLED);
+            cluster.time.run(COMPACTED);
             cluster.kill("d");
 
             assertThat(bytes(add(cluster, "a", 1)))
@@ -217,7 +219,7 @@ class SettlingTest {
     void counter_ofANodeThatIsOpenedForEachAdd_staysSmall() {
         try (TestCluster cluster = TestCluster.of(1)) {
             for (int i = 1; i <= 40; i++) {
-                assertThat(add(cluster, "a", 1).unsettled()).isLessThan(22);
+                assertThat(add(cluster, "a", 1).uncompacted()).isLessThan(22);
                 cluster.stop("a");
                 cluster.time.run(Duration.ofHours(1));
                 cluster.start("a");

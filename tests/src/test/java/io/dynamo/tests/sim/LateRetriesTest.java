@@ -13,7 +13,7 @@ import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.WriteBatch;
 import io.dynamo.testkit.internal.SimulationProfile;
 import io.dynamo.testkit.internal.VirtualCluster;
-import io.dynamo.tests.check.History.LateRepeat;
+import io.dynamo.tests.check.History.LateRetry;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -21,19 +21,19 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests on hand-made records which late repeats the simulator reports to the history. */
-class LateRepeatsTest {
+/** Tests on hand-made records which late retries the simulator reports to the history. */
+class LateRetriesTest {
 
     private static final StoredKey KEY = StoredKey.of(Plan.SIBLINGS, "k".getBytes(StandardCharsets.UTF_8), 16);
     private static final Actor ACTOR = new Actor(1, 2, 3);
     private static final Duration AGE = Duration.ofSeconds(7);
 
     private final VirtualCluster cluster = new VirtualCluster(1, SimulationProfile.calm());
-    private final List<LateRepeat> reported = new ArrayList<>();
-    private final LateRepeats repeats = new LateRepeats(cluster, (number, repeat) -> reported.add(repeat));
+    private final List<LateRetry> reported = new ArrayList<>();
+    private final LateRetries retries = new LateRetries(cluster, (number, retry) -> reported.add(retry));
     private final WriteId id = new WriteId(cluster.machine("a").clock.wallMillis(0) - AGE.toMillis(), 7);
     private final Version first = version(new Dot(ACTOR, 1), id);
-    private final Version repeat = version(Dot.ofRepeat(id), id);
+    private final Version retry = version(Dot.ofRetry(id), id);
     private final Version successor = version(new Dot(ACTOR, 2), new WriteId(1, 8));
 
     @Test
@@ -45,28 +45,28 @@ class LateRepeatsTest {
         restart("b");
         store("b", successor);
 
-        store("a", successor, repeat);
-        store("b", successor, repeat);
+        store("a", successor, retry);
+        store("b", successor, retry);
 
-        assertThat(reported).containsExactly(new LateRepeat(true, AGE, true), new LateRepeat(false, AGE, false));
+        assertThat(reported).containsExactly(new LateRetry(true, AGE, true), new LateRetry(false, AGE, false));
     }
 
     @Test
-    void repeat_thatIsStoredAgainAfterARestart_isReportedOnlyOnArrival() {
+    void retry_thatIsStoredAgainAfterARestart_isReportedOnlyOnArrival() {
         store("a", first);
         store("a", successor);
-        store("a", successor, repeat);
+        store("a", successor, retry);
         restart("a");
-        store("a", successor, repeat);
+        store("a", successor, retry);
 
-        assertThat(reported).containsExactly(new LateRepeat(true, AGE, false));
+        assertThat(reported).containsExactly(new LateRetry(true, AGE, false));
     }
 
     @Test
-    void repeat_atAReplicaThatHasNotReplacedTheFirstAttempt_isNotLate() {
+    void retry_atAReplicaThatHasNotReplacedTheFirstAttempt_isNotLate() {
         store("a", first);
-        store("a", first, repeat);
-        store("b", successor, repeat);
+        store("a", first, retry);
+        store("b", successor, retry);
 
         assertThat(reported).isEmpty();
     }
@@ -79,7 +79,7 @@ class LateRepeatsTest {
     private void store(String node, Version... versions) {
         byte[] set = VersionSet.of(CausalContext.EMPTY, List.of(versions)).encoded();
         byte[] record = ByteBuffer.allocate(6 + set.length).put(6, set).array();
-        repeats.stored(node, new WriteBatch().put(KeySpace.RECORDS, KEY.bytes(), record));
+        retries.stored(node, new WriteBatch().put(KeySpace.RECORDS, KEY.bytes(), record));
     }
 
     private static Version version(Dot dot, WriteId id) {

@@ -10,35 +10,38 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Merges the remains of deleted documents. Remains are the cleared document that a tombstone carries. Merged into a
- * concurrent update, they remove everything that the delete has seen (ADR 0045).
+ * Merges the tombstone metadata of deleted documents. It is the cleared document that a tombstone carries. Merged into
+ * a concurrent update, it removes everything that the delete has seen (ADR 0045).
  */
-public final class Remains {
-    private Remains() {}
+public final class TombstoneMetadata {
+    private TombstoneMetadata() {}
 
     /**
-     * Returns copies of a read's values without the deleted content. If there are remains, all documents become one:
-     * applying the remains to each sibling would multiply their size. Other values stay as they are.
+     * Returns copies of a read's values without the deleted content. If there is tombstone metadata, all documents
+     * become one: applying the tombstone metadata to each sibling would multiply its size. Other values stay as they
+     * are.
      */
     public static List<byte[]> applyTo(Siblings read) {
         List<byte[]> values = new ArrayList<>(read.values().size());
         read.values().forEach(sibling -> values.add(sibling.value()));
-        if (!read.remains().isEmpty() && values.removeIf(Remains::isDocument)) {
+        if (!read.tombstoneMetadata().isEmpty() && values.removeIf(TombstoneMetadata::isDocument)) {
             values.add(Document.CODEC.encode(seenBy(read).orElseThrow()));
         }
         return values;
     }
 
-    /** Returns the remains and the values of a read as they are stored. As siblings, they merge into the same document. */
+    /**
+     * Returns the tombstone metadata and the values of a read as they are stored. As siblings, they merge into the same
+     * document.
+     */
     public static Stream<byte[]> asSiblings(ReadResult<byte[]> result) {
-        return result instanceof TypedReadResult<?> typed
-                ? Stream.concat(typed.read.remains().stream().filter(Remains::isDocument), values(typed.read))
-                : result.siblings().stream();
+        Siblings read = ((TypedReadResult<?>) result).read;
+        return Stream.concat(read.tombstoneMetadata().stream().filter(TombstoneMetadata::isDocument), values(read));
     }
 
     /** Merges the documents that a read has seen, live or deleted. Decodes one at a time. */
     public static Optional<Document> seenBy(Siblings read) {
-        return Stream.concat(values(read), read.remains().stream())
+        return Stream.concat(values(read), read.tombstoneMetadata().stream())
                 .flatMap(value -> decode(value).stream())
                 .reduce(Document.RECONCILER::merge);
     }

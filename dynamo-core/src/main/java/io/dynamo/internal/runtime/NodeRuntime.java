@@ -1,4 +1,4 @@
-package io.dynamo.spi;
+package io.dynamo.internal.runtime;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

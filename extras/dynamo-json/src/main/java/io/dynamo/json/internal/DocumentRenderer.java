@@ -1,7 +1,8 @@
-package io.dynamo.json;
+package io.dynamo.json.internal;
 
 import io.dynamo.api.document.Document;
-import io.dynamo.spi.JsonDocuments;
+import io.dynamo.internal.JsonDocuments;
+import io.dynamo.json.Json;
 
 /** Renders documents as JSON for the dashboard, which loads this class as a service. Applications call {@link Json#of}. */
 public final class DocumentRenderer implements JsonDocuments {

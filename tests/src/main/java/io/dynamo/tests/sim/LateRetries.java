@@ -7,7 +7,7 @@ import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.WriteBatch;
 import io.dynamo.testkit.internal.SimulatedMachine;
 import io.dynamo.testkit.internal.VirtualCluster;
-import io.dynamo.tests.check.History.LateRepeat;
+import io.dynamo.tests.check.History.LateRetry;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -15,19 +15,21 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
-/** Watches the disks for a replica that stores the repeat of a write after it has replaced the first attempt (ADR 0004). */
-final class LateRepeats {
+/**
+ * Watches the disks for a replica that stores the retry of a write after it has replaced the first attempt (ADR 0004).
+ */
+final class LateRetries {
 
     private final VirtualCluster cluster;
-    private final BiConsumer<Integer, LateRepeat> observer;
+    private final BiConsumer<Integer, LateRetry> observer;
     private final Map<WriteId, String> firstCoordinators = new TreeMap<>();
     // The first attempts in each record, by node and key.
     private final Map<String, List<WriteId>> held = new TreeMap<>();
     // The run in which a node replaced a first attempt, by node and write id.
     private final Map<String, Map<WriteId, Integer>> replacedInRun = new TreeMap<>();
 
-    /** The observer receives the number of the write with each late repeat. */
-    LateRepeats(VirtualCluster cluster, BiConsumer<Integer, LateRepeat> observer) {
+    /** The observer receives the number of the write with each late retry. */
+    LateRetries(VirtualCluster cluster, BiConsumer<Integer, LateRetry> observer) {
         this.cluster = cluster;
         this.observer = observer;
     }
@@ -48,7 +50,7 @@ final class LateRepeats {
         SimulatedMachine machine = cluster.machine(node);
         Map<WriteId, Integer> replaced = replacedInRun.computeIfAbsent(node, ignored -> new TreeMap<>());
         List<WriteId> firstAttempts = versions.stream()
-                .filter(version -> !version.isRepeat())
+                .filter(version -> !version.isRetry())
                 .map(Version::writeId)
                 .toList();
         // A coordinator stores its version before any other node can.
@@ -62,7 +64,7 @@ final class LateRepeats {
         for (Version version : versions) {
             WriteId id = version.writeId();
             byte[] value = version.value();
-            Integer run = version.isRepeat() ? replaced.remove(id) : null;
+            Integer run = version.isRetry() ? replaced.remove(id) : null;
             if (run != null && value != null) {
                 Duration age = Duration.ofMillis(
                         machine.clock.wallMillis(cluster.scheduler().nowNanos()) - id.epochMillis());
@@ -70,7 +72,7 @@ final class LateRepeats {
                 age = machine.wipes > 0 ? ChronoUnit.FOREVER.getDuration() : age;
                 observer.accept(
                         TestValues.numberIn(value),
-                        new LateRepeat(node.equals(firstCoordinators.get(id)), age, machine.runs > run));
+                        new LateRetry(node.equals(firstCoordinators.get(id)), age, machine.runs > run));
             }
         }
     }

@@ -1,7 +1,7 @@
 package io.dynamo.core.datadir;
 
 import io.dynamo.core.config.NodeSettings;
-import io.dynamo.spi.NodeRuntime;
+import io.dynamo.internal.runtime.NodeRuntime;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -9,16 +9,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Keeps the floor: the lowest timestamp of a document change that this node will coordinate. It never decreases (ADR
- * 0046).
+ * Keeps the low watermark: the lowest timestamp of a document change that this node will coordinate. It never decreases
+ * (ADR 0046).
  *
  * <p>Any thread may read it; the control lane changes it.
  */
-public final class Floor {
+public final class LowWatermark {
     private static final long STEP_MILLIS = 30_000;
     private static final long OVERDUE_MILLIS = 4 * STEP_MILLIS;
 
-    /** A floor that all members have stored, and the time by which all earlier writes will have arrived. */
+    /** A low watermark that all members have stored, and the time by which all earlier writes will have arrived. */
     private record Agreed(long millis, long completeNanos) {}
 
     private final NodeRuntime runtime;
@@ -33,14 +33,14 @@ public final class Floor {
     private volatile long completeMillis;
     private volatile boolean isStoring;
 
-    public Floor(NodeSettings.Requests limits, NodeRuntime runtime, MetaStore meta) {
+    public LowWatermark(NodeSettings.Requests limits, NodeRuntime runtime, MetaStore meta) {
         this.runtime = runtime;
         this.meta = meta;
         // A minted write is sent for at most the retention of its id, and may then wait in a frame.
         this.flightMillis = limits.idTtl().plus(limits.messageLifetime()).toMillis();
         this.lagMillis =
                 flightMillis + limits.idTtl().plus(limits.clockSkewMax()).toMillis();
-        byte[] stored = meta.get(MetaKey.FLOOR);
+        byte[] stored = meta.get(MetaKey.LOW_WATERMARK);
         this.storedMillis = stored == null ? 0 : ByteBuffer.wrap(stored).getLong();
         this.millis = storedMillis;
         this.raisedNanos = runtime.nanoTime();
@@ -50,12 +50,12 @@ public final class Floor {
         return millis;
     }
 
-    /** Returns the floor that survives a restart. Only this one is promised to other members. */
+    /** Returns the low watermark that survives a restart. Only this one is promised to other members. */
     public long storedMillis() {
         return storedMillis;
     }
 
-    /** Returns the floor for writers. It has a margin, as the floor may rise before their write arrives. */
+    /** Returns the low watermark for writers. It has a margin, as it may rise before their write arrives. */
     public long writersMillis() {
         return millis + lagMillis / 2;
     }
@@ -76,7 +76,7 @@ public final class Floor {
         return blockedReads.sum();
     }
 
-    /** Adopts a floor if it is higher. Any later call repeats a write that has failed. */
+    /** Adopts a low watermark if it is higher. Any later call retries a write that has failed. */
     public void raise(long toMillis) {
         if (toMillis > millis) {
             millis = toMillis;
@@ -90,14 +90,14 @@ public final class Floor {
                 isStoring = false;
             };
             byte[] bytes = ByteBuffer.allocate(Long.BYTES).putLong(next).array();
-            meta.sync(MetaKey.FLOOR.put(bytes), stored, failure -> isStoring = false);
+            meta.sync(MetaKey.LOW_WATERMARK.put(bytes), stored, failure -> isStoring = false);
         }
     }
 
     /**
-     * Notes what the members report, and raises the floor if that is due.
+     * Notes what the members report, and raises the low watermark if that is due.
      *
-     * @param lowestMillis the lowest floor that a member has stored
+     * @param lowestMillis the lowest watermark that a member has stored
      * @param slowestMillis the time on the slowest clock
      * @param mayRise whether a complete read could succeed on every member
      * @param isAlone whether this is the only member, so that no write is in a frame
@@ -114,7 +114,7 @@ public final class Floor {
         boolean isAwaited = blockedReads() > 0 && slowestMillis - lagMillis >= millis + STEP_MILLIS;
         boolean isDue = lowestMillis >= millis
                 && (isAwaited || TimeUnit.NANOSECONDS.toMillis(now - raisedNanos) >= STEP_MILLIS);
-        // At half speed, clocks that were set back catch up with the floor.
+        // Advance the watermark at half of real time, so that a clock that was set back can catch up.
         raise(mayRise && isDue ? Math.max(millis + STEP_MILLIS / 2, slowestMillis - lagMillis) : millis);
     }
 }

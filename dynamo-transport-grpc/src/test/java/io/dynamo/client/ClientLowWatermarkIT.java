@@ -7,7 +7,7 @@ import io.dynamo.api.Context;
 import io.dynamo.api.Store;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.document.Document;
-import io.dynamo.core.datadir.Floor;
+import io.dynamo.core.datadir.LowWatermark;
 import io.dynamo.core.embedded.EmbeddedNode;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,15 +15,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Shows that a remote client keeps to the floor of its cluster (ADR 0046). */
+/** Shows that a remote client keeps to the low watermark of its cluster (ADR 0046). */
 @Tag("deep")
-class ClientFloorIT {
+class ClientLowWatermarkIT {
 
     @Test
-    void update_byAClockBehindTheFloor_runsAgainAboveIt_andSettles() {
+    void update_byAClockBehindTheLowWatermark_runsAgainAboveIt_andCompacts() {
         try (Clusters nodes = Clusters.open(1);
                 DynamoClient client = DynamoClient.connect(nodes.seed("a"))) {
-            Floor floor = ((EmbeddedNode) nodes.cluster().node("a")).core().floor();
+            LowWatermark lowWatermark =
+                    ((EmbeddedNode) nodes.cluster().node("a")).core().lowWatermark();
             long ahead = Instant.now().plus(Duration.ofHours(1)).toEpochMilli();
             Store<Document> store = client.store("likes", Document.CODEC, Document.RECONCILER);
             Document grown = Document.EMPTY;
@@ -35,13 +36,13 @@ class ClientFloorIT {
 
             store.update("k", old -> {
                 runs.incrementAndGet();
-                floor.raise(ahead);
+                lowWatermark.raise(ahead);
                 return old.map(document -> document.add("/n", 1));
             });
             assertThat(runs).hasValue(2);
 
-            patiently("it is settled")
-                    .until(() -> store.update("k", old -> old).orElseThrow().unsettled() == 1);
+            patiently("it is compacted")
+                    .until(() -> store.update("k", old -> old).orElseThrow().uncompacted() == 1);
             assertThat(store.get("k").value().orElseThrow().sum("/n")).isEqualTo(21);
         }
     }

@@ -1,4 +1,4 @@
-package io.dynamo.spi;
+package io.dynamo.internal;
 
 import io.dynamo.api.document.Document;
 
