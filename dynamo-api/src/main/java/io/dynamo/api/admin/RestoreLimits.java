@@ -5,11 +5,14 @@ import java.util.Optional;
 /**
  * The limits of a key that is written with {@link io.dynamo.api.Option#restored()}.
  *
+ * <p><b>Internal:</b> only the modules of this library use it, and any release may change it.
+ *
  * @param keyBytes {@code limits.key}
  * @param valueBytes {@code limits.value}
  * @param siblings {@link #FACTOR} times {@code limits.siblings-max}
  * @param totalBytes the size of all siblings together: {@link #FACTOR} times {@code limits.record}, but no more than the
  *     nodes can send each other
+ * @hidden
  */
 public record RestoreLimits(int keyBytes, int valueBytes, int siblings, int totalBytes) {
 

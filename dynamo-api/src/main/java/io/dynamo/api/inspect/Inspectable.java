@@ -4,7 +4,13 @@ import io.dynamo.api.DynamoNode;
 import java.util.Objects;
 import java.util.function.Consumer;
 
-/** Gives access to the internal state of a node. Every node that the library creates implements this interface. */
+/**
+ * Gives access to the internal state of a node. Every node that the library creates implements this interface.
+ *
+ * <p><b>Internal:</b> only the modules of this library use it, and any release may change it.
+ *
+ * @hidden
+ */
 public interface Inspectable {
 
     /**

@@ -13,7 +13,13 @@ import java.util.List;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
-/** Runs a program for a test. Its output goes to a file, and into the message of an assertion that fails. */
+/**
+ * Runs a program for a test. Its output goes to a file, and into the message of an assertion that fails.
+ *
+ * <p><b>Internal:</b> only the modules of this library use it, and any release may change it.
+ *
+ * @hidden
+ */
 public class ChildProcess implements AutoCloseable {
 
     /** How long a test waits for anything that a process does, on a busy machine. */

@@ -11,7 +11,13 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Calls public methods with null in place of each argument in turn, as a caller without a null checker may. */
+/**
+ * Calls public methods with null in place of each argument in turn, as a caller without a null checker may.
+ *
+ * <p><b>Internal:</b> only the modules of this library use it, and any release may change it.
+ *
+ * @hidden
+ */
 public final class NullArguments {
 
     // Their contracts come from the JDK.
