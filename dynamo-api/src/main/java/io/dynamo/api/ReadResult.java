@@ -21,7 +21,8 @@ public interface ReadResult<V> {
 
     /**
      * Returns the siblings, which are the concurrent values before reconciliation, in a deterministic order. Documents
-     * that are concurrent with a delete are returned as one, without the deleted content.
+     * that are concurrent with a delete are returned as one, without the deleted content, or not at all if the delete
+     * has removed their root.
      *
      * @return the values; empty if the key was never written, was deleted or has expired
      */

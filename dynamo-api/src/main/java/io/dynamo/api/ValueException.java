@@ -24,7 +24,8 @@ public final class ValueException extends DynamoException {
      */
     public ValueException(String message, Throwable cause, Context context, List<byte[]> values) {
         super(
-                message + "; the stored bytes are unchanged: put or delete with the context() of this exception",
+                message + "; the stored bytes are unchanged: to replace the value, delete it first, or put with the"
+                        + " context() of this exception",
                 Outcome.NOT_APPLIED,
                 cause);
         this.context = context;

@@ -25,12 +25,12 @@ class DocumentFormatTest {
     }
 
     @Test
-    void document_ofTheFormatBeforeLists_isRefused() {
+    void document_ofAnEarlierFormat_isRefused() {
         byte[] bytes = Document.CODEC.encode(Document.EMPTY);
-        bytes[2] = 2;
+        bytes[2] = 3;
 
         assertThatThrownBy(() -> Document.CODEC.decode(bytes))
-                .hasMessageContaining("format is 2; this version reads 3");
+                .hasMessageContaining("format is 3; this version reads 4");
     }
 
     private static Document written(Document document, int writer) {

@@ -34,7 +34,7 @@ import java.util.TreeMap;
  * @param document the state of the cart
  */
 public record AddWinsCart(Document document) implements DocumentValue<AddWinsCart> {
-    /** The empty cart. */
+    /** The cart of a missing key. If it is stored, the key reads as missing. */
     public static final AddWinsCart EMPTY = new AddWinsCart(Document.EMPTY);
 
     /** Encodes carts with {@link Document#CODEC}. */
@@ -60,7 +60,7 @@ public record AddWinsCart(Document document) implements DocumentValue<AddWinsCar
      */
     public AddWinsCart add(String sku, int quantity) {
         CartLimits.checkQuantity(quantity);
-        return with(document.add(path(sku), quantity));
+        return with(document.add(path(sku), quantity).renew(""));
     }
 
     /**

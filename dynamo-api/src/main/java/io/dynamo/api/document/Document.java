@@ -3,6 +3,7 @@ package io.dynamo.api.document;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.WriteId;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
@@ -26,7 +27,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>Each {@link #add} counts exactly once. Removing a sum removes the adds that it has seen, and leaves concurrent
  *       ones.
  *       It may also remove an unseen add, but only one that was already over a minute old.
- *   <li>Removing a path wins over a concurrent change below it. Deleting the key does not.
+ *   <li>Removing a path wins over a concurrent change below it, and deleting the key removes the root. Only a change
+ *       that creates or {@linkplain #renew renews} the path survives.
+ *   <li>A store treats a document that does not {@linkplain #exists exist}, such as {@link #EMPTY}, as a missing key.
  * </ul>
  *
  * <p>Changes are <em>pending</em> until {@link io.dynamo.api.Store#update} <em>stamps</em> them, that is, assigns them
@@ -43,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Document implements DocumentValue<Document> {
     /** The empty document. */
-    public static final Document EMPTY = new Document(new Tree(0, 0));
+    public static final Document EMPTY = new Document(new Tree(0));
 
     /** The value that a missing parent gets when a path below it is changed. */
     public static final String BRANCH = "{}";
@@ -83,7 +86,7 @@ public final class Document implements DocumentValue<Document> {
                 common = common.before;
             }
             if (draft == null || common != applied) {
-                draft = new Draft(stored, new Dot(Deduction.BASE, 1, stored.compactedMillis, stored.generation), 1);
+                draft = new Draft(stored, new Dot(Deduction.BASE, 1, stored.compactedMillis), 1);
                 applied = null;
             }
             apply(draft, applied, last);
@@ -104,7 +107,7 @@ public final class Document implements DocumentValue<Document> {
 
     /** {@return whether these bytes start with the header of an encoded document} Decoding them may still fail. */
     public static boolean isEncoded(byte[] bytes) {
-        return TreeCodec.hasMagic(bytes);
+        return TreeCodec.hasMagic(ByteBuffer.wrap(bytes));
     }
 
     /**
@@ -120,7 +123,7 @@ public final class Document implements DocumentValue<Document> {
 
     /** {@return the value at a path; empty if it was never set, or was removed} */
     public Optional<String> get(String path) {
-        return read(draft -> Optional.ofNullable(draft.value(checked(path))));
+        return read(draft -> Optional.ofNullable(draft.tree.slot(checked(path)).value()));
     }
 
     /** {@return the sum of the increments at a path; 0 if there are none} It wraps around like a {@code long}. */
@@ -159,7 +162,6 @@ public final class Document implements DocumentValue<Document> {
 
     /**
      * Sets a value if the path has none. Any concurrent {@link #set} wins over it, and so does an earlier default.
-     * A default with the text {@code null} is read as {@link #BRANCH} while there is anything below it.
      */
     public Document setDefault(String path, String value) {
         checked(path);
@@ -170,18 +172,49 @@ public final class Document implements DocumentValue<Document> {
     /** Adds to the sum at a path. A sum is kept beside the value of the same path, if there is one. */
     public Document add(String path, long amount) {
         checked(path);
-        return amount == 0 ? this : then(draft -> draft.keepingParent(path, () -> draft.add(path, amount)));
+        return amount == 0 ? this : then(draft -> draft.add(path, amount));
     }
 
     /** Removes everything at and below a path. */
     public Document remove(String path) {
         checked(path);
-        return then(draft -> draft.keepingParent(path, () -> draft.remove(path)));
+        return then(draft -> draft.removeChild(path));
     }
 
-    /** Removes all paths, as a delete of the key does. Concurrent changes survive at any depth. */
+    /**
+     * Writes the value of a path again, so that a concurrent removal takes only what it has seen below it.
+     *
+     * @param path a path; empty for the root, which a delete of the key removes
+     */
+    public Document renew(String path) {
+        String valid = path.isEmpty() ? path : checked(path);
+        return then(draft -> draft.renew(valid));
+    }
+
+    /** {@return whether the document has a root} Its first change creates the root, and a delete removes it. */
+    public boolean exists() {
+        return read(draft -> draft.tree.isPresent(""));
+    }
+
+    /**
+     * {@return whether the merge of encoded documents would exist} It decodes only their contexts and roots.
+     *
+     * <p><b>Internal:</b> only the modules of this library use it, and any release may change it.
+     *
+     * @throws IllegalArgumentException if one of them is not a document
+     * @hidden
+     */
+    public static boolean exists(List<ByteBuffer> encoded) {
+        return encoded.stream()
+                .map(TreeCodec::decodeRoot)
+                .reduce((a, b) -> new Merge(a, b).result())
+                .filter(merged -> merged.isPresent(""))
+                .isPresent();
+    }
+
+    /** Removes all paths and the root, as a delete of the key does. */
     public Document clear() {
-        return then(Draft::clear);
+        return then(draft -> draft.remove(""));
     }
 
     /**
@@ -225,11 +258,10 @@ public final class Document implements DocumentValue<Document> {
      * @param actor a writer of one key; each of its updates has seen the previous one
      * @param counter the number of the actor's updates
      * @param millis when it was stamped, in milliseconds since the Unix epoch; never below the cluster's low watermark
-     * @param generation identifies the last delete that it has seen
      * @hidden
      */
-    public record Dot(long actor, long counter, long millis, long generation) {
-        static final Dot LOWEST = new Dot(Long.MIN_VALUE, 0, Long.MIN_VALUE, 0);
+    public record Dot(long actor, long counter, long millis) {
+        static final Dot LOWEST = new Dot(Long.MIN_VALUE, 0, Long.MIN_VALUE);
         static final Comparator<Dot> ORDER =
                 Comparator.comparingLong(Dot::actor).thenComparingLong(Dot::counter);
     }
@@ -264,8 +296,8 @@ public final class Document implements DocumentValue<Document> {
         long actor = write.random() ^ Long.reverse(wallMillis);
         Dot from = previous != null && continues(previous, lowWatermarkMillis, millis)
                 ? previous
-                : new Dot(actor == Deduction.BASE ? 1 : actor, 0, millis, 0);
-        Dot dot = new Dot(from.actor, from.counter + 1, Math.max(millis, from.millis), stored.generation);
+                : new Dot(actor == Deduction.BASE ? 1 : actor, 0, millis);
+        Dot dot = new Dot(from.actor, from.counter + 1, Math.max(millis, from.millis));
 
         Draft draft = new Draft(stored, dot, wallMillis);
         apply(draft, null, last);

@@ -8,7 +8,6 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the changes of one update to a copy of a tree. The copy never has orphans. All cells of an update get the
@@ -21,42 +20,14 @@ final class Draft {
 
     private final Tree before;
     private final long wallMillis;
-    private Dot dot;
+    private final Dot dot;
 
     Draft(Tree before, Dot dot, long wallMillis) {
         this.tree = before.copy();
         this.before = before;
         this.dot = dot;
         this.wallMillis = wallMillis;
-        List<String> orphans = before.finalOrphans();
-        orphans.stream()
-                .filter(this::missedADelete)
-                .forEach(path -> create(Tree.parent(path), Document.BRANCH, Cell.PLACEHOLDER));
-        if (!orphans.isEmpty()) {
-            tree.orphans().forEach(this::remove);
-        }
-    }
-
-    private boolean missedADelete(String path) {
-        Slot slot = tree.slot(path);
-        return slot.cells().stream().anyMatch(cell -> cell.dot().generation() < tree.generation)
-                || slot.shares().stream()
-                        .anyMatch(share -> tree.lastDot(share.actor()).generation() < tree.generation);
-    }
-
-    @Nullable
-    String value(String path) {
-        return tree.value(path, tree.slot(path));
-    }
-
-    /** Applies a change that may empty a placeholder. Its writer must still see that parent afterwards. */
-    void keepingParent(String path, Runnable change) {
-        String parent = Tree.parent(path);
-        boolean mayVanish = tree.slot(parent).dependsOnContent() && Document.BRANCH.equals(value(parent));
-        change.run();
-        if (mayVanish && !Document.BRANCH.equals(value(parent))) {
-            write(parent, Document.BRANCH, -wallMillis);
-        }
+        before.orphans().forEach(this::remove);
     }
 
     void set(String path, String value) {
@@ -65,9 +36,14 @@ final class Draft {
     }
 
     void setDefault(String path, String value) {
-        if (value(path) == null) {
-            write(path, value, -wallMillis);
-        }
+        create(path, value, -wallMillis);
+    }
+
+    /** Keeps the rank, so that a renewal does not decide which of two concurrent values is shown. */
+    void renew(String path) {
+        List<Cell> cells = tree.slot(path).cells();
+        Cell shown = cells.isEmpty() ? new Cell(dot, wallMillis, Document.BRANCH) : cells.get(cells.size() - 1);
+        write(path, shown.value(), shown.rank());
     }
 
     /** Gives a value to a path and its ancestors, unless they have one. */
@@ -78,37 +54,15 @@ final class Draft {
     }
 
     private void write(String path, String value, long rank) {
-        create(Tree.parent(path), Document.BRANCH, rank);
-        renewAncestors(path);
+        if (!path.isEmpty()) {
+            create(Tree.parent(path), Document.BRANCH, rank);
+        }
         Slot slot = tree.slot(path);
         tree.put(path, new Slot(List.of(new Cell(dot, rank, value)), slot.base(), slot.shares()));
     }
 
-    /**
-     * Adds a placeholder to each ancestor that has survived a delete. An earlier delete that this update has not seen may still
-     * remove their other cells, and the change would then be hidden as if its parent had been removed.
-     * Also drops the values that have lost there: they would hide the change if a delete removed the winner.
-     */
-    private void renewAncestors(String path) {
-        for (String up = Tree.parent(path); !up.isEmpty(); up = Tree.parent(up)) {
-            Slot slot = tree.slot(up);
-            if (tree.generation == 0 && slot.cells().size() == 1) {
-                continue;
-            }
-            List<Cell> cells = new ArrayList<>(slot.cells());
-            cells.removeIf(cell ->
-                    !cell.value().equals(Document.BRANCH) && !cell.value().equals(slot.value()));
-            if (!cells.isEmpty() && cells.stream().allMatch(cell -> cell.dot().generation() < tree.generation)) {
-                cells.add(new Cell(dot, Cell.PLACEHOLDER, Document.BRANCH));
-                cells.sort(Cell.ORDER);
-            }
-            tree.put(up, new Slot(cells, slot.base(), slot.shares()));
-        }
-    }
-
     void add(String path, long amount) {
         create(Tree.parent(path), Document.BRANCH, wallMillis);
-        renewAncestors(path);
         Slot slot = tree.slot(path);
         Share own = slot.shareOf(dot.actor());
         List<Share> shares = new ArrayList<>(slot.shares());
@@ -119,6 +73,17 @@ final class Draft {
                         : new Share(dot.actor(), own.first(), dot.counter(), own.total() + amount));
         shares.sort(Share.ORDER);
         tree.put(path, new Slot(slot.cells(), slot.base(), shares));
+    }
+
+    /** Also drops the parent's losing values. One of them could be a record, and must not reappear without this part. */
+    void removeChild(String path) {
+        remove(path);
+        Slot parent = tree.slot(Tree.parent(path));
+        if (parent.cells().size() > 1) {
+            List<Cell> cells = new ArrayList<>(parent.cells());
+            cells.removeIf(cell -> !cell.value().equals(parent.value()));
+            tree.put(Tree.parent(path), new Slot(cells, parent.base(), parent.shares()));
+        }
     }
 
     void remove(String path) {
@@ -149,14 +114,6 @@ final class Draft {
     private void deduct(Deduction deduction) {
         tree.deductions(deduction.actor(), deduction.path(), 0).clear();
         tree.deductions.add(deduction);
-    }
-
-    void clear() {
-        if (!tree.slots.isEmpty()) {
-            tree.generation = Math.max(tree.generation + 1, dot.millis());
-            dot = new Dot(dot.actor(), dot.counter(), dot.millis(), tree.generation);
-            remove("");
-        }
     }
 
     boolean isChanged() {

@@ -23,7 +23,7 @@ final class Merge {
     Merge(Tree a, Tree b) {
         this.a = a;
         this.b = b;
-        this.merged = new Tree(Math.max(a.compactedMillis, b.compactedMillis), Math.max(a.generation, b.generation));
+        this.merged = new Tree(Math.max(a.compactedMillis, b.compactedMillis));
     }
 
     Tree result() {

@@ -21,9 +21,6 @@ record Slot(List<Cell> cells, long base, List<Share> shares) {
      * @param rank the writer's wall clock in milliseconds; negated for a default
      */
     record Cell(Dot dot, long rank, String value) {
-        /** The rank of a parent that no writer has set, and that only holds what has survived a delete. */
-        static final long PLACEHOLDER = Long.MIN_VALUE / 2;
-
         static final Comparator<Cell> ORDER =
                 Comparator.comparingLong(Cell::rank).thenComparing(Cell::dot, Dot.ORDER);
     }
@@ -42,15 +39,6 @@ record Slot(List<Cell> cells, long base, List<Share> shares) {
     @Nullable
     String value() {
         return cells.isEmpty() ? null : cells.get(cells.size() - 1).value;
-    }
-
-    boolean isPlaceholder() {
-        return !cells.isEmpty() && cells.get(cells.size() - 1).rank == Cell.PLACEHOLDER;
-    }
-
-    /** Returns whether the slot is a parent only while it has content. A null that no writer has chosen hides nothing. */
-    boolean dependsOnContent() {
-        return isPlaceholder() || ("null".equals(value()) && cells.get(cells.size() - 1).rank < 0);
     }
 
     @Nullable

@@ -14,7 +14,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /** The state of a document: a dot store and its causal context (ADR 0045). Changed only while it is built. */
 final class Tree {
@@ -30,18 +29,12 @@ final class Tree {
     final NavigableMap<String, Slot> slots = new TreeMap<>();
     final NavigableSet<Deduction> deductions = new TreeSet<>(Deduction.ORDER);
 
-    /** Rises with each delete. */
-    long generation;
-
-    private volatile @Nullable List<String> finalOrphans;
-
-    Tree(long compactedMillis, long generation) {
+    Tree(long compactedMillis) {
         this.compactedMillis = compactedMillis;
-        this.generation = generation;
     }
 
     Tree copy() {
-        Tree copy = new Tree(compactedMillis, generation);
+        Tree copy = new Tree(compactedMillis);
         copy.context.putAll(context);
         copy.slots.putAll(slots);
         copy.deductions.addAll(deductions);
@@ -80,45 +73,16 @@ final class Tree {
         slots.compute(path, (same, old) -> slot.isEmpty() ? null : slot);
     }
 
-    /** Returns whether a path is the root, or has a value. */
+    /** Returns whether a path has a value. The root is the empty path. */
     boolean isPresent(String path) {
-        return path.isEmpty() || slot(path).value() != null;
-    }
-
-    /** Returns the value that readers see. An empty placeholder has none, because it may stand for any kind of container. */
-    @Nullable
-    String value(String path, Slot slot) {
-        if (slot.dependsOnContent() && hasContentBelow(path)) {
-            return Document.BRANCH;
-        }
-        return slot.isPlaceholder() ? null : slot.value();
-    }
-
-    private boolean hasContentBelow(String path) {
-        for (Map.Entry<String, Slot> entry : below(path).entrySet()) {
-            Slot slot = entry.getValue();
-            if ((slot.value() != null && !slot.isPlaceholder()) || sum(entry.getKey()) != 0) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /** Returns the {@link #orphans} of a tree that no longer changes, and remembers them. */
-    List<String> finalOrphans() {
-        List<String> known = finalOrphans;
-        if (known == null) {
-            known = List.copyOf(orphans());
-            finalOrphans = known;
-        }
-        return known;
+        return slot(path).value() != null;
     }
 
     /** Returns the paths whose parent a concurrent update has removed. */
     List<String> orphans() {
         List<String> orphans = new ArrayList<>();
-        String lastPresent = "";
-        for (String path : slots.keySet()) {
+        String lastPresent = null;
+        for (String path : below("").keySet()) {
             String parent = parent(path);
             if (parent.equals(lastPresent) || isPresent(parent)) {
                 lastPresent = parent;
@@ -173,7 +137,7 @@ final class Tree {
             int end = child.indexOf('/', path.length() + 1);
             if (end >= 0) {
                 rest = below.tailMap(child.substring(0, end) + '0').entrySet().iterator();
-            } else if (value(child, next.getValue()) != null || sum(child) != 0) {
+            } else if (next.getValue().value() != null || sum(child) != 0) {
                 names.add(child.substring(path.length() + 1));
             }
         }
@@ -199,7 +163,7 @@ final class Tree {
             children.sort(Node.ORDER); // takes linear time, unless escapes change the order
         }
         String name = unescape(path.substring(path.lastIndexOf('/') + 1));
-        String value = path.isEmpty() ? Document.BRANCH : value(path, slot);
+        String value = path.isEmpty() ? Document.BRANCH : slot.value();
         return new Node(path, name, value, slot.base() + sum(path, slot.shares()), children);
     }
 
@@ -244,7 +208,7 @@ final class Tree {
         if (millis <= compactedMillis || !orphans().isEmpty()) {
             return this;
         }
-        Tree next = new Tree(millis, generation);
+        Tree next = new Tree(millis);
         next.context.putAll(context);
         next.context.keySet().removeIf(actor -> hasEnded(actor, millis));
         next.deductions.addAll(deductions);
@@ -262,7 +226,6 @@ final class Tree {
     public boolean equals(Object other) {
         return other instanceof Tree that
                 && compactedMillis == that.compactedMillis
-                && generation == that.generation
                 && context.equals(that.context)
                 && slots.equals(that.slots)
                 && List.copyOf(deductions).equals(List.copyOf(that.deductions));
@@ -276,8 +239,8 @@ final class Tree {
     @Override
     public String toString() {
         Map<String, String> shown = new TreeMap<>();
-        slots.forEach((path, slot) -> {
-            shown.compute(path, (same, none) -> value(path, slot));
+        below("").forEach((path, slot) -> {
+            shown.compute(path, (same, none) -> slot.value());
             if (sum(path) != 0) {
                 shown.merge(path, Long.toString(sum(path)), (value, sum) -> value + " + " + sum);
             }

@@ -12,15 +12,15 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Encodes a document in format 3. Numbers are zigzag varints, and all entries are in ascending order.
+ * Encodes a document in format 4. Numbers are zigzag varints, and all entries are in ascending order.
  *
  * <pre>
- * document  = 0xD0 0x0C 3 compacted generation count dot* count slot* count deduction*
- * dot       = actor counter (millis - compacted) (generation - its own)
+ * document  = 0xD0 0x0C 4 compacted count dot* count slot* count deduction*
+ * dot       = actor counter (millis - compacted)
  * slot      = text count cell* base count share*
  * cell      = reference (rank - that of the cell before) text
  * share     = reference first (counter - last) total     the reference is to its actor's last dot
@@ -29,14 +29,13 @@ import java.util.function.Supplier;
  * text      = length UTF-8
  * </pre>
  *
- * <p>Actors and hashes of paths take 8 bytes. Every ancestor of a path has a slot, even if that is empty: a reader may
- * have to recreate it, and must not need more memory than the bytes account for.
+ * <p>Actors and hashes of paths take 8 bytes. The root has the empty path.
  */
 final class TreeCodec {
     // No UTF-8 text begins like this.
     private static final short MAGIC = (short) 0xD00C;
     // Also covers how dynamo-json stores records in paths and values (ADR 0054).
-    private static final int FORMAT = 3;
+    private static final int FORMAT = 4;
     // Far enough below Long.MAX_VALUE that no timestamp or counter overflows.
     private static final long NUMBER_MAX = 1L << 61;
 
@@ -50,8 +49,8 @@ final class TreeCodec {
         this.tree = tree;
     }
 
-    static boolean hasMagic(byte[] bytes) {
-        return bytes.length > Short.BYTES && ByteBuffer.wrap(bytes).getShort() == MAGIC;
+    static boolean hasMagic(ByteBuffer bytes) {
+        return bytes.remaining() > Short.BYTES && bytes.getShort(bytes.position()) == MAGIC;
     }
 
     static byte[] encode(Tree tree) {
@@ -61,19 +60,10 @@ final class TreeCodec {
     private byte[] bytes() {
         out.putShort(MAGIC).put((byte) FORMAT);
         write(tree.compactedMillis);
-        write(tree.generation);
         write(tree.context.size());
         tree.context.values().forEach(this::write);
-        List<String> orphans = tree.finalOrphans();
-        Map<String, Slot> slots = orphans.isEmpty() ? tree.slots : new TreeMap<>(tree.slots);
-        for (String orphan : orphans) {
-            String ancestor = Tree.parent(orphan);
-            while (!ancestor.isEmpty() && slots.putIfAbsent(ancestor, Slot.EMPTY) == null) {
-                ancestor = Tree.parent(ancestor);
-            }
-        }
-        write(slots.size());
-        slots.forEach(this::write);
+        write(tree.slots.size());
+        tree.slots.forEach(this::write);
         write(tree.deductions.size());
         for (Deduction deduction : tree.deductions) {
             writeFixed(deduction.actor());
@@ -126,7 +116,6 @@ final class TreeCodec {
         writeFixed(dot.actor());
         write(dot.counter());
         write(dot.millis() - tree.compactedMillis);
-        write(tree.generation - dot.generation());
     }
 
     private void writeFixed(long number) {
@@ -148,12 +137,21 @@ final class TreeCodec {
     }
 
     static Tree decode(byte[] bytes) {
-        if (!hasMagic(bytes) || bytes[Short.BYTES] != FORMAT) {
+        return decode(ByteBuffer.wrap(bytes), Decoder::tree);
+    }
+
+    /** Returns a tree with only the context and the cells of the root. */
+    static Tree decodeRoot(ByteBuffer bytes) {
+        return decode(bytes.slice(), Decoder::root);
+    }
+
+    private static Tree decode(ByteBuffer in, Function<Decoder, Tree> part) {
+        if (!hasMagic(in) || in.get(Short.BYTES) != FORMAT) {
             throw new IllegalArgumentException("not a document: its format is "
-                    + (hasMagic(bytes) ? bytes[Short.BYTES] : "missing") + "; this version reads " + FORMAT);
+                    + (hasMagic(in) ? in.get(Short.BYTES) : "missing") + "; this version reads " + FORMAT);
         }
         try {
-            return new Decoder(ByteBuffer.wrap(bytes).position(Short.BYTES + 1)).tree();
+            return part.apply(new Decoder(in.position(Short.BYTES + 1)));
         } catch (BufferUnderflowException e) {
             throw new IllegalArgumentException("malformed document: it is truncated", e);
         }
@@ -164,18 +162,24 @@ final class TreeCodec {
         private final Tree tree;
         private final List<Dot> dots = new ArrayList<>();
         private long rank;
-        private String lastParent = "";
 
         Decoder(ByteBuffer in) {
             this.in = in;
-            this.tree = new Tree(natural(in), natural(in));
-        }
-
-        Tree tree() {
+            this.tree = new Tree(natural(in));
             for (Dot dot : list(this::dot, Comparator.comparingLong(Dot::actor))) {
                 require(dot.millis() >= tree.compactedMillis, in, "the context has a compacted actor");
                 tree.context.put(dot.actor(), dot);
             }
+        }
+
+        Tree root() {
+            if (natural(in) > 0 && path().isEmpty()) {
+                tree.put("", new Slot(list(this::cell, Cell.ORDER), 0, List.of()));
+            }
+            return tree;
+        }
+
+        Tree tree() {
             for (long left = natural(in); left > 0; left--) {
                 tree.slots.put(
                         path(), new Slot(list(this::cell, Cell.ORDER), number(in), list(this::share, Share.ORDER)));
@@ -203,11 +207,7 @@ final class TreeCodec {
 
         private String path() {
             String path = text(in);
-            require(Tree.isPath(path), in, "a path is not a JSON Pointer");
-            String parent = Tree.parent(path);
-            boolean hasParent = parent.isEmpty() || parent.equals(lastParent) || tree.slots.containsKey(parent);
-            require(hasParent, in, "the parent of a path is missing");
-            lastParent = parent;
+            require(path.isEmpty() || Tree.isPath(path), in, "a path is not a JSON Pointer");
             return path;
         }
 
@@ -232,9 +232,7 @@ final class TreeCodec {
         }
 
         private Dot dot() {
-            Dot dot = new Dot(
-                    in.getLong(), natural(in), tree.compactedMillis + number(in), tree.generation - natural(in));
-            require(dot.generation() >= 0, in, "a generation is out of range");
+            Dot dot = new Dot(in.getLong(), natural(in), tree.compactedMillis + number(in));
             dots.add(dot);
             return dot;
         }

@@ -105,8 +105,6 @@ final class AddWinsCartTest {
         assertThat(AddWinsCart.EMPTY.remove("book").document().hasPendingChanges())
                 .isFalse();
         assertThat(AddWinsCart.EMPTY.stamp(new WriteId(1, ANN))).isEqualTo(AddWinsCart.EMPTY);
-        assertThat(AddWinsCart.EMPTY.add("book", 1).remove("book").document().hasPendingChanges())
-                .isFalse();
     }
 
     @Test

@@ -30,8 +30,10 @@ final class DocumentHistory {
      * One update. The amount of an add is a bit of its own. That of a removal has the bits of the items that its read showed.
      *
      * @param sinceMillis a complete read beyond this time must include the update
+     * @param writesRoot whether it creates or renews the root
      */
-    record Change(Kind kind, String path, long amount, long wallMillis, long sinceMillis, BitSet seen) {
+    record Change(
+            Kind kind, String path, long amount, long wallMillis, long sinceMillis, BitSet seen, boolean writesRoot) {
         boolean replaces(String other) {
             return kind == Kind.DELETE || kind != Kind.ADD && path.equals(other);
         }
@@ -49,10 +51,13 @@ final class DocumentHistory {
     private final List<State> states = new ArrayList<>(List.of(new State(Document.EMPTY, new BitSet())));
     private final Document.@Nullable Dot[] dots = new Document.Dot[WRITERS];
     private final RandomGenerator random;
+    private final boolean renews;
     private long now = 1_000 * MARGIN_MILLIS;
     private long lowWatermarkMillis;
 
-    DocumentHistory(long seed, int updates) {
+    /** If {@code renews} is set, each set and add renews the root, as the adds of a cart do. */
+    DocumentHistory(long seed, int updates, boolean renews) {
+        this.renews = renews;
         random = new SplittableRandom(seed);
         // In every other history a member is down, and the low watermark stands still.
         boolean compacts = seed % 2 == 0;
@@ -109,14 +114,17 @@ final class DocumentHistory {
             case REMOVE -> read.document.remove(path);
             case DELETE -> read.document.clear();
         };
+        boolean isWrite = kind == Kind.ADD || kind == Kind.SET;
+        boolean writesRoot = isWrite && (renews || !read.document.exists());
+        pending = isWrite && renews ? pending.renew("") : pending;
         long shown = ITEMS.stream().mapToLong(read.document::sum).sum();
 
         int writer = random.nextInt(WRITERS);
         long wallMillis = random.nextInt(8) == 0 ? now + random.nextInt(-3_600_000, 300_000) : now;
         Document.Stamped stamped =
                 pending.stamp(new WriteId(wallMillis, random.nextLong()), lowWatermarkMillis, dots[writer]);
-        long amount = kind == Kind.ADD || kind == Kind.SET ? bit : shown;
-        Change change = new Change(kind, path, amount, wallMillis, stamped.sinceMillis(), read.known);
+        long amount = isWrite ? bit : shown;
+        Change change = new Change(kind, path, amount, wallMillis, stamped.sinceMillis(), read.known, writesRoot);
         dots[writer] = stamped.dot();
         BitSet known = (BitSet) read.known.clone();
         known.set(changes.size());

@@ -21,7 +21,7 @@ final class DocumentPropertyTest {
     @Test
     void merge_statesOfOneHistory_isAJoin() {
         for (long seed = SEED; seed < SEED + HISTORIES; seed++) {
-            DocumentHistory history = new DocumentHistory(seed, UPDATES);
+            DocumentHistory history = new DocumentHistory(seed, UPDATES, seed % 4 < 2);
             ReconcilerLaws.check(Document.RECONCILER, random -> history.any().document(), Document.CODEC, seed, 10);
         }
     }
@@ -29,7 +29,7 @@ final class DocumentPropertyTest {
     @Test
     void anyMergeOfStates_showsWhatItsChangesSay() {
         for (long seed = SEED; seed < SEED + HISTORIES; seed++) {
-            DocumentHistory history = new DocumentHistory(seed, UPDATES);
+            DocumentHistory history = new DocumentHistory(seed, UPDATES, true);
             for (State state : List.of(history.any(), history.any().merge(history.any()), history.all())) {
                 for (String field : DocumentHistory.FIELDS) {
                     checkField(seed, history, state, field);
@@ -37,6 +37,24 @@ final class DocumentPropertyTest {
                 for (String item : DocumentHistory.ITEMS) {
                     checkItem(seed, history, state, item);
                 }
+            }
+        }
+    }
+
+    @Test
+    void anyMergeOfStates_existsIfNoDeleteHasSeenOneOfItsCreators() {
+        for (long seed = SEED; seed < SEED + HISTORIES; seed++) {
+            DocumentHistory history = new DocumentHistory(seed, UPDATES, false);
+            for (State state : List.of(history.any(), history.any().merge(history.any()), history.all())) {
+                List<Change> deletes = known(history, state, change -> change.kind() == Kind.DELETE);
+                List<Change> creators = known(
+                        history,
+                        state,
+                        change -> change.writesRoot() && deletes.stream().noneMatch(delete -> hasSeen(delete, change)));
+                Document document = state.document();
+
+                assertThat(document.exists()).as("seed %d", seed).isEqualTo(!creators.isEmpty());
+                assertThat(document.exists() || document.children("").isEmpty()).isTrue();
             }
         }
     }

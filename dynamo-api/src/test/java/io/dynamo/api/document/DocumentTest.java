@@ -119,7 +119,7 @@ final class DocumentTest {
         assertThat(grown.needsCompaction(now + 2 * MINUTE)).isTrue();
         assertThat(grown.needsCompaction(now - 2)).isFalse();
         assertThat(compacted.sum("/n")).isEqualTo(-9);
-        assertThat(Document.CODEC.encode(compacted)).hasSize(17);
+        assertThat(Document.CODEC.encode(compacted)).hasSize(40);
         assertThat(merge(grown, compacted)).isEqualTo(compacted);
     }
 
@@ -131,7 +131,7 @@ final class DocumentTest {
         }
 
         assertThat(last.document().sum("/n")).isEqualTo(1);
-        assertThat(Document.CODEC.encode(last.document())).hasSizeLessThan(50);
+        assertThat(Document.CODEC.encode(last.document())).hasSizeLessThan(60);
     }
 
     @Test
@@ -216,18 +216,19 @@ final class DocumentTest {
     }
 
     @Test
-    void clear_besideAnUpdate_leavesOnlyItsChanges() {
+    void clear_winsOverAConcurrentUpdate_exceptAtThePathsThatItRenews() {
         Writer writer = new Writer();
         Document both =
                 writer.write(Document.EMPTY.set("/name", "1").set("/m/k/a", "1").add("/s/n", 100));
         Document cleared = write(both.clear());
-        Document updated = writer.write(both.set("/m/k/b", "2").add("/s/n", 1));
-        String changes = "Document{/m={}, /m/k={}, /m/k/b=2, /s={}, /s/n=1";
+        Document changed = both.set("/m/k/b", "2").add("/s/n", 1);
+        Document lost = merge(cleared, write(changed));
+        Document renewed = merge(cleared, writer.write(changed.renew("").renew("/s")));
 
-        assertThat(merge(cleared, updated)).hasToString(changes + "}");
-        assertThat(write(merge(cleared, updated).compact(now + MINUTE))).hasToString(changes + "}");
-        assertThat(merge(write(Document.EMPTY.set("/z", "3").after(cleared)), updated))
-                .hasToString(changes + ", /z=3}");
+        assertThat(lost.exists()).isFalse();
+        assertThat(write(lost.set("/z", "3"))).hasToString("Document{/z=3}");
+        assertThat(renewed).hasToString("Document{/s={}, /s/n=1}");
+        assertThat(write(renewed.compact(now + MINUTE))).hasToString("Document{/s={}, /s/n=1}");
     }
 
     @Test
@@ -297,13 +298,12 @@ final class DocumentTest {
     }
 
     @Test
-    void decode_pathWithoutItsParent_isRefused() {
-        // Each missing ancestor would get its own copy of the path's first name.
-        byte[] deep = encodedWith(Document.EMPTY.set("/name-a-b-c", "1"), "-a-b-c", "/a/b/c");
+    void pathWithoutItsParent_isHidden_andLeavesWithTheNextWrite() {
+        Document orphan =
+                Document.CODEC.decode(encodedWith(Document.EMPTY.set("/name-a-b-c", "1"), "-a-b-c", "/a/b/c"));
 
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> Document.CODEC.decode(deep))
-                .withMessageContaining("parent");
+        assertThat(orphan.node("").children()).isEmpty();
+        assertThat(bytes(write(orphan.set("/x", "1")))).doesNotContain("name");
     }
 
     @Test
@@ -318,12 +318,12 @@ final class DocumentTest {
     }
 
     @Test
-    void changeThatSurvivesADelete_isEncodedWithItsAncestors() {
+    void changeThatHasLostToADelete_survivesTheCodec_andStaysHidden() {
         Document before = write(Document.EMPTY.set("/a/b/c/d", "1"));
-        Document merged = Document.RECONCILER.merge(write(before.clear()), write(before.set("/a/b/c/d", "2")));
+        Document merged = merge(write(before.clear()), write(before.set("/a/b/c/d", "2")));
 
         assertThat(Document.CODEC.decode(Document.CODEC.encode(merged))).isEqualTo(merged);
-        assertThat(merged.get("/a/b/c/d")).contains("2");
+        assertThat(merged.get("/a/b/c/d")).isEmpty();
     }
 
     private byte[] encodedWith(Document document, String text, String replacement) {

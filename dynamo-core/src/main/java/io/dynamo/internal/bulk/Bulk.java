@@ -171,7 +171,7 @@ final class Bulk<R> {
 
     /**
      * Starts no more operations, and returns a future that completes when no write is in flight. Otherwise the next run
-     * of the same import could be concurrent with those writes, and create siblings or double sums.
+     * of the same import could be concurrent with those writes, and create siblings.
      */
     CompletableFuture<Void> drain() {
         isStopped = true;

@@ -17,6 +17,7 @@ import io.dynamo.internal.bulk.Bulk.Task;
 import io.dynamo.internal.operation.CallerTimeout;
 import io.dynamo.internal.operation.Failures;
 import io.dynamo.internal.operation.StoreHandle;
+import io.dynamo.internal.operation.TypedReadResult;
 import io.dynamo.internal.update.BatchWriter;
 import io.dynamo.internal.update.StoreWriter;
 import java.util.Collections;
@@ -92,8 +93,9 @@ public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Re
         BatchWriter<Document> batches = new BatchWriter<>(writer, options);
         return write(writer.store, options, entries, (String key, V value) -> {
             UnaryOperator<Optional<Document>> change = toChange.apply(key, value);
-            Function<Option[], CompletionStage<Optional<Document>>> update =
-                    given -> writer.change(key, change, given).start();
+            Function<Option[], CompletionStage<Optional<Document>>> update = given -> writer.change(key, change, given)
+                    .start()
+                    .exceptionallyCompose(failure -> ofKey(writer.store, key, Failures.unwrap(failure)));
             try {
                 Document created = change.apply(Optional.empty()).orElseThrow();
                 // This stamp only measures the document. The real one needs the low watermark that the read returns.
@@ -104,6 +106,17 @@ public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Re
             } catch (RuntimeException e) {
                 return Task.unbatched(key, update); // The single update reports it.
             }
+        });
+    }
+
+    /** Turns a change's refusal of the stored value into a failure of its key alone, so that the call goes on. */
+    private static <R> CompletionStage<R> ofKey(StoreHandle<?> store, String key, Throwable failure) {
+        if (!(failure instanceof IllegalStateException)) {
+            return CompletableFuture.failedFuture(failure);
+        }
+        return store.read(key, (same, absent) -> {}).start().thenApply(read -> {
+            throw ((TypedReadResult<?>) read)
+                    .failed("the class of store " + store.name() + " cannot replace the value of", failure);
         });
     }
 

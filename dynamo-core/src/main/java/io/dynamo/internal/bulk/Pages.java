@@ -7,6 +7,8 @@ import io.dynamo.internal.operation.Call;
 import io.dynamo.internal.operation.Operation;
 import io.dynamo.internal.operation.Step;
 import io.dynamo.internal.operation.StoreHandle;
+import io.dynamo.internal.operation.TombstoneMetadata;
+import io.dynamo.internal.update.StoreWriter;
 import io.dynamo.spi.ByteStore.Page;
 import io.dynamo.spi.ByteStore.Scanned;
 import java.util.ArrayList;
@@ -16,12 +18,14 @@ import java.util.Spliterators;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a listing or a scan page by page. Each page has the whole timeout. */
-public record Pages<T>(StoreHandle<?> store, Verb verb, String prefix, RequestOptions options, Source<T> source) {
+public record Pages<T>(
+        StoreHandle<?> store, Verb verb, String prefix, RequestOptions options, Source<T> source, Predicate<T> isLive) {
     private static final byte[] FIRST = {};
 
     /** Requests one page. */
@@ -32,13 +36,25 @@ public record Pages<T>(StoreHandle<?> store, Verb verb, String prefix, RequestOp
     public static Pages<String> ofKeys(StoreHandle<?> store, Option... options) {
         RequestOptions given = RequestOptions.of(Verb.KEYS, options);
         return new Pages<>(
-                store, Verb.KEYS, "", given, (start, nanos) -> store.bytes().keys(start, given, nanos));
+                store, Verb.KEYS, "", given, (start, nanos) -> store.bytes().keys(start, given, nanos), key -> true);
     }
 
-    public static Pages<Scanned> ofScan(StoreHandle<?> store, String prefix, Option... options) {
+    public static Pages<Scanned> ofScan(StoreWriter<?> writer, String prefix, Option... options) {
+        StoreHandle<?> store = writer.store;
         RequestOptions given = RequestOptions.of(Verb.SCAN, options);
         return new Pages<>(
-                store, Verb.SCAN, prefix, given, (start, nanos) -> store.bytes().scan(prefix, start, given, nanos));
+                store,
+                Verb.SCAN,
+                prefix,
+                given,
+                (start, nanos) -> store.bytes().scan(prefix, start, given, nanos),
+                found -> {
+                    boolean isAbsent = TombstoneMetadata.isAbsent(found.read());
+                    if (isAbsent) {
+                        writer.deleteLeftovers(found.key(), found.read());
+                    }
+                    return !isAbsent;
+                });
     }
 
     public <R> Operation<R> operation() {
@@ -72,8 +88,12 @@ public record Pages<T>(StoreHandle<?> store, Verb verb, String prefix, RequestOp
                 read,
                 () -> Step.await(
                         source.page(start, read.timeoutNanos),
-                        page -> new Step.Done<>(
-                                new Page<>(page.items().stream().map(convert).toList(), page.next()))));
+                        page -> new Step.Done<>(new Page<>(
+                                page.items().stream()
+                                        .filter(isLive)
+                                        .map(convert)
+                                        .toList(),
+                                page.next()))));
     }
 
     /** Collects the first items, in the steps of one operation. */
@@ -83,7 +103,11 @@ public record Pages<T>(StoreHandle<?> store, Verb verb, String prefix, RequestOp
 
     private <E> Step<List<E>> collect(byte[] start, long timeoutNanos, int limit, Function<T, E> convert, List<E> all) {
         return Step.await(source.page(start, timeoutNanos), page -> {
-            page.items().stream().limit(limit - all.size()).map(convert).forEach(all::add);
+            page.items().stream()
+                    .filter(isLive)
+                    .limit(limit - all.size())
+                    .map(convert)
+                    .forEach(all::add);
             return page.next().length == 0 || all.size() == limit
                     ? new Step.Done<>(all)
                     : collect(page.next(), timeoutNanos, limit, convert, all);

@@ -7,7 +7,9 @@ import io.dynamo.api.Reconciler;
 import io.dynamo.api.RequestOptions;
 import io.dynamo.api.RequestOptions.Verb;
 import io.dynamo.spi.ByteStore;
+import io.dynamo.spi.ByteStore.Siblings;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 
 /** A store's bytes, and how its values are encoded and merged. Thread-safe. */
 public record StoreHandle<V>(
@@ -21,13 +23,18 @@ public record StoreHandle<V>(
         return new Operation<>(environment, bytes, name, verb, key, RequestOptions.of(verb, options));
     }
 
-    public Call<ReadResult<V>> read(String key, Option... options) {
+    /** Reads and decodes a key. If it has no value, {@code ifAbsent} gets what is stored. */
+    public Call<ReadResult<V>> read(String key, BiConsumer<String, Siblings> ifAbsent, Option... options) {
         Operation<ReadResult<V>> get = operation(Verb.GET, key, options);
         return new Call<>(
                 get,
-                () -> Step.await(
-                        bytes.get(key, get.options, get.timeoutNanos),
-                        read -> new Step.Done<>(new TypedReadResult<>(this, key, read).checked())));
+                () -> Step.await(bytes.get(key, get.options, get.timeoutNanos), read -> {
+                    TypedReadResult<V> result = new TypedReadResult<>(this, key, read);
+                    if (result.siblings().isEmpty()) {
+                        ifAbsent.accept(key, read);
+                    }
+                    return new Step.Done<>(result);
+                }));
     }
 
     public byte[] encode(V value) {

@@ -4,6 +4,7 @@ import io.dynamo.api.ReadResult;
 import io.dynamo.api.document.Document;
 import io.dynamo.spi.ByteStore.Sibling;
 import io.dynamo.spi.ByteStore.Siblings;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,11 +24,36 @@ public final class TombstoneMetadata {
      */
     public static List<byte[]> applyTo(Siblings read) {
         List<byte[]> values = new ArrayList<>(read.values().size());
+        if (isAbsent(read)) {
+            return values;
+        }
         read.values().forEach(sibling -> values.add(sibling.value()));
         if (!read.tombstoneMetadata().isEmpty() && values.removeIf(TombstoneMetadata::isDocument)) {
-            values.add(Document.CODEC.encode(seenBy(read).orElseThrow()));
+            seenBy(read).filter(Document::exists).map(Document.CODEC::encode).ifPresent(values::add);
         }
         return values;
+    }
+
+    /** Returns whether a read has no values, or only documents that have lost their root to a delete. */
+    public static boolean isAbsent(Siblings read) {
+        if (read.values().isEmpty() || !startsLikeADocument(read.values().get(0).bytes())) {
+            return read.values().isEmpty();
+        }
+        List<ByteBuffer> all = new ArrayList<>();
+        read.values().forEach(value -> all.add(value.bytes()));
+        read.tombstoneMetadata().stream().filter(Document::isEncoded).forEach(one -> all.add(ByteBuffer.wrap(one)));
+        try {
+            return !Document.exists(all) && values(read).allMatch(TombstoneMetadata::isDocument);
+        } catch (IllegalArgumentException notADocument) {
+            return false;
+        }
+    }
+
+    /** The first bytes decide, so a large value is not copied. */
+    static boolean startsLikeADocument(ByteBuffer value) {
+        byte[] start = new byte[Math.min(value.remaining(), Long.BYTES)];
+        value.get(value.position(), start);
+        return Document.isEncoded(start);
     }
 
     /**

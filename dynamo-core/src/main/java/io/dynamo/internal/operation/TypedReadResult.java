@@ -50,7 +50,7 @@ public final class TypedReadResult<V> implements ReadResult<V> {
     }
 
     /** Reports whatever the application's code throws: other languages throw checked exceptions without declaring them. */
-    private ValueException failed(String what, Throwable cause) {
+    public ValueException failed(String what, Throwable cause) {
         return new ValueException(what + " key " + key, cause, context(), TombstoneMetadata.applyTo(read));
     }
 
@@ -81,7 +81,7 @@ public final class TypedReadResult<V> implements ReadResult<V> {
     /** Returns when the key expires; null if there is no value. */
     @Nullable
     public Expiry expiry() {
-        return read.values().isEmpty()
+        return TombstoneMetadata.isAbsent(read)
                 ? null
                 : new Expiry(0, read.values().get(0).expiresAtMillis());
     }

@@ -90,9 +90,14 @@ public final class TypedStore<V> implements Store<V> {
         return stores.environment.millis();
     }
 
+    /** Returns a number whose upper bits are random, from a source that a simulation can replay. */
+    public long random() {
+        return stores.newWriteId().random();
+    }
+
     /** Requests the page of the whole store that begins at a {@link ScanPosition}. */
     public Future<ByteStore.Page<Entry<V>>> scanPage(byte[] position, Option... options) {
-        return Pages.ofScan(store, "", options)
+        return Pages.ofScan(writer, "", options)
                 .page(position, this::entry)
                 .start()
                 .toCompletableFuture();
@@ -105,7 +110,8 @@ public final class TypedStore<V> implements Store<V> {
 
     @Override
     public ReadResult<V> get(String key, Option... options) {
-        return store.read(required(key, options), options).block();
+        return store.read(required(key, options), writer::deleteLeftovers, options)
+                .block();
     }
 
     @Override
@@ -146,7 +152,7 @@ public final class TypedStore<V> implements Store<V> {
     @Override
     public Stream<Entry<V>> scan(String prefix, Option... options) {
         required(Objects.requireNonNull(prefix, "prefix"), options);
-        return Pages.ofScan(store, prefix, options).stream().map(this::entry);
+        return Pages.ofScan(writer, prefix, options).stream().map(this::entry);
     }
 
     @Override
@@ -219,7 +225,7 @@ public final class TypedStore<V> implements Store<V> {
         @Override
         public CompletionStage<ReadResult<V>> get(String key, Option... options) {
             required(key, options);
-            return start(() -> store.read(key, options));
+            return start(() -> store.read(key, writer::deleteLeftovers, options));
         }
 
         @Override
@@ -264,7 +270,7 @@ public final class TypedStore<V> implements Store<V> {
         @Override
         public CompletionStage<List<Entry<V>>> scan(String prefix, int limit, Option... options) {
             required(Objects.requireNonNull(prefix, "prefix"), options);
-            return start(() -> list(Pages.ofScan(store, prefix, options), limit, TypedStore.this::entry));
+            return start(() -> list(Pages.ofScan(writer, prefix, options), limit, TypedStore.this::entry));
         }
 
         @Override

@@ -12,6 +12,7 @@ import io.dynamo.api.document.Document;
 import io.dynamo.api.document.DocumentValue;
 import io.dynamo.internal.operation.Call;
 import io.dynamo.internal.operation.DocumentContext;
+import io.dynamo.internal.operation.Failures;
 import io.dynamo.internal.operation.Operation;
 import io.dynamo.internal.operation.Step;
 import io.dynamo.internal.operation.StoreHandle;
@@ -48,6 +49,18 @@ public final class StoreWriter<V> {
     /** Returns a writer for another view of the same store. The writes of both are ordered together. */
     public StoreWriter<V> of(StoreHandle<V> view) {
         return new StoreWriter<>(view, queue, documents, failedUpdates);
+    }
+
+    /**
+     * Erases the edits that have lost to a delete, which a read of an absent key has found (ADR 0045). Nothing waits for
+     * it: if it fails, the next reader tries again.
+     */
+    public void deleteLeftovers(String key, Siblings read) {
+        // A last-write-wins delete could also remove a write that the read has not seen.
+        if (!read.values().isEmpty() && store.reconciler() != Reconciler.<V>lastWriteWins()) {
+            var unused = Failures.attempt(
+                    () -> write(key, null, DocumentContext.of(read)).start());
+        }
     }
 
     public Call<WriteResult> write(String key, @Nullable V value, Context context, Option... options) {

@@ -4,6 +4,7 @@ import io.dynamo.api.Option;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.Watch;
 import io.dynamo.internal.operation.StoreHandle;
+import io.dynamo.internal.operation.TombstoneMetadata;
 import io.dynamo.internal.operation.TypedReadResult;
 import io.dynamo.spi.ByteStore.Siblings;
 import io.dynamo.spi.KeyGroups;
@@ -80,7 +81,7 @@ public final class GroupWatch<V, T> extends AbstractWatch<V> {
 
     private synchronized boolean isShown(Change change) {
         String hash = shown.get(change.key());
-        return hash == null ? change.read().values().isEmpty() : hash.equals(change.hash());
+        return hash == null ? TombstoneMetadata.isAbsent(change.read()) : hash.equals(change.hash());
     }
 
     private synchronized void deliverLater() {
@@ -123,7 +124,7 @@ public final class GroupWatch<V, T> extends AbstractWatch<V> {
     }
 
     private synchronized void decoded(Change change) {
-        shown.compute(change.key(), (key, old) -> change.read().values().isEmpty() ? null : change.hash());
+        shown.compute(change.key(), (key, old) -> TombstoneMetadata.isAbsent(change.read()) ? null : change.hash());
         decodingKey = null;
         setFailure(change.key(), null);
     }

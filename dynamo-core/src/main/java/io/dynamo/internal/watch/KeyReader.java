@@ -10,6 +10,7 @@ import io.dynamo.api.RequestOptions;
 import io.dynamo.api.RequestOptions.Verb;
 import io.dynamo.internal.operation.Failures;
 import io.dynamo.internal.operation.StoreHandle;
+import io.dynamo.internal.operation.TombstoneMetadata;
 import io.dynamo.internal.runtime.NodeRuntime;
 import io.dynamo.spi.ByteStore.CompleteRead;
 import io.dynamo.spi.ByteStore.Sibling;
@@ -148,11 +149,12 @@ final class KeyReader {
 
     static String hash(Siblings read) {
         MessageDigest sha = Hashes.sha256();
-        for (Sibling one : read.values()) {
-            sha.update((one.expiresAtMillis() + " " + one.bytes().remaining() + " ").getBytes(StandardCharsets.UTF_8));
-            sha.update(one.bytes().duplicate());
-        }
-        if (!read.values().isEmpty()) {
+        if (!TombstoneMetadata.isAbsent(read)) {
+            for (Sibling one : read.values()) {
+                String head = one.expiresAtMillis() + " " + one.bytes().remaining() + " ";
+                sha.update(head.getBytes(StandardCharsets.UTF_8));
+                sha.update(one.bytes().duplicate());
+            }
             // A delete beside an update changes only the tombstone metadata.
             read.tombstoneMetadata().forEach(sha::update);
         }

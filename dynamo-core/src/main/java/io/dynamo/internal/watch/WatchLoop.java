@@ -64,10 +64,13 @@ final class WatchLoop {
             watches.loops++;
             add(watch);
         }
-        Siblings first = ((TypedReadResult<?>) store.read(key, reader.options()).block()).read;
+        Siblings first = ((TypedReadResult<?>)
+                        store.read(key, (same, absent) -> {}, reader.options()).block())
+                .read;
         if (!watches.withSessions.contains(store)) {
             // Throws if the store truncates its clocks, which only the nodes know.
-            store.read(key, reader.options(Option.session(first.context()))).block();
+            store.read(key, (same, absent) -> {}, reader.options(Option.session(first.context())))
+                    .block();
             watches.withSessions.add(store);
         }
         offered = KeyReader.hash(first);

@@ -4,8 +4,8 @@ import io.dynamo.api.document.Document;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 
 /**
@@ -18,9 +18,6 @@ final class DocumentRestore {
 
     /** Returns the merged siblings; empty unless all are documents. */
     static Optional<Document> merge(List<SavedKey.Value> values) {
-        if (!values.stream().allMatch(value -> Document.isEncoded(value.bytes().array()))) {
-            return Optional.empty();
-        }
         try {
             return values.stream()
                     .map(value -> Document.CODEC.decode(value.bytes().array()))
@@ -34,24 +31,20 @@ final class DocumentRestore {
     Document change(Document current, Document saved) {
         written.clear();
         added.clear();
-        return change(current, current, saved, "");
+        // A saved document may consist of only its root.
+        return change(current.exists() ? current : current.renew(""), current, saved, "");
     }
 
     private Document change(Document draft, Document current, Document saved, String parent) {
-        NavigableSet<String> names = new TreeSet<>(saved.children(parent));
+        Set<String> names = new TreeSet<>(saved.children(parent));
         names.addAll(current.children(parent));
-        int changesBefore = added.size();
-        for (String name : names.descendingSet()) {
+        for (String name : names) {
             String path = Document.path(parent, name);
             Optional<String> value = saved.get(path);
             if (!value.equals(current.get(path))) {
                 written.put(path, value);
             }
-            // A list's marker comes last. Every change in the list must set it again (ADR 0068).
-            boolean marksChange = name.isEmpty()
-                    && added.size() > changesBefore
-                    && value.orElse("").startsWith("list");
-            boolean differs = marksChange || written.containsKey(path) || saved.sum(path) != current.sum(path);
+            boolean differs = written.containsKey(path) || saved.sum(path) != current.sum(path);
             if (differs) {
                 draft = value.isPresent() ? draft.set(path, value.get()) : draft.remove(path);
                 draft = draft.add(path, saved.sum(path));

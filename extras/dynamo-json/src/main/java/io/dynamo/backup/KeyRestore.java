@@ -14,6 +14,7 @@ import io.dynamo.api.WriteId;
 import io.dynamo.api.admin.RestoreLimits;
 import io.dynamo.api.document.Document;
 import io.dynamo.backup.Restore.Effect;
+import io.dynamo.internal.operation.TypedReadResult;
 import io.dynamo.internal.store.TypedStore;
 import io.dynamo.internal.update.BatchWriter;
 import java.time.Instant;
@@ -95,6 +96,14 @@ final class KeyRestore {
                             && DocumentRestore.merge(wanted.values())
                                     .filter(saved -> TypedStore.isAhead(saved, read))
                                     .isPresent();
+                    // The read has started to erase what lost to a delete, which would also remove the saved bytes.
+                    boolean isErasing = read.siblings().isEmpty()
+                            && !((TypedReadResult<?>) read).read.values().isEmpty();
+                    if (isErasing && target.documents != null) {
+                        change = DocumentRestore.merge(wanted.values())
+                                .map(saved -> new DocumentRestore())
+                                .orElse(null);
+                    }
                     return decide(SavedKey.values(read), read.context());
                 });
     }

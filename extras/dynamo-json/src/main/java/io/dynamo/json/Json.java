@@ -7,6 +7,7 @@ import java.util.Objects;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.MissingNode;
 
 /** Converts values and documents to JSON. */
 public final class Json {
@@ -63,6 +64,6 @@ public final class Json {
      * @return one line, with names sorted
      */
     public static String of(Document document) {
-        return Jackson.text(StoredForm.read(document, ""));
+        return Jackson.text(StoredForm.read(document.node(""), MissingNode.getInstance()));
     }
 }

@@ -38,7 +38,7 @@ record ListEdit(Shape.Edit edit, Node stored, @Nullable String id, List<Item> it
         if (!Objects.equals(id, list.id()) && (StoredList.isList(stored) || list.id() != null)) {
             throw refusal(stored, describe(list.id()), describe(id));
         }
-        // Every change sets the marker, so that it survives a concurrent delete together with the change.
+        // Every change sets the marker, so that the list keeps its form if an insert survives its removal.
         edit.set(stored.child(""), StoredList.marker(id));
         ListEdit opened = new ListEdit(edit, stored, id, list.items());
         boolean isUniform = list.items().size()
@@ -147,8 +147,9 @@ record ListEdit(Shape.Edit edit, Node stored, @Nullable String id, List<Item> it
      * @param reader returns a stored element as the caller would write it
      * @param writer gets each element with an id, to write its other fields, and each new element without one. The node
      *     of a new element has no value
+     * @return whether it has inserted an element
      */
-    void write(JsonNode after, Function<Node, JsonNode> reader, BiConsumer<Node, JsonNode> writer) {
+    boolean write(JsonNode after, Function<Node, JsonNode> reader, BiConsumer<Node, JsonNode> writer) {
         Map<Integer, String> ids = distinctIds(after.valueStream().toList());
         List<String> wanted = new ArrayList<>();
         for (int i = 0; i < after.size(); i++) {
@@ -158,13 +159,11 @@ record ListEdit(Shape.Edit edit, Node stored, @Nullable String id, List<Item> it
         List<String> old =
                 items.stream().map(item -> identity(item, known, reader)).toList();
         int[] sources = ListDiff.match(old, wanted);
-        List<@Nullable Position> kept = new ArrayList<>();
-        for (int source : sources) {
-            kept.add(source < 0 ? null : items.get(source).position());
-        }
-        Position[] positions = Position.assign(kept, wanted, edit.millis);
         Map<String, Queue<Item>> unmatched = unmatched(old, sources);
         Map<String, Integer> counts = new HashMap<>();
+        List<@Nullable Item> found = new ArrayList<>();
+        List<@Nullable Position> kept = new ArrayList<>();
+        List<String> names = new ArrayList<>();
         for (int i = 0; i < sources.length; i++) {
             Item item = sources[i] >= 0
                     ? items.get(sources[i])
@@ -175,17 +174,27 @@ record ListEdit(Shape.Edit edit, Node stored, @Nullable String id, List<Item> it
                         + (name == null ? "no '" + id + "' at index " + i : "more than one element with " + name)
                         + "; allowed: a distinct @Id for each element");
             }
-            Node node = item != null ? item.content() : unusedChild(wanted.get(i), counts);
+            found.add(item);
+            kept.add(sources[i] >= 0 ? items.get(sources[i]).position() : null);
+            names.add(name(item, wanted.get(i), counts));
+        }
+        Position[] positions = Position.assign(kept, names, edit.millis);
+        for (int i = 0; i < sources.length; i++) {
+            Item item = found.get(i);
+            boolean isRenamed = item != null && !item.name().equals(names.get(i));
+            Node node = item == null || isRenamed ? stored.child(names.get(i)) : item.content();
             if (item == null) {
                 edit.set(id != null ? node.child("") : node, positions[i].toString());
-            } else if (item.position().compareTo(positions[i]) != 0) {
+            } else if (isRenamed || item.position().compareTo(positions[i]) != 0) {
                 edit.set(item.id() != null ? node.child(item.id()) : node, positions[i].toString());
             }
             if (item == null || ids.containsKey(i)) {
                 writer.accept(node, after.get(i));
             }
         }
-        unmatched.values().forEach(removed -> removed.forEach(item -> edit.remove(item.content())));
+        Set<String> remaining = new HashSet<>(names);
+        items.stream().filter(item -> !remaining.contains(item.name())).forEach(item -> edit.remove(item.content()));
+        return found.contains(null);
     }
 
     /** Another class may have written the element with other fields, or 1 for 1.0. */
@@ -209,12 +218,12 @@ record ListEdit(Shape.Edit edit, Node stored, @Nullable String id, List<Item> it
         return unmatched;
     }
 
-    /** Names are not random, so that two equal updates store the same element. */
-    private Node unusedChild(String identity, Map<String, Integer> counts) {
-        Node child;
-        do {
-            child = stored.child(StoredList.nextName(identity, counts));
-        } while (child.value() != null);
-        return child;
+    /** A put numbers the duplicates of a value again, so that equal puts agree even if they read different lists. */
+    private String name(@Nullable Item item, String identity, Map<String, Integer> counts) {
+        if (item == null) {
+            return id != null ? identity : StoredList.nextName(identity, edit.tag(), counts);
+        }
+        boolean isTagged = item.name().indexOf('.', item.identity().length()) >= 0;
+        return edit.isPut && id == null && !isTagged ? StoredList.nextName(item.identity(), "", counts) : item.name();
     }
 }

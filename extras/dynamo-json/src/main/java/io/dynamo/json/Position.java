@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * from the left. A missing level counts as 0.
  */
 final class Position implements Comparable<Position> {
-    static final String PREFIX = "@";
+    private static final String PREFIX = "@";
 
     private static final int RADIX = 36;
     private static final long STEP = 1_024;
@@ -22,7 +22,7 @@ final class Position implements Comparable<Position> {
         this.levels = levels;
     }
 
-    /** Returns 0 for any other text. An element of a set has no position, and a concurrent delete may remove it. */
+    /** Returns 0 for any other text. An element of a former set has no position. */
     static Position parse(@Nullable String text) {
         if (text == null || !text.startsWith(PREFIX)) {
             return new Position();

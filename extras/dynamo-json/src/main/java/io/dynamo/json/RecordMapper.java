@@ -31,14 +31,17 @@ final class RecordMapper<R extends Record> {
     private final Shape shape;
     private final JsonNode initial;
     private final LongSupplier clockMillis;
+    private final LongSupplier random;
 
-    /** Creates a mapper without a clock, which orders concurrent appends to a list arbitrarily. */
-    RecordMapper(String store, R initial) {
-        this(store, initial, () -> 0);
-    }
-
+    /**
+     * Creates a mapper.
+     *
+     * @param clockMillis orders concurrent appends to a list
+     * @param random names the elements that an update inserts into a list
+     */
     @SuppressWarnings("unchecked") // records are final
-    RecordMapper(String store, R initial, LongSupplier clockMillis) {
+    RecordMapper(String store, R initial, LongSupplier clockMillis, LongSupplier random) {
+        this.random = random;
         this.store = store;
         this.clockMillis = clockMillis;
         this.type = (Class<R>) initial.getClass();
@@ -153,7 +156,7 @@ final class RecordMapper<R extends Record> {
         }
 
         Document apply(Document stored) {
-            Shape.Edit edit = new Shape.Edit(stored, false, clockMillis.getAsLong());
+            Shape.Edit edit = new Shape.Edit(stored, false, clockMillis.getAsLong(), random);
             R old = read(key, edit.root());
             // Do this before calling the function, which may change the record's collections in place.
             JsonNode before = toJson(old);
@@ -181,14 +184,17 @@ final class RecordMapper<R extends Record> {
     UnaryOperator<Optional<Document>> put(String key, R record) {
         JsonNode after = toCheckedJson(Objects.requireNonNull(record, "record"));
         return stored -> {
-            Shape.Edit edit = new Shape.Edit(stored.orElse(Document.EMPTY), true, clockMillis.getAsLong());
-            JsonNode before = MissingNode.getInstance();
+            Shape.Edit edit = new Shape.Edit(stored.orElse(Document.EMPTY), true, clockMillis.getAsLong(), random);
+            R old;
             try {
-                before = toJson(read(key, edit.root()));
-            } catch (IllegalStateException | IllegalArgumentException unreadable) {
-                edit.root().children().forEach(edit::remove);
+                old = read(key, edit.root());
+            } catch (IllegalStateException unreadable) {
+                throw new IllegalStateException(
+                        "put would erase what another release may have stored; to replace the record, delete it first: "
+                                + unreadable.getMessage(),
+                        unreadable);
             }
-            write(key, edit, before, after);
+            write(key, edit, toJson(old), after);
             return Optional.of(edit.changed);
         };
     }
@@ -196,6 +202,10 @@ final class RecordMapper<R extends Record> {
     /** Completes the edit, and returns the record that its document holds. */
     private R write(String key, Shape.Edit edit, JsonNode before, JsonNode after) {
         boolean replacesAll = Shapes.isWhole(type) && !Jackson.text(before).equals(Jackson.text(after));
+        // Only the call that creates a record survives a concurrent delete, but every add to a counter does.
+        if (type == Counters.Counter.class || !edit.changed.exists()) {
+            edit.changed = edit.changed.renew("");
+        }
         shape.write(edit, edit.root(), replacesAll ? MissingNode.getInstance() : before, after);
         return readBack(key, edit.finish());
     }

@@ -10,7 +10,6 @@ import io.dynamo.api.RequestOptions;
 import io.dynamo.api.Store;
 import io.dynamo.api.Watch;
 import io.dynamo.api.document.Document;
-import io.dynamo.internal.operation.TombstoneMetadata;
 import io.dynamo.internal.store.TypedStore;
 import io.dynamo.internal.watch.GroupWatch;
 import io.dynamo.internal.watch.KeyWatch;
@@ -34,41 +33,43 @@ import java.util.stream.Stream;
  * players.update("alice", p -> new Player(p.name(), p.coins() + 5, p.badges()));
  * }</pre>
  *
- * <ul>
- *   <li>Concurrent changes to different fields, set elements and map entries are all kept, at any depth. If two updates
- *       change the same one, the later update wins. An array or a {@link Whole} field is treated as a single value.
- *   <li>Concurrent inserts into a list and removals from it all apply, but equal inserts count once. If the elements
- *       have an {@link Id}, their moves and edits merge too.
- *   <li>A {@link Sum} field is a counter that counts each acknowledged update exactly once.
- *   <li>Adding a set element or setting a map entry wins over its concurrent removal. Removing a nested record wins
- *       over a concurrent change inside it.
- *   <li>Stored fields that the class does not declare are preserved. A top-level field that is not stored yet takes its
- *       value from the initial record. A field that is missing from a stored nested record is empty, zero or null.
- * </ul>
+ * <p>Concurrent changes to different fields, set elements, map entries and list elements are all kept, at any depth. If
+ * two calls change the same one, the later call wins. An array or a {@link Whole} field is a single value. Three rules
+ * decide the rest:
+ *
+ * <ol>
+ *   <li><b>A record is gone or intact.</b> Deleting or removing a record wins over concurrent edits inside it.
+ *   <li><b>A collection keeps concurrent additions</b>, even if it is emptied, or removed from its map.
+ *   <li><b>{@link #update} stores what the function did, and {@link #put} stores a state.</b> Each insert and each
+ *       increment of a {@link Sum} in an update counts, whereas any number of equal puts count once.
+ * </ol>
+ *
+ * <p>Stored fields that the class does not declare are preserved. A top-level field that is not stored yet takes its
+ * value from the initial record. A field that is missing from a stored nested record is empty, zero or null.
  *
  * <p>This class is thread-safe, and has the same limits and exceptions as {@link Store}. In addition, a read throws
  * {@link IllegalStateException} if the stored value cannot be mapped to the record class, or if the record's
- * constructor rejects it. Use {@link #put} to replace such a value. An update or put throws the same exception if it
+ * constructor rejects it. To replace such a value, delete it first. An update or put throws the same exception if it
  * changes a list whose elements were stored with another {@link Id}, or without {@link Whole}.
  */
 public final class Records<R extends Record> {
     private static final Codec<Document> LENIENT = Codec.of(
-            Document.CODEC::encode, bytes -> TombstoneMetadata.decode(bytes).orElse(Document.EMPTY));
+            Document.CODEC::encode, bytes -> Document.isEncoded(bytes) ? Document.CODEC.decode(bytes) : Document.EMPTY);
 
     private final TypedStore<Document> store;
-    // Reads any other bytes as an empty document, so that a put replaces them.
+    // Reads bytes that are not a document as an empty one, so that a put replaces them.
     private final TypedStore<Document> lenient;
     private final RecordMapper<R> mapper;
 
     private Records(Dynamo dynamo, String name, R initial) {
         // The mapper comes first, so that a class which it refuses defines no store.
-        this.mapper = new RecordMapper<>(name, initial, this::clockMillis);
+        this.mapper = new RecordMapper<>(name, initial, () -> store().clusterMillis(), () -> store().random());
         this.store = TypedStore.of(dynamo.store(name, Document.CODEC, Document.RECONCILER));
         this.lenient = store.with(LENIENT);
     }
 
-    private long clockMillis() {
-        return store.clusterMillis();
+    private TypedStore<Document> store() {
+        return store;
     }
 
     /**
@@ -146,13 +147,12 @@ public final class Records<R extends Record> {
     }
 
     /**
-     * Stores a record, as an {@link #update} that ignores the old value. Only the difference is written, and fields
-     * that this class does not declare are preserved. A stored value that this class cannot read is replaced
-     * completely.
+     * Stores a record. Only the parts that differ from the stored record are written, and fields that this class does
+     * not declare are preserved. A {@link Sum} is set rather than incremented: the later of two puts wins, and a
+     * concurrent update adds to it.
      *
-     * <p>A {@link Sum} is stored as an increment. If two concurrent puts both change it from 100 to 150, the result is
-     * 200. Likewise, a list is stored as inserts, moves and removals, so it gets the new elements of both puts.
-     *
+     * @throws IllegalStateException if this class cannot read the stored record, which another release may have written;
+     *     to replace it, delete it first
      * @throws QuorumException if too few replicas respond in time, or no primary replica responds; see
      *     {@link Store#delete(String, Option...)}
      * @throws io.dynamo.api.LimitExceededException if the write would exceed the store's limit on siblings or bytes per
@@ -168,8 +168,9 @@ public final class Records<R extends Record> {
 
     /**
      * Stores many records as fast as the cluster accepts them; see {@link Store#putAll} for throttling, retries and
-     * failures. Each entry is written as by {@link #put}, so running the same import again doubles no {@link Sum}. Two
-     * imports of the same key at the same time are concurrent puts. Only new keys are written in batches.
+     * failures. Each entry is written as by {@link #put}, so running the same import again, even at the same time,
+     * doubles no {@link Sum} and no list element. A stored record that {@code put} refuses is a failed key, with a
+     * {@link io.dynamo.api.ValueException}. Only new keys are written in batches.
      *
      * @param entries the entries; the stream is consumed lazily on the calling thread, and is not closed
      * @return the number of entries written, and the keys that failed. Always check the result, because a failed key
@@ -182,7 +183,8 @@ public final class Records<R extends Record> {
     }
 
     /**
-     * Deletes a record. If there is a concurrent update, only the changes that it made survive.
+     * Deletes a record. The delete wins over a concurrent update or put, unless that call has found no record and created
+     * one. To empty a record but keep what others add meanwhile, clear its collections in an {@link #update}.
      *
      * @throws QuorumException if too few replicas respond in time, or no primary replica responds; see
      *     {@link Store#delete(String, Option...)}

@@ -13,7 +13,9 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JavaType;
@@ -33,24 +35,36 @@ sealed interface Shape {
         out.append(StoredForm.text(stored, initial));
     }
 
-    /** Writes the difference between two states of the part; {@code before} is a missing node if the part is new. */
-    void write(Edit edit, Node stored, JsonNode before, JsonNode after);
+    /**
+     * Writes the difference between two states of the part.
+     *
+     * @param before a missing node if the part is new
+     * @return whether this adds something that a map around the part must keep if it is removed concurrently. An edit
+     *     of an existing record does not, because the removal of a record wins
+     */
+    boolean write(Edit edit, Node stored, JsonNode before, JsonNode after);
 
     /** Refuses an initial state with entries or sums: they are not stored, so no update could remove them. */
     default void checkInitial(String field, JsonNode initial) {}
 
     /** The changes of one update. */
     final class Edit {
+        /** Leaves 46 bits, which take nine characters. */
+        private static final int TAG_SHIFT = 18;
+
         final long millis;
         Document changed;
 
         private final Document original;
+        private final LongSupplier random;
+        private @Nullable String tag;
         private @Nullable Node root;
         private final Map<String, String> defaults = new LinkedHashMap<>();
         /** Whether the new record was made without looking at the old one. */
-        private final boolean isPut;
+        final boolean isPut;
 
-        Edit(Document stored, boolean isPut, long millis) {
+        Edit(Document stored, boolean isPut, long millis, LongSupplier random) {
+            this.random = random;
             this.isPut = isPut;
             this.millis = millis;
             this.original = stored;
@@ -90,12 +104,20 @@ sealed interface Shape {
             changed = changed.remove(stored.path());
         }
 
-        /** After a concurrent delete only its elements may identify a set, so an empty one gets its value back. */
-        void removeElements(String set, List<String> names) {
-            names.forEach(name -> changed = changed.remove(Document.path(set, name)));
-            if (StoredForm.isObject(changed, set) && changed.children(set).isEmpty()) {
-                set(set, StoredForm.SET);
+        /** Makes a collection survive its concurrent removal, if something was added to it. */
+        boolean keepAdditions(Node collection, boolean hasAdded) {
+            if (hasAdded && collection.value() != null) {
+                changed = changed.renew(collection.path());
             }
+            return hasAdded;
+        }
+
+        /** Returns a text that no other update uses, so that equal inserts all count. For a put it is empty. */
+        String tag() {
+            if (tag == null) {
+                tag = isPut ? "" : Long.toString(random.getAsLong() >>> TAG_SHIFT, Character.MAX_RADIX) + ".";
+            }
+            return tag;
         }
 
         /**
@@ -113,10 +135,7 @@ sealed interface Shape {
                 keep(stored, value);
                 if (before.isNull()) {
                     // A concurrent change inside the part lies hidden below the null.
-                    // A list keeps its marker, because a delete may yet remove the null.
-                    stored.children().stream()
-                            .filter(child -> !StoredList.isMarker(child))
-                            .forEach(this::remove);
+                    stored.children().forEach(this::remove);
                 }
                 return false;
             }
@@ -124,26 +143,33 @@ sealed interface Shape {
             return true;
         }
 
-        /** Creates an object or replaces it by null, as needed. Passes on the state that its members are compared with. */
-        void enter(Node stored, JsonNode before, JsonNode after, BiConsumer<Node, JsonNode> members) {
+        /**
+         * Creates an object or replaces it by null, as needed.
+         *
+         * @param members gets the state that the members are compared with, and returns whether it has added any
+         * @return whether the object or one of its members is new
+         */
+        boolean enter(Node stored, JsonNode before, JsonNode after, BiPredicate<Node, JsonNode> members) {
             if (after.isNull()) {
-                replace(stored, before, "null");
-            } else if (stored.path().isEmpty() || (before.isObject() && StoredForm.isObject(stored))) {
-                members.accept(stored, before);
-            } else if (before.isObject() && stored.value() == null) {
-                keep(stored, Document.BRANCH);
-                members.accept(stored, before);
-            } else if (!before.isObject() || !Jackson.text(before).equals(Jackson.text(after))) {
-                // The object is new, or another class has stored it whole.
-                set(stored, Document.BRANCH);
-                String whole = stored.value();
-                if (before.isObject() && whole != null && whole.startsWith("{")) {
-                    split(stored.path(), StoredForm.parse(whole), Jackson::text);
-                    members.accept(changed.node(stored.path()), before);
-                } else {
-                    members.accept(stored, MissingNode.getInstance());
-                }
+                return replace(stored, before, "null");
             }
+            if (stored.path().isEmpty()
+                    || (before.isObject() && (stored.value() == null || StoredForm.isObject(stored)))) {
+                keep(stored, Document.BRANCH);
+                return members.test(stored, before);
+            }
+            if (before.isObject() && Jackson.text(before).equals(Jackson.text(after))) {
+                return false;
+            }
+            // The object is new, or another class has stored it whole.
+            set(stored, Document.BRANCH);
+            String whole = stored.value();
+            if (before.isObject() && whole != null && whole.startsWith("{")) {
+                split(stored.path(), StoredForm.parse(whole), Jackson::text);
+                return members.test(changed.node(stored.path()), before);
+            }
+            var unused = members.test(stored, MissingNode.getInstance());
+            return true;
         }
 
         /** Defaults come last, so that the parent of a real change is not a default. */
@@ -156,19 +182,21 @@ sealed interface Shape {
     /** A value that is replaced whole; the later change wins. */
     record Value(JavaType type) implements Shape {
         @Override
-        public void write(Edit edit, Node stored, JsonNode before, JsonNode after) {
+        public boolean write(Edit edit, Node stored, JsonNode before, JsonNode after) {
             // Other equal nodes may differ in their text, as 1.0 and 1.00 do, or may be a null that hides a change.
             if (stored.value() != null && (after.isString() || after.isIntegralNumber()) && after.equals(before)) {
-                return;
+                return false;
             }
             String text = Jackson.text(after);
             boolean replacesParts = !stored.children().isEmpty() && !after.isNull() && !text.equals("[]");
             if (replacesParts && !text.equals(Jackson.text(before))) {
                 ListEdit.checkReplaceable(edit.changed.node(stored.path()));
             }
-            if (edit.replace(stored, before, text)) {
+            boolean isChanged = edit.replace(stored, before, text);
+            if (isChanged) {
                 check(stored.path(), text);
             }
+            return isChanged;
         }
 
         /** Refuses a value that would be read back differently, such as a subclass with more fields. */
@@ -216,19 +244,23 @@ sealed interface Shape {
         }
 
         @Override
-        public void write(Edit edit, Node stored, JsonNode before, JsonNode after) {
+        public boolean write(Edit edit, Node stored, JsonNode before, JsonNode after) {
             String path = stored.path();
             BigInteger from = StoredForm.count(before);
             BigInteger to = StoredForm.count(after);
-            if (edit.isPut && !to.equals(from)) {
-                // The record may have shown another total than the stored one, such as the largest int.
-                from = StoredForm.count(StoredForm.read(edit.changed, path));
-            } else if (isInt && to.subtract(from).bitLength() >= Integer.SIZE) {
+            if (to.equals(from)) {
+                return false;
+            }
+            BigInteger amount = to.subtract(from);
+            if (!edit.isPut && isInt && amount.bitLength() >= Integer.SIZE) {
                 // The function's own arithmetic has wrapped around.
                 throw new IllegalArgumentException(
                         "the sum " + path + " overflows an int, from " + from + " to " + to + ": declare it long");
             }
-            edit.changed = StoredForm.count(edit.changed, path, from, to);
+            StoredForm.checkSum(path, from, to);
+            edit.changed =
+                    edit.isPut ? edit.changed.set(path, to.toString()) : edit.changed.add(path, amount.longValue());
+            return true;
         }
 
         @Override
@@ -258,12 +290,13 @@ sealed interface Shape {
         }
 
         @Override
-        public void write(Edit edit, Node stored, JsonNode before, JsonNode after) {
-            edit.enter(stored, before, after, (object, old) -> {
+        public boolean write(Edit edit, Node stored, JsonNode before, JsonNode after) {
+            return edit.enter(stored, before, after, (object, old) -> {
                 for (Field field : fields) {
                     String name = field.name;
                     field.shape.write(edit, object.child(name), old.path(name), after.path(name));
                 }
+                return false;
             });
         }
 
@@ -285,7 +318,7 @@ sealed interface Shape {
             }
             out.append('{');
             for (Node entry : stored.children()) {
-                if (!(values instanceof Count) || Count.total(entry).signum() != 0) {
+                if (!isZero(entry)) {
                     readMember(values, entry, NullNode.getInstance(), out);
                 }
             }
@@ -293,19 +326,28 @@ sealed interface Shape {
         }
 
         @Override
-        public void write(Edit edit, Node stored, JsonNode before, JsonNode after) {
-            edit.enter(stored, before, after, (object, old) -> {
-                old.propertyNames().stream()
-                        .filter(key -> !after.has(key))
-                        .forEach(key -> edit.remove(object.child(key)));
+        public boolean write(Edit edit, Node stored, JsonNode before, JsonNode after) {
+            return edit.enter(stored, before, after, (object, old) -> {
+                // A sum of 0 is not read, but it takes space if a put has set it.
+                object.children().stream()
+                        .filter(entry -> !after.has(entry.name()) && (old.has(entry.name()) || isZero(entry)))
+                        .forEach(edit::remove);
                 // Most maps keep the order in which they were read, so the next child is usually the right one.
                 Queue<Node> expected = new ArrayDeque<>(object.children());
-                after.forEachEntry((key, value) -> {
+                boolean hasAdded = false;
+                for (Map.Entry<String, JsonNode> entry : after.properties()) {
+                    String key = entry.getKey();
                     boolean isNext =
                             !expected.isEmpty() && expected.element().name().equals(key);
-                    values.write(edit, isNext ? expected.remove() : object.child(key), old.path(key), value);
-                });
+                    hasAdded |= values.write(
+                            edit, isNext ? expected.remove() : object.child(key), old.path(key), entry.getValue());
+                }
+                return edit.keepAdditions(object, hasAdded);
             });
+        }
+
+        private boolean isZero(Node entry) {
+            return values instanceof Count && Count.total(entry).signum() == 0;
         }
 
         @Override
@@ -316,10 +358,9 @@ sealed interface Shape {
 
     /** A set. Each element is a whole value. */
     record Elements(Value element) implements Shape {
-        /** A set has lost its marker if a delete was concurrent with an update of it. */
         @Override
         public void read(Node stored, JsonNode initial, StringBuilder out) {
-            if (StoredForm.isSet(stored) || StoredForm.isObject(stored)) {
+            if (StoredForm.isSet(stored)) {
                 StringJoiner elements = new StringJoiner(",", "[", "]");
                 stored.children().forEach(child -> elements.add(StoredForm.json(child.name())));
                 out.append(elements);
@@ -329,16 +370,15 @@ sealed interface Shape {
         }
 
         @Override
-        public void write(Edit edit, Node stored, JsonNode before, JsonNode after) {
+        public boolean write(Edit edit, Node stored, JsonNode before, JsonNode after) {
             if (after.isNull()) {
-                edit.replace(stored, before, "null");
-                return;
+                return edit.replace(stored, before, "null");
             }
             Set<String> old = texts(before);
             Set<String> wanted = texts(after);
             if (before.isArray() && old.equals(wanted)) {
                 edit.keep(stored, StoredForm.SET);
-                return;
+                return false;
             }
             if (before.isArray() && StoredList.isList(stored)) {
                 // Another class has stored a list, which keeps its form and its order.
@@ -349,24 +389,23 @@ sealed interface Shape {
                 after.valueStream()
                         .filter(each -> !old.contains(Jackson.text(each)))
                         .forEach(ordered::add);
-                list.write(edit, stored, before, ordered);
-                return;
+                return list.write(edit, stored, before, ordered);
             }
-            if (StoredForm.isAbsent(before) || !StoredForm.isSet(stored)) {
+            boolean isNew = StoredForm.isAbsent(before) || !StoredForm.isSet(stored);
+            if (isNew) {
                 edit.set(stored, StoredForm.SET);
             } else {
-                List<String> removed = stored.children().stream()
-                        .map(Node::name)
-                        .filter(name -> !wanted.contains(name))
-                        .filter(name -> !wanted.contains(element.asThisClassWrites(StoredForm.json(name))))
-                        .toList();
-                edit.removeElements(stored.path(), removed);
+                stored.children().stream()
+                        .filter(child -> !wanted.contains(child.name()))
+                        .filter(child -> !wanted.contains(element.asThisClassWrites(StoredForm.json(child.name()))))
+                        .forEach(edit::remove);
                 wanted.removeAll(old);
             }
             for (String text : wanted) {
                 element.check(stored.path(), text);
-                edit.changed = StoredForm.addElement(edit.changed, stored.path(), text);
+                edit.set(stored.child(text), StoredForm.ELEMENT);
             }
+            return isNew || edit.keepAdditions(stored, !wanted.isEmpty());
         }
 
         private static Set<String> texts(JsonNode elements) {
@@ -389,7 +428,7 @@ sealed interface Shape {
     record Sequence(Value whole, Shape element, @Nullable String id) implements Shape {
         @Override
         public void read(Node stored, JsonNode initial, StringBuilder out) {
-            if (!StoredList.isList(stored) && !StoredList.hasOnlyElements(stored)) {
+            if (!StoredList.isList(stored)) {
                 Shape.super.read(stored, initial, out);
                 return;
             }
@@ -407,19 +446,23 @@ sealed interface Shape {
         }
 
         @Override
-        public void write(Edit edit, Node stored, JsonNode before, JsonNode after) {
+        public boolean write(Edit edit, Node stored, JsonNode before, JsonNode after) {
             if (after.isNull()) {
-                edit.replace(stored, before, "null");
-            } else if (!before.isArray() || !Jackson.hasSameText(before, after)) {
-                boolean keepsElements = before.isArray() && !after.isEmpty();
-                if (keepsElements) {
-                    ListEdit.checkConvertible(stored, id);
-                }
-                ListEdit list = keepsElements ? ListEdit.open(edit, stored, id) : ListEdit.clear(edit, stored, id);
-                list.write(after, this::roundTrip, writer(edit, stored, before));
-            } else if (stored.value() == null) {
-                edit.keep(stored.child(""), StoredList.marker(id));
+                return edit.replace(stored, before, "null");
             }
+            if (before.isArray() && Jackson.hasSameText(before, after)) {
+                if (stored.value() == null) {
+                    edit.keep(stored.child(""), StoredList.marker(id));
+                }
+                return false;
+            }
+            boolean keepsElements = before.isArray() && !after.isEmpty();
+            if (keepsElements) {
+                ListEdit.checkConvertible(stored, id);
+            }
+            ListEdit list = keepsElements ? ListEdit.open(edit, stored, id) : ListEdit.clear(edit, stored, id);
+            boolean hasInserted = list.write(after, this::roundTrip, writer(edit, stored, before));
+            return edit.keepAdditions(stored, hasInserted || !before.isArray());
         }
 
         private BiConsumer<Node, JsonNode> writer(Edit edit, Node list, JsonNode before) {

@@ -3,7 +3,6 @@ package io.dynamo.json;
 import io.dynamo.api.document.Document;
 import io.dynamo.api.document.Node;
 import java.math.BigInteger;
-import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -28,8 +27,8 @@ final class StoredForm {
     /** Not valid JSON, so that no value is mistaken for it. */
     static final String SET = "set";
 
-    /** The value of each element. It identifies a set that has lost its own value to a concurrent delete. */
-    private static final String ELEMENT = "in";
+    /** The value of each element of a set. */
+    static final String ELEMENT = "in";
 
     /** JavaScript reads such numbers exactly, and 500 concurrent changes across the whole range still fit a long. */
     private static final long SUM_MAX = (1L << 53) - 1;
@@ -37,11 +36,6 @@ final class StoredForm {
     private static final Pattern LITERAL = Pattern.compile("-?[1-9]\\d{0,18}|0|true|false|null");
 
     private StoredForm() {}
-
-    /** Returns what a document has at a path; a missing node if it has nothing. */
-    static JsonNode read(Document document, String path) {
-        return read(document.node(path), MissingNode.getInstance());
-    }
 
     /** Returns the content of a node, with {@code initial} in place of a value that was never set. */
     static JsonNode read(Node node, JsonNode initial) {
@@ -109,18 +103,12 @@ final class StoredForm {
         }
     }
 
-    static boolean isObject(Document document, String path) {
-        return path.isEmpty() || document.get(path).equals(Optional.of(Document.BRANCH));
-    }
-
     static boolean isObject(Node node) {
         return Document.BRANCH.equals(node.value()) && !StoredList.isList(node);
     }
 
     static boolean isSet(Node node) {
-        return (isObject(node) && !node.path().isEmpty() && !node.children().isEmpty())
-                ? ELEMENT.equals(node.children().get(0).value())
-                : SET.equals(node.value()) && !StoredList.isList(node);
+        return SET.equals(node.value()) && !StoredList.isList(node);
     }
 
     /** Returns the text of a field of a converted list element. A trailing space lets any class convert an array. */
@@ -145,15 +133,8 @@ final class StoredForm {
         return isAbsent(value) ? BigInteger.ZERO : value.bigIntegerValue();
     }
 
-    static Document addElement(Document document, String set, String element) {
-        return document.set(Document.path(set, element), ELEMENT);
-    }
-
-    /**
-     * Changes a number through its sum. If concurrent updates took it out of range, it may still move back towards the
-     * range.
-     */
-    static Document count(Document document, String path, BigInteger from, BigInteger to) {
+    /** Refuses a sum that is out of range, unless concurrent updates took it there and it moves back. */
+    static void checkSum(String path, BigInteger from, BigInteger to) {
         BigInteger max = BigInteger.valueOf(SUM_MAX);
         BigInteger change = to.subtract(from);
         if (to.compareTo(from.max(max)) > 0
@@ -162,6 +143,5 @@ final class StoredForm {
             throw new IllegalArgumentException("the sum " + path + " would go from " + from + " to " + to
                     + "; allowed: " + -SUM_MAX + " to " + SUM_MAX);
         }
-        return document.add(path, change.longValue());
     }
 }

@@ -9,7 +9,7 @@ import java.lang.annotation.Target;
 /**
  * Marks a record component as a CRDT counter. An update stores the difference between the old and the new number, so
  * concurrent changes add up. The component must be a {@code long}, an {@code int}, or a map with such values. A map
- * entry whose value is 0 is omitted.
+ * entry whose value is 0 is omitted. {@link Records#put} sets the number instead of adding to it.
  *
  * <p>A counter cannot enforce a limit: two concurrent updates may both spend the last coin. If two concurrent updates
  * set it to 0, each subtracts the value that it read. In contrast, concurrent removals of a map entry subtract its

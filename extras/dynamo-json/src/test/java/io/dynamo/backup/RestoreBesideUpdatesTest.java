@@ -51,7 +51,7 @@ class RestoreBesideUpdatesTest {
     }
 
     @Test
-    void updateOfAKeyThatTheRestoreDeletes_keepsOnlyItsChange() throws IOException {
+    void updateOfAKeyThatTheRestoreDeletes_losesToTheDelete() throws IOException {
         set("other", "/a", "1");
         Backup.of(node).writeTo(file);
         set("k", "/bad", "1");
@@ -61,7 +61,7 @@ class RestoreBesideUpdatesTest {
             return old.map(found -> found.add("/views", 1));
         });
 
-        assertThat(documents().get("k").value().orElseThrow().children("")).containsExactly("views");
+        assertThat(documents().get("k").value()).isEmpty();
     }
 
     @Test
@@ -72,7 +72,7 @@ class RestoreBesideUpdatesTest {
             documents().update(key, old -> {
                 other.update(
                         key, same -> same.filter(any -> key.equals("removed")).map(it -> it.remove("/secret")));
-                return old.map(found -> found.add("/views", 1));
+                return old.map(found -> found.add("/views", 1).renew(""));
             });
         }
         Backup.of(node).writeTo(file);

@@ -113,7 +113,8 @@ class RestoreLimitsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 600_000})
-    void updatesBesideADelete_areRestoredWithoutTheDeletedContent_evenIfTooLargeToMerge(int length) throws IOException {
+    void updatesThatSurviveADelete_areRestoredWithoutTheDeletedContent_evenIfTooLargeToMerge(int length)
+            throws IOException {
         Store<Document> documents = node.store("documents", Document.CODEC, Document.RECONCILER);
         Document old = documents
                 .update("k", none -> Optional.of(Document.EMPTY.set("/deleted", "1")))
@@ -121,7 +122,8 @@ class RestoreLimitsTest {
         Context seen = documents.get("k").context();
         for (int writer = 1; writer <= 2; writer++) {
             WriteId id = new WriteId(System.currentTimeMillis(), writer);
-            documents.put("k", old.set("/" + writer, "x".repeat(length)).stamp(id), seen);
+            documents.put(
+                    "k", old.set("/" + writer, "x".repeat(length)).renew("").stamp(id), seen);
         }
         documents.delete("k", seen);
         Backup.of(node).writeTo(file);

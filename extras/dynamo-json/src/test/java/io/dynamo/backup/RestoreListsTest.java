@@ -12,7 +12,6 @@ import io.dynamo.api.LocalCluster;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.document.Document;
 import io.dynamo.json.Id;
-import io.dynamo.json.Json;
 import io.dynamo.json.Records;
 import io.dynamo.json.Sum;
 import java.io.IOException;
@@ -77,7 +76,7 @@ class RestoreListsTest {
     }
 
     @Test
-    void overwrite_besideADelete_leavesAListOfWhatItRestored() {
+    void overwrite_losesToAConcurrentDelete() {
         Document saved = document();
         boards.put("k", new Board(SAVED.log, SAVED.tasks.subList(0, 2)));
         long millis = System.currentTimeMillis();
@@ -86,7 +85,7 @@ class RestoreListsTest {
                 new DocumentRestore().change(document(), saved).stamp(new WriteId(millis, 1)),
                 document().clear().stamp(new WriteId(millis, 2)));
 
-        assertThat(Json.of(merged)).isEqualTo("{\"tasks\":[{\"id\":2,\"votes\":2}]}");
+        assertThat(merged.exists()).isFalse();
     }
 
     private void restoreTwice(Restore.Effect first) {

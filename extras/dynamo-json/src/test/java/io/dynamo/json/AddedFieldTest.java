@@ -94,8 +94,8 @@ class AddedFieldTest {
 
     record Order(Places<Line> lines, @Whole Payment payment) {}
 
-    private final RecordMapper<Order> newer = new RecordMapper<>("s", new Order(null, null));
-    private final Document stored = new RecordMapper<>("s", new OldOrder(null, null))
+    private final RecordMapper<Order> newer = Writers.mapperOf(new Order(null, null));
+    private final Document stored = Writers.mapperOf(new OldOrder(null, null))
             .update("k", old -> new OldOrder(Places.of(new OldLine[] {new OldLine("tea", null)}), new OldCard("1")))
             .apply(Document.EMPTY)
             .stamp(new WriteId(1, 1));
@@ -117,13 +117,13 @@ class AddedFieldTest {
                 @Whole List<OldHome> past) {}
         record Newer(Home main, Optional<Home> second, List<Home> past, Home added) {}
         OldHome old = new OldHome("Rome");
-        Document document = new RecordMapper<>("s", new Older(old, Optional.of(old), List.of(old)))
+        Document document = Writers.mapperOf(new Older(old, Optional.of(old), List.of(old)))
                 .update("k", same -> same)
                 .apply(Document.EMPTY);
         Home initial = new Home("", 7);
         Home rome = new Home("Rome", 0);
 
-        assertThat(new RecordMapper<>("s", new Newer(initial, Optional.of(initial), List.of(), initial))
+        assertThat(Writers.mapperOf(new Newer(initial, Optional.of(initial), List.of(), initial))
                         .read("k", document))
                 .isEqualTo(new Newer(rome, Optional.of(rome), List.of(rome), initial));
     }

@@ -103,13 +103,15 @@ class CutTest {
     }
 
     @Test
-    void delete_leavesOnlyTheChangeOfAConcurrentUpdate() {
+    void delete_winsOverTheUpdatesOfTheOtherSide() {
         start(p -> p.named("ann"));
 
         cluster.await(records("a", Player.NEW).delete("k", ALONE), LIMIT);
         update("b", p -> p.plus(1));
 
-        assertThat(merged(Player.NEW)).isEqualTo(Player.NEW.plus(1));
+        repair();
+        assertThat(cluster.await(records("c", Player.NEW).get("k", Option.r(3)), LIMIT))
+                .isEmpty();
     }
 
     @Test

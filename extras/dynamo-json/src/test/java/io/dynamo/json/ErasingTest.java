@@ -12,6 +12,7 @@ import io.dynamo.api.Store;
 import io.dynamo.api.cart.AddWinsCart;
 import io.dynamo.api.document.Document;
 import io.dynamo.api.inspect.NodeInspector;
+import io.dynamo.internal.operation.TombstoneMetadata;
 import io.dynamo.testkit.SimulatedCluster;
 import java.time.Duration;
 import java.util.List;
@@ -19,13 +20,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Shows that a delete takes all that it has seen, and that a concurrent update keeps only its own changes (ADR 0045). */
+/** Shows that a delete wins over a concurrent update, and that the deleted content leaves the disk (ADR 0045). */
 class ErasingTest {
     record Home(String street, int floor, @Sum long visits) {}
 
@@ -55,6 +57,19 @@ class ErasingTest {
         }
     }
 
+    enum Reader {
+        GET(records -> assertThat(records.get("k")).isEmpty()),
+        GET_ALL(records -> assertThat(records.getAll(List.of("k"))).isEmpty()),
+        SCAN(records -> assertThat(records.scan("")).isEmpty()),
+        UPDATE(records -> assertThat(records.updateIfPresent("k", old -> old)).isEmpty());
+
+        final Consumer<Records<Profile>> action;
+
+        Reader(Consumer<Records<Profile>> action) {
+            this.action = action;
+        }
+    }
+
     @BeforeEach
     void create() {
         cluster.run(Duration.ofSeconds(3));
@@ -63,23 +78,23 @@ class ErasingTest {
 
     @ParameterizedTest
     @EnumSource
-    void deleteThroughEveryNode_besideAnUpdate_leavesOnlyItsChanges(Delete delete) {
+    void deleteThroughEveryNode_besideAnUpdate_wins(Delete delete) {
         updateBeside(() -> cluster.ids().stream()
                 .filter(id -> !id.equals("a"))
                 .forEach(id -> delete.action.accept(documents(id))));
 
-        assertOnlyChanges();
+        assertGone();
     }
 
     @Test
-    void deleteWithAContext_afterAnUpdateThatItHasNotSeen_leavesOnlyItsChanges() {
+    void deleteWithAContext_afterAnUpdateThatItHasNotSeen_wins() {
         for (String id : cluster.ids()) {
             profiles("a").update("k", old -> FULL);
             Context seen = raw(id).get("k").context();
             updateBeside(() -> {});
             raw(id).delete("k", seen);
 
-            assertOnlyChanges();
+            assertGone();
         }
     }
 
@@ -93,7 +108,7 @@ class ErasingTest {
     }
 
     @Test
-    void keyThatIsCreatedAnew_doesNotGetItsOldContentBack() {
+    void keyThatIsCreatedAnew_getsALateEdit_butNotItsOldContent() {
         updateBeside(() -> {
             profiles("b").delete("k");
             assertThat(profiles("b").get("k")).isEmpty();
@@ -102,18 +117,21 @@ class ErasingTest {
             profiles("c").update("k", old -> new Profile("", 10, Set.of("eve"), Map.of()));
         });
 
-        assertThat(profiles("b").get("k")).contains(new Profile("", 11, Set.of("bob", "eve"), CHANGES.homes()));
+        assertThat(profiles("b").get("k")).contains(new Profile("", 11, Set.of("bob", "eve"), Map.of()));
     }
 
-    @Test
-    void nextUpdate_dropsTheSiblingThatStillHoldsTheDeletedContent() {
+    @ParameterizedTest
+    @EnumSource
+    void reader_thatFindsAnEditWhichHasLostToADelete_erasesIt(Reader reader) {
         updateBeside(() -> profiles("b").delete("k"));
-        Context before = raw("b").get("k").context();
+        cluster.run(Duration.ofSeconds(1));
+        assertThat(raw("b").keys()).containsExactly("k");
 
-        documents("b").update("k", old -> old);
+        reader.action.accept(profiles("c"));
+        cluster.run(Duration.ofSeconds(1));
 
-        assertThat(raw("b").get("k").context()).isNotEqualTo(before);
-        assertOnlyChanges();
+        assertThat(raw("b").keys()).isEmpty();
+        assertThat(stored()).doesNotContain("secret", "Quay", "bob");
     }
 
     @Test
@@ -129,18 +147,8 @@ class ErasingTest {
     }
 
     @Test
-    void setThatHasSurvived_canBeEmptiedAndFilled() {
-        updateBeside(() -> profiles("b").delete("k"));
-
-        for (Set<String> friends : List.of(Set.of("bob", "eve"), Set.<String>of(), Set.of("joe"))) {
-            profiles("b").update("k", old -> new Profile("", 0, friends, Map.of()));
-            assertThat(profiles("c").get("k").orElseThrow().friends()).isEqualTo(friends);
-        }
-    }
-
-    @Test
     @Tag("deep")
-    void updateBeyondALongCut_thatNobodyReadsForLong_leavesOnlyItsChanges() {
+    void updateBeyondALongCut_thatNobodyReadsForLong_losesToTheDelete() {
         String owner = NodeInspector.of(cluster.open("a"))
                 .place("profiles", "k")
                 .preferenceList()
@@ -153,7 +161,7 @@ class ErasingTest {
         cluster.reconnectAll();
         cluster.run(Duration.ofHours(1));
 
-        assertOnlyChanges();
+        assertGone();
     }
 
     @Test
@@ -168,10 +176,23 @@ class ErasingTest {
     }
 
     @Test
+    void deletedCounter_keepsOnlyTheConcurrentAdd() {
+        Counters likes = Counters.open(cluster.open("a"), "likes");
+        Store<Document> store = cluster.open("b").store("likes", Document.CODEC, Document.RECONCILER);
+        likes.add("k", 100);
+        Context seen = store.get("k").context();
+        likes.add("k", 1);
+        store.delete("k", seen);
+
+        assertThat(likes.get("k")).isEqualTo(1);
+    }
+
+    @Test
     void removedElementsAndKeys_leaveTheStoredBytesAtOnce() {
         profiles("b").update("k", old -> CHANGES);
 
-        assertOnlyChanges();
+        assertThat(profiles("c").get("k")).contains(CHANGES);
+        assertThat(stored()).doesNotContain("secret");
     }
 
     @Test
@@ -185,15 +206,18 @@ class ErasingTest {
                 .doesNotContain("Quay", "bob");
     }
 
-    private void assertOnlyChanges() {
-        assertThat(profiles("b").get("k")).contains(CHANGES);
-        assertThat(profiles("c").scan("")).containsExactly(Map.entry("k", CHANGES));
-        assertThat(Json.of(documents("b").get("k").value().orElseThrow())).contains("\"friends\":[\"bob\"]");
-        // Siblings are merged by their reader.
-        if (raw("d").get("k").siblings().size() == 1) {
-            assertThat(new String(raw("d").get("k").value().orElseThrow(), ISO_8859_1))
-                    .doesNotContain("secret");
-        }
+    private void assertGone() {
+        assertThat(profiles("b").get("k", Option.r(3))).isEmpty();
+        assertThat(profiles("c").scan("")).isEmpty();
+        cluster.run(Duration.ofSeconds(1));
+        assertThat(stored()).doesNotContain("secret");
+    }
+
+    /** Returns the values and the tombstone metadata that the replicas hold. */
+    private String stored() {
+        return TombstoneMetadata.asSiblings(raw("d").get("k", Option.r(3)))
+                .map(bytes -> new String(bytes, ISO_8859_1))
+                .collect(Collectors.joining());
     }
 
     private void updateBeside(Runnable other) {

@@ -87,7 +87,9 @@ class ListClassChangeTest {
                 assertHas(add(merged, owner(merged), "z"), "x", "y", "z");
                 assertThat(owner(merged)).isIn(list, other);
             }
-            Document equal = merge(own, add(empty, other, "y", "x"));
+            Document equal = merge(
+                    writers.put(empty, list, as(list, List.of(plain("y")))),
+                    writers.put(empty, other, as(other, List.of(plain("y"), plain("x")))));
             assertThat(read(equal, other)).extracting(Plain::id).containsExactlyInAnyOrder("x", "y");
             assertHas(change(equal, owner(equal), all -> all.removeIf(each -> each.id.equals("y"))), "x");
         }

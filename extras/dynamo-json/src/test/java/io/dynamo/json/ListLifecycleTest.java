@@ -27,14 +27,14 @@ class ListLifecycleTest {
     private final Records<Log> b = Records.open(cluster.open("b"), "logs", NEW);
 
     @Test
-    void delete_besideAnAppend_leavesOnlyItsElement() {
+    void delete_winsOverAConcurrentAppend() {
         a.put("k", FULL);
         a.update("k", inPlace(log -> {
             b.delete("k");
             log.lines.add("z");
         }));
 
-        assertThat(b.update("k", inPlace(log -> log.lines.add("x"))).lines).containsExactly("z", "x");
+        assertThat(b.update("k", inPlace(log -> log.lines.add("x"))).lines).containsExactly("x");
     }
 
     @Test

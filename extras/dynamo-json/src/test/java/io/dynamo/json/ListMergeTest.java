@@ -3,6 +3,7 @@ package io.dynamo.json;
 import static io.dynamo.json.Writers.merge;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.junit.jupiter.api.Timeout.ThreadMode.SEPARATE_THREAD;
 
 import io.dynamo.api.document.Document;
 import java.math.BigDecimal;
@@ -21,6 +22,7 @@ import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -58,7 +60,7 @@ class ListMergeTest {
                         "a, (p, q, x, y|x, y, p, q), b, c"),
                 race("insert, remove", b -> b.tags.add(2, "x"), b -> b.tags.remove("b"), "a, x, c"),
                 race("append, clear", b -> b.tags.add("x"), b -> b.tags.clear(), "x"),
-                race("equal inserts", b -> b.tags.add("x"), b -> b.tags.add("x"), "a, b, c, x"),
+                race("equal inserts", b -> b.tags.add("x"), b -> b.tags.add("x"), "a, b, c, x, x"),
                 race("duplicate, remove", b -> b.tags.add("a"), b -> b.tags.remove(0), "b, c, a"),
                 race("move, remove", b -> b.tags.add(b.tags.remove(0)), b -> b.tags.remove(0), "b, c, a"),
                 race("edits", b -> b.tags.set(1, "x"), b -> b.tags.set(1, "y"), "a, (x, y|y, x), c"),
@@ -99,23 +101,11 @@ class ListMergeTest {
 
         assertThat(writers.put(first, NEW, x)).isEqualTo(first);
         assertThat(read(merge(first, second))).isEqualTo(new Board(List.of("x", "y"), x.tasks, List.of()));
-        assertThat(read(writers.put(writers.stamp(start.set("/point", "7")), NEW, x)))
-                .as("unreadable before")
-                .isEqualTo(x);
+        assertThat(read(merge(first, writers.put(start, NEW, x)))).isEqualTo(x);
     }
 
     @Test
-    void append_thatSawOnlyTheLaterOfTwoDeletes_survivesBoth() {
-        Document other = writers.stamp(Document.EMPTY.set("/name", "1"));
-        Document earlier = writers.stamp(merge(start, other).clear());
-        Document later = writers.stamp(other.clear());
-        Document appended = writers.change(merge(start, later), NEW, b -> b.tags.add("x"));
-
-        assertThat(read(merge(appended, earlier)).tags).containsExactly("x");
-    }
-
-    @Test
-    void delete_winsOverEditsAndMoves_butNotOverInserts() {
+    void delete_winsOverEditsMovesAndInserts() {
         Document merged = merge(writers.stamp(start.clear()), writers.change(start, NEW, b -> {
             b.tags.add("x");
             b.tasks.set(1, new Task("B", "!", 0));
@@ -124,20 +114,9 @@ class ListMergeTest {
             b.tasks.add(new Task("E", "", 0));
         }));
 
-        assertThat(Json.of(merged).replace('"', '\'')).isEqualTo("{'tags':['x'],'tasks':[{'id':'E','text':''}]}");
+        assertThat(merged.exists()).isFalse();
         assertThat(read(writers.change(merged, NEW, b -> b.tasks.add(new Task("C", "", 0)))))
-                .hasToString("Board[tags=[x], tasks=[E0, C0], point=[]]");
-    }
-
-    @Test
-    void list_thatASecondDeleteHasEmptied_isReadableAndWriteable() {
-        Document survivor = merge(writers.stamp(start.clear()), writers.change(start, NEW, b -> b.tags.add("x")));
-        Document merged = merge(
-                writers.stamp(survivor.clear()), writers.change(survivor, NEW, b -> b.tasks.add(new Task("E", "", 0))));
-
-        assertThat(read(merged).tags).isEmpty();
-        assertThat(Json.of(merged)).doesNotContain("tags");
-        assertThat(Json.of(writers.change(merged, NEW, b -> b.tags.add("y")))).contains("\"tags\":[\"y\"]");
+                .hasToString("Board[tags=[], tasks=[C0], point=[]]");
     }
 
     @Test
@@ -181,21 +160,6 @@ class ListMergeTest {
     }
 
     @Test
-    void insert_besideADelete_isHiddenNeitherByADefaultNullNorByOneThatHadLost() {
-        record Team(String name, Board board) {}
-        Team initial = new Team("", null);
-        Document nulled = writers.stamp(Document.EMPTY.set("/board", "null"));
-        Document created = writers.put(Document.EMPTY, initial, new Team("", NEW));
-        Document inserted = writers.change(merge(nulled, created), initial, t -> t.board.tags.add("x"));
-        Document deleted = writers.stamp(created.clear());
-
-        for (Document other : List.of(deleted, writers.put(deleted, initial, new Team("a", null)))) {
-            Document renamed = writers.update(merge(inserted, other), initial, t -> new Team("b", t.board));
-            assertThat(Json.of(renamed)).contains("\"tags\":[\"x\"]");
-        }
-    }
-
-    @Test
     void insert_besideANull_survives() {
         Document inserted = writers.change(start, NEW, b -> b.tags.add("x"));
         Document merged = merge(inserted, writers.put(start, NEW, new Board(null, null, null)));
@@ -228,8 +192,39 @@ class ListMergeTest {
         assertThat(Json.of(merged).replace('"', '\''))
                 .isEqualTo("{'byDay':{'':[1,2]},'items':[{'id':0,'items':[{'id':1,'items':[]},{'id':2,'items':[]}]}],"
                         + "'pairs':[[1,1],[2,2]],'rows':[[0,1],[0,2]]}");
-        assertThat(Json.of(merge(merged, writers.stamp(stored.clear()))).replace('"', '\''))
-                .isEqualTo("{'byDay':{'':[1,2]},'items':[],'pairs':[[1,1],[2,2]],'rows':[[0,1],[0,2]]}");
+    }
+
+    /** Thirty-one levels would take 2^31 steps if a level were rendered twice. */
+    @Test
+    @Timeout(value = 60, threadMode = SEPARATE_THREAD)
+    void nestedLists_whoseMarkersNameAnotherId_areReadAndEditedInLinearTime() {
+        record Item(@Id int id, int code, List<Item> items) {}
+        Item initial = new Item(0, 0, List.of());
+        Item nested = initial;
+        for (int level = 1; level <= 31; level++) {
+            nested = new Item(level, level, List.of(nested));
+        }
+        Document stored = writers.put(Document.EMPTY, initial, nested);
+        Document mismatched = stored;
+        String list = "/items";
+        for (int level = 30; level >= 0; level--) {
+            assertThat(stored.get(list + "/")).contains("list:id");
+            mismatched = mismatched.set(list + "/", "list:code");
+            list += "/id=" + level + "/items";
+        }
+        mismatched = writers.stamp(mismatched);
+
+        assertThat(Json.of(mismatched)).isEqualTo(Json.of(stored));
+        Document renamed = writers.update(mismatched, initial, top -> new Item(-1, top.code, top.items));
+        assertThat(writers.read(renamed, initial)).isEqualTo(new Item(-1, nested.code, nested.items));
+        Document edited = writers.change(stored, initial, top -> {
+            Item last = top;
+            while (last.id > 1) {
+                last = last.items.get(0);
+            }
+            last.items.set(0, new Item(0, 99, List.of()));
+        });
+        assertThat(Json.of(edited)).contains("\"code\":99");
     }
 
     @Test
@@ -294,7 +289,7 @@ class ListMergeTest {
                         new Board(List.of("a"), null, null),
                         "allowed: an empty list, or @Whole")
                 .forEach((initial, message) -> assertThatIllegalArgumentException()
-                        .isThrownBy(() -> new RecordMapper<>("s", initial))
+                        .isThrownBy(() -> Writers.mapperOf(initial))
                         .withMessageContaining(message));
     }
 

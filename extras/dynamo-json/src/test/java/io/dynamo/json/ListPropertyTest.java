@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -56,7 +57,8 @@ class ListPropertyTest {
             Random random = new Random(seed);
             List<Replica> replicas = Stream.generate(Replica::new).limit(4).toList();
             Set<List<String>> ordered = new HashSet<>();
-            RecordMapper<Board> mapper = new RecordMapper<>("s", NEW, () -> random.nextInt(4) * 3_600_000L);
+            RecordMapper<Board> mapper =
+                    new RecordMapper<>("s", NEW, () -> random.nextInt(4) * 3_600_000L, random::nextLong);
             for (int step = 0; step < 60; step++) {
                 Replica replica = replicas.get(random.nextInt(4));
                 Board wanted = mapper.read("k", replica.document);
@@ -144,6 +146,23 @@ class ListPropertyTest {
                 Document.CODEC,
                 1,
                 60);
+    }
+
+    @Test
+    void equalPuts_afterDifferentEarlierPuts_countOnce() {
+        Random random = new Random(1);
+        Supplier<Board> boards = () -> new Board(
+                random.ints(random.nextInt(7), 0, 3).mapToObj(n -> "t" + n).toList(), List.of(), List.of());
+        for (int round = 0; round < 300; round++) {
+            Document common = writers.put(Document.EMPTY, NEW, boards.get());
+            Document ahead = writers.put(common, NEW, boards.get());
+            Board state = boards.get();
+            if (!state.equals(writers.read(common, NEW))) {
+                Document merged = merge(writers.put(ahead, NEW, state), writers.put(common, NEW, state));
+
+                assertThat(writers.read(merged, NEW).tags()).containsExactlyInAnyOrderElementsOf(state.tags());
+            }
+        }
     }
 
     @Test

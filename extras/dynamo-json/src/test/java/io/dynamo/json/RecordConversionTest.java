@@ -38,8 +38,10 @@ class RecordConversionTest {
                 "\"\\x\""
             })
     void storedText_thatIsNotOneValue_isReadAsAString(String text) {
-        RecordMapper<User> mapper = new RecordMapper<>("s", new User(false, "", Set.of(), Map.of()));
-        Document stored = StoredForm.addElement(Document.EMPTY, "/tags", text)
+        RecordMapper<User> mapper = Writers.mapperOf(new User(false, "", Set.of(), Map.of()));
+        Document stored = Document.EMPTY
+                .set("/tags", StoredForm.SET)
+                .set(Document.path("/tags", text), StoredForm.ELEMENT)
                 .set("/name", text)
                 .set(Document.path("/notes", text), text);
 
@@ -54,7 +56,7 @@ class RecordConversionTest {
         record Prices(Map<String, BigDecimal> all) {}
         Document stored = Document.EMPTY.set("/all/a", "1.0");
 
-        Document changed = new RecordMapper<>("s", new Prices(Map.of()))
+        Document changed = Writers.mapperOf(new Prices(Map.of()))
                 .update("k", old -> new Prices(Map.of("a", new BigDecimal("1.00"))))
                 .apply(stored);
 
@@ -69,7 +71,7 @@ class RecordConversionTest {
                 .set("/all/a/city", "\"hidden\"")
                 .set("/all/b/city", "\"Rome\"");
 
-        Document changed = new RecordMapper<>("s", new Homes(Map.of()))
+        Document changed = Writers.mapperOf(new Homes(Map.of()))
                 .update("k", UnaryOperator.identity())
                 .apply(stored);
 
@@ -79,7 +81,7 @@ class RecordConversionTest {
 
     @Test
     void sumOfZero_thatTheReadBackOmits_isNoLoss() {
-        Document changed = new RecordMapper<>("s", Player.NEW)
+        Document changed = Writers.mapperOf(Player.NEW)
                 .update("k", inPlace(player -> player.items().put("axe", 0L)))
                 .apply(Document.EMPTY.add("/items/axe", 1));
 

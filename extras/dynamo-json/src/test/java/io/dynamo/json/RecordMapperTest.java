@@ -166,7 +166,7 @@ class RecordMapperTest {
     @Test
     void arraysAndLists_changedInPlace_areStored_andTheInitialRecordStays() {
         record Raw(byte[] bytes, @Whole List<String> lines) {}
-        RecordMapper<Raw> mapper = new RecordMapper<>("s", new Raw(new byte[] {1}, List.of("a")));
+        RecordMapper<Raw> mapper = Writers.mapperOf(new Raw(new byte[] {1}, List.of("a")));
 
         Document changed = mapper.update("k", inPlace(raw -> {
                     raw.bytes[0] = 2;
@@ -213,7 +213,7 @@ class RecordMapperTest {
     @MethodSource("refused")
     void recordThatCannotBeMerged_isRefusedWithTheFieldsName(Record initial, String message) {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new RecordMapper<>("s", initial))
+                .isThrownBy(() -> Writers.mapperOf(initial))
                 .withMessageStartingWith(message);
     }
 
@@ -344,13 +344,10 @@ class RecordMapperTest {
 
     private <R extends Record> Document change(Document stored, R initial, UnaryOperator<R> change) {
         millis++;
-        return new RecordMapper<>("s", initial)
-                .update("k", change)
-                .apply(stored)
-                .stamp(new WriteId(millis, millis));
+        return Writers.mapperOf(initial).update("k", change).apply(stored).stamp(new WriteId(millis, millis));
     }
 
     private static <R extends Record> R read(Document stored, R initial) {
-        return new RecordMapper<>("s", initial).read("k", stored);
+        return Writers.mapperOf(initial).read("k", stored);
     }
 }

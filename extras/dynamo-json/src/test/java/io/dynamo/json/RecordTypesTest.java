@@ -1,6 +1,5 @@
 package io.dynamo.json;
 
-import static io.dynamo.json.Player.inPlace;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -174,8 +173,7 @@ class RecordTypesTest {
                 .isThrownBy(() -> change(Document.EMPTY, initial, old -> value))
                 .withMessageContaining(message);
         assertThatIllegalArgumentException()
-                .isThrownBy(
-                        () -> new RecordMapper<>("s", initial).put("k", value).apply(Optional.empty()))
+                .isThrownBy(() -> Writers.mapperOf(initial).put("k", value).apply(Optional.empty()))
                 .withMessageContaining(message);
     }
 
@@ -236,19 +234,6 @@ class RecordTypesTest {
                 .isEqualTo(5);
     }
 
-    @Test
-    void set_thatWasChangedBesideADelete_isReadAndChanged() {
-        Document start =
-                change(Document.EMPTY, Player.NEW, inPlace(p -> p.badges().add("a")));
-        Document merged = Document.RECONCILER.merge(
-                start.clear().stamp(new WriteId(++millis, millis)),
-                change(start, Player.NEW, inPlace(p -> p.badges().add("b"))));
-
-        assertThat(read(change(merged, Player.NEW, inPlace(p -> p.badges().add("c"))), Player.NEW)
-                        .badges())
-                .containsOnly("b", "c");
-    }
-
     private <R extends Record> R merged(R initial, R earlier, R later) {
         Document start = change(Document.EMPTY, initial, old -> old);
         Document first = change(start, initial, old -> earlier);
@@ -257,14 +242,11 @@ class RecordTypesTest {
 
     private <R extends Record> Document change(Document stored, R initial, UnaryOperator<R> change) {
         millis += 60_000;
-        return new RecordMapper<>("s", initial)
-                .update("k", change)
-                .apply(stored)
-                .stamp(new WriteId(millis, millis));
+        return Writers.mapperOf(initial).update("k", change).apply(stored).stamp(new WriteId(millis, millis));
     }
 
     private static <R extends Record> R read(Document stored, R initial) {
-        return new RecordMapper<>("s", initial).read("k", stored);
+        return Writers.mapperOf(initial).read("k", stored);
     }
 
     @Test
@@ -272,7 +254,7 @@ class RecordTypesTest {
         record Fallbacks(Map<Locale, Locale> next) {}
         Locale taiwan = Locale.forLanguageTag("zh-Hant-TW");
         Fallbacks all = new Fallbacks(Map.of(taiwan, Locale.US, Locale.US, Locale.ROOT, Locale.ROOT, taiwan));
-        RecordMapper<Fallbacks> mapper = new RecordMapper<>("s", new Fallbacks(Map.of()));
+        RecordMapper<Fallbacks> mapper = Writers.mapperOf(new Fallbacks(Map.of()));
 
         assertThat(mapper.read("k", mapper.update("k", old -> all).apply(Document.EMPTY)))
                 .isEqualTo(all);

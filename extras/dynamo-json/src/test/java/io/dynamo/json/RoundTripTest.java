@@ -267,7 +267,7 @@ class RoundTripTest {
 
     @Test
     void records_dateInACollectionThatWouldChange_isRefused() {
-        RecordMapper<History> mapper = new RecordMapper<>("s", new History(Map.of()));
+        RecordMapper<History> mapper = Writers.mapperOf(new History(Map.of()));
 
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> mapper.update("k", old -> History.of(new Date(1), PRECISE))
@@ -294,7 +294,7 @@ class RoundTripTest {
     void whole_finalAndPrivateFields_areReadBack() {
         record Account(@Whole User user, @Whole Wallet wallet) {}
         Account account = new Account(new User("bob", true), new Wallet().pay(5));
-        RecordMapper<Account> mapper = new RecordMapper<>("s", new Account(null, null));
+        RecordMapper<Account> mapper = Writers.mapperOf(new Account(null, null));
 
         assertThat(mapper.read("k", mapper.update("k", old -> account).apply(Document.EMPTY)))
                 .usingRecursiveComparison()
@@ -304,7 +304,7 @@ class RoundTripTest {
     @Test
     void whole_untypedValueThatWouldChangeItsClass_isRefused() {
         record Event(@Whole Map<String, Object> details) {}
-        RecordMapper<Event> mapper = new RecordMapper<>("s", new Event(null));
+        RecordMapper<Event> mapper = Writers.mapperOf(new Event(null));
 
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> mapper.update("k", old -> new Event(Map.of("at", Instant.EPOCH)))

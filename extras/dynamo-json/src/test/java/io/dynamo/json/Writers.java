@@ -3,12 +3,15 @@ package io.dynamo.json;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.document.Document;
 import java.util.Optional;
+import java.util.Random;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /** Changes documents through record classes. Each change has a writer of its own, and is later than the one before. */
 final class Writers {
     long millis = 1_800_000_000_000L;
+
+    private final Random random = new Random(1);
 
     <R extends Record> Document change(Document stored, R initial, Consumer<R> change) {
         return update(stored, initial, Player.inPlace(change));
@@ -40,7 +43,12 @@ final class Writers {
         return Document.RECONCILER.merge(a, b);
     }
 
+    /** Returns a mapper whose clock stands still. */
+    static <R extends Record> RecordMapper<R> mapperOf(R initial) {
+        return new RecordMapper<>("s", initial, () -> 0, new Random(1)::nextLong);
+    }
+
     private <R extends Record> RecordMapper<R> mapper(R initial) {
-        return new RecordMapper<>("s", initial, () -> millis);
+        return new RecordMapper<>("s", initial, () -> millis, random::nextLong);
     }
 }

@@ -199,7 +199,7 @@ final class DynamoSessionRepository implements FindByIndexNameSessionRepository<
             String entry = "{" + state.user() + "}" + key + "/" + state.timeout();
             store.update(
                     entry,
-                    any -> Optional.of(Document.EMPTY),
+                    any -> Optional.of(Document.EMPTY.renew("")),
                     expiry(state.timeout().multipliedBy(2)));
         }
     }

@@ -10,14 +10,16 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * Checks the calls on one record, counter or plain value against the promises of the user documentation:
  *
  * <ul>
  *   <li>I1, I6: an acknowledged write is found, until a delete or put removes it or the whole key expires.
+ *       An edit of a record also loses to a delete that it has not seen. An add to a counter never does.
  *   <li>I2, I8: nothing is found that was not written, or was refused.
- *   <li>I3: each add counts once, and a put leaves an unchanged sum alone.
+ *   <li>I3: each add counts once, and any number of puts set a sum once.
  *   <li>I5: a delete or put removes the earlier writes for good, and so does expiry.
  *   <li>BACK: a watch never goes back.
  * </ul>
@@ -26,12 +28,11 @@ import java.util.stream.LongStream;
  */
 public final class CallChecker {
 
-    /** The balance of every record. */
+    /** The balance that every put of a record sets. */
     public static final long BALANCE = 100;
 
-    private static final long FIRST_ADD = 2;
-
     private final String key;
+    private final boolean isRecord;
     private final Evidence evidence;
     private final Exemptions exemptions;
     private final List<CallEvent> calls = new ArrayList<>();
@@ -43,6 +44,15 @@ public final class CallChecker {
 
         /** Returns whether the key had expired by a time, while it had one of these marks. */
         boolean hadExpired(long marks, long nanos);
+
+        /**
+         * Returns whether a sibling with one of the {@code marks}, but without the {@code removed} one, had expired by a
+         * time, and a longer-lived sibling still has that mark.
+         */
+        boolean hadExpiredWithout(long marks, long removed, long nanos);
+
+        /** Returns whether a mark had expired by a time, and a longer-lived sibling or a right clock may bring it back. */
+        boolean mayBeExtended(long mark, long nanos);
 
         /** Returns whether two coordinators executed the put of a plain value. */
         boolean wasExecutedTwice(long mark);
@@ -61,7 +71,8 @@ public final class CallChecker {
      */
     public record DataLoss(long nanos, long left, long removed, boolean isBeyondW, long restored) {}
 
-    public CallChecker(String key, Evidence evidence, Exemptions exemptions) {
+    public CallChecker(String key, boolean isRecord, Evidence evidence, Exemptions exemptions) {
+        this.isRecord = isRecord;
         this.key = key;
         this.evidence = evidence;
         this.exemptions = exemptions;
@@ -104,7 +115,9 @@ public final class CallChecker {
                 } else if (write.outcome == Outcome.NOT_APPLIED) {
                     violated("I8", read, "shows the refused", mark);
                 } else {
-                    checkNotRemoved(read, write, mark);
+                    calls.stream()
+                            .filter(removal -> mustHide(removal, read, write, mark))
+                            .forEach(removal -> violated("I5", read, "follows " + removal + ", but shows", mark));
                 }
             }
             unwritten &= ~write.adds;
@@ -133,11 +146,42 @@ public final class CallChecker {
     }
 
     private boolean mayBeRemoved(CallEvent read, CallEvent write, long mark) {
+        return removals(read, write, mark).findAny().isPresent() || (lostToDeletes(read) & mark) != 0;
+    }
+
+    /** Returns the calls that may have seen and removed a mark before a read. */
+    private Stream<CallEvent> removals(CallEvent read, CallEvent write, long mark) {
         return calls.stream()
-                .anyMatch(removal -> (removal.removes & mark) != 0
+                .filter(removal -> (removal.removes & mark) != 0
                         && removal.outcome != Outcome.NOT_APPLIED
                         && removal.endedNanos >= write.beganNanos
                         && removal.beganNanos <= read.endedNanos);
+    }
+
+    /** Returns the marks of a record that deletes may have seen before a read, and those of later edits of that state. */
+    private long lostToDeletes(CallEvent read) {
+        long lost = 0;
+        for (long previous = -1; isRecord && lost != previous; ) {
+            previous = lost;
+            for (CallEvent write : calls) {
+                if ((write.adds & ~lost) != 0
+                        && (removals(read, write, write.adds).anyMatch(CallEvent::isDelete) || mayEdit(write, lost))) {
+                    lost |= write.adds;
+                }
+            }
+        }
+        return lost;
+    }
+
+    /** Returns whether a write may have found a record, and only these marks in it. Otherwise it has created one. */
+    private boolean mayEdit(CallEvent edit, long marks) {
+        if (edit.result != null) {
+            long found = edit.shown() & ~edit.adds;
+            return found != 0 && (found & ~marks) == 0;
+        }
+        return calls.stream()
+                .filter(write -> (write.adds & marks) != 0 && write.beganNanos <= edit.endedNanos)
+                .anyMatch(write -> calls.stream().noneMatch(removal -> mustHide(removal, edit, write, write.adds)));
     }
 
     private boolean mayMiss(CallEvent read, CallEvent write, long mark) {
@@ -145,34 +189,31 @@ public final class CallChecker {
                 || (read.consistency != Consistency.CONVERGED && isReadAfterDataLoss(write, read));
     }
 
-    private void checkNotRemoved(CallEvent read, CallEvent write, long mark) {
-        for (CallEvent removal : calls) {
-            if ((removal.removes & mark) != 0
-                    && write.isAcknowledgedBefore(removal)
-                    && removal.isAcknowledgedBefore(read)
-                    && !mayMiss(read, removal, 0)
-                    && !exemptions.applies(Exemption.UNSEEN_BY_DELETE, !removal.mustSee(write, mark))
-                    && !isReadAfterDataLoss(write, removal)
-                    && !isExempt(
-                            Exemption.ALL_COPIES_DESTROYED,
-                            removal,
-                            read,
-                            loss -> loss.isBeyondW && (loss.removed & mark) == 0)
-                    && !isExempt(Exemption.ACCEPTED_SNAPSHOT, removal, read, loss -> (loss.restored & mark) != 0)
-                    && !mayReturn(read, write, mark)) {
-                violated("I5", read, "follows " + removal + ", but shows", mark);
-            }
-        }
+    /** Returns whether a removal forbids a read to show a mark. */
+    private boolean mustHide(CallEvent removal, CallEvent read, CallEvent write, long mark) {
+        return (removal.removes & mark) != 0
+                && write.isAcknowledgedBefore(removal)
+                && removal.isAcknowledgedBefore(read)
+                && !mayMiss(read, removal, 0)
+                && !exemptions.applies(Exemption.UNSEEN_BY_DELETE, !removal.mustSee(write, mark))
+                && !isReadAfterDataLoss(write, removal)
+                && !isExempt(
+                        Exemption.ALL_COPIES_DESTROYED,
+                        removal,
+                        read,
+                        loss -> loss.isBeyondW && (loss.removed & mark) == 0)
+                && !isExempt(Exemption.ACCEPTED_SNAPSHOT, removal, read, loss -> (loss.restored & mark) != 0)
+                && !exemptions.applies(Exemption.EXECUTED_TWICE, evidence.wasExecutedTwice(mark))
+                && !hasExpired(removal, read, mark);
     }
 
-    /** A removal is lost with the sibling that carries it, if that expires before a concurrent update arrives. */
-    private boolean mayReturn(CallEvent read, CallEvent write, long mark) {
-        return exemptions.applies(Exemption.EXECUTED_TWICE, evidence.wasExecutedTwice(mark))
-                || exemptions.applies(
-                        Exemption.EXTENSION_ARRIVED_LATE,
-                        calls.stream()
-                                .anyMatch(later -> later.endedNanos >= write.beganNanos
-                                        && evidence.hadExpired(later.adds, read.endedNanos)));
+    /** A removal is lost with the sibling that carries it, if that expires before a longer-lived one arrives. */
+    private boolean hasExpired(CallEvent removal, CallEvent read, long mark) {
+        return exemptions.applies(
+                Exemption.EXTENSION_ARRIVED_LATE,
+                calls.stream()
+                        .anyMatch(carrier -> carrier.endedNanos >= removal.beganNanos
+                                && evidence.hadExpiredWithout(carrier.adds, mark, read.endedNanos)));
     }
 
     private boolean isReadAfterDataLoss(CallEvent write, CallEvent read) {
@@ -190,29 +231,15 @@ public final class CallChecker {
         if ((content.sum() & CallEvent.ADDS) != 0) {
             violated("I3", read, "has counted or deducted twice", content.sum() & CallEvent.ADDS);
         }
-        for (CallEvent first : calls) {
-            boolean hasSetBalance = (first.adds & content.marks() & FIRST_ADD) != 0
-                    && first.result != null
-                    && first.result.balance() == BALANCE;
-            if (hasSetBalance
-                    && content.balance() != BALANCE
-                    && calls.stream().noneMatch(put -> mayChangeBalance(put, first, read))) {
-                violations.add("I3 " + key + ": " + read + " shows a balance of " + content.balance()
-                        + ", but every put wrote " + BALANCE);
-            }
+        // A put removes the item of an update together with its add to the balance.
+        long ofUpdates = content.items() & content.sum();
+        long ofPuts = content.balance() - ofUpdates;
+        long expected = content.items() == ofUpdates ? 0 : BALANCE;
+        // A put that finds its balance does not write it again, so a delete can take that balance alone.
+        if (isRecord && ofPuts != expected && (ofPuts != 0 || lostToDeletes(read) == 0)) {
+            violations.add("I3 " + key + ": " + read + " shows a balance of " + content.balance() + " instead of "
+                    + (ofUpdates + expected));
         }
-    }
-
-    /** A put that finds no record creates one, and the sums of two concurrent creations add up. */
-    private boolean mayChangeBalance(CallEvent put, CallEvent first, CallEvent read) {
-        return put.adds != 0
-                && put.removes != 0
-                && put.outcome != Outcome.NOT_APPLIED
-                && put.beganNanos <= read.endedNanos
-                && (!first.isAcknowledgedBefore(put)
-                        || mayBeRemoved(put, first, FIRST_ADD)
-                        || evidence.hadExpired(FIRST_ADD, put.endedNanos)
-                        || mayMiss(put, first, FIRST_ADD));
     }
 
     private void checkWatch(List<CallEvent> notifications) {
@@ -224,7 +251,7 @@ public final class CallChecker {
                     boolean isGone = (previous & mark) != 0;
                     boolean isExplained = isGone
                             ? mayBeRemoved(read, write, mark) || evidence.hadExpired(mark, read.endedNanos)
-                            : mayReturn(read, write, mark);
+                            : mayReturn(read, write, mark, read.shown() & ~seen);
                     if (!isExplained && !isReadAfterDataLoss(write, read)) {
                         violated("BACK", read, isGone ? "no longer shows" : "shows again", mark);
                     }
@@ -233,6 +260,15 @@ public final class CallChecker {
             previous = read.shown();
             seen |= previous;
         }
+    }
+
+    /** Returns whether a watch may show a mark again, together with marks that are new to it. */
+    private boolean mayReturn(CallEvent read, CallEvent write, long mark, long news) {
+        return evidence.mayBeExtended(mark, read.endedNanos)
+                || calls.stream().anyMatch(removal -> (removal.removes & mark) != 0 && hasExpired(removal, read, mark))
+                || exemptions.applies(
+                        Exemption.EDIT_OF_RECREATED_RECORD,
+                        news != 0 && mayEdit(write, lostToDeletes(read) & ~write.adds));
     }
 
     private static long[] each(long marks) {

@@ -21,9 +21,9 @@ public final class CallEvent {
 
     /** Which of the earlier, acknowledged writes a call is promised to see. */
     public enum Consistency {
-        /** None: fallbacks may answer it. */
+        /** None, unless {@code R + W > N} and no fallback has taken part in either call. */
         SLOPPY,
-        /** Those that all owners have, because at least one owner answers it. */
+        /** Also those that all owners have, because at least one owner answers it. */
         ONE_OWNER,
         /** Also those of other calls at this level, because {@code pr + pw > N}. */
         MAJORITY,
@@ -43,12 +43,17 @@ public final class CallEvent {
     @Nullable
     Content result;
 
+    private @Nullable Quorums ofOwners;
+
+    /** The N, R and W of a call. */
+    private record Quorums(int n, int r, int w) {}
+
     /**
      * What a read found.
      *
      * @param items the marks of the items
      * @param sum the sum to which write n adds 4 to the power of n, so that an add that counts twice shows
-     * @param balance a sum that the first write of a record sets, and that every put writes back unchanged
+     * @param balance a sum of a record to which each update adds like that, and that every put sets
      */
     public record Content(long items, long sum, long balance) {
 
@@ -94,8 +99,18 @@ public final class CallEvent {
         return this;
     }
 
+    /** Notes that no fallback has taken part in the call, so that its quorums consist of owners. */
+    public CallEvent answeredByOwners(int n, int r, int w) {
+        ofOwners = new Quorums(n, r, w);
+        return this;
+    }
+
     long shown() {
         return result == null ? 0 : result.marks();
+    }
+
+    boolean isDelete() {
+        return (removes & ADDS) != 0;
     }
 
     boolean isAcknowledgedBefore(CallEvent other) {
@@ -106,6 +121,9 @@ public final class CallEvent {
     boolean mustSee(CallEvent write, long mark) {
         return consistency == Consistency.CONVERGED
                 || (consistency == Consistency.MAJORITY && write.consistency == Consistency.MAJORITY)
+                || (ofOwners != null
+                        && write.ofOwners != null
+                        && ofOwners.r + write.ofOwners.w > Math.max(ofOwners.n, write.ofOwners.n))
                 || (consistency != Consistency.SLOPPY && (onAllOwners & mark) != 0);
     }
 

@@ -25,6 +25,8 @@ public enum Exemption {
     CLOCKS_CHOOSE_THE_WINNER,
     /** An overwritten value appears as a sibling, and two coordinators had executed its write. */
     EXECUTED_TWICE,
+    /** A watch shows an edit again that had lost to a delete, because a concurrent call has created the record. */
+    EDIT_OF_RECREATED_RECORD,
     /** A read is older than its session, and reports that the session has expired. */
     SESSION_EXPIRED,
     /** The removal of a sum takes an old add that its read has missed, while the document is being compacted. */

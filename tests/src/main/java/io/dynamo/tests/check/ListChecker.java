@@ -22,7 +22,10 @@ import java.util.function.Predicate;
  * disk excuses a wrong list.
  *
  * <p>An update may move one element, past at least two others; otherwise it would be ambiguous which one has moved. It must
- * not remove an element that several updates insert.
+ * not remove an element that several updates insert, and only a list with ids may have such an element.
+ *
+ * <p>A read can contain an update that has lost to a delete, if another call has created the record again. The inserts of
+ * that update must be there. Its changes of deleted elements may be, because any write can erase them.
  */
 public final class ListChecker {
 
@@ -72,7 +75,6 @@ public final class ListChecker {
     private static final class Update {
         final long mark;
         final long seen;
-        final List<Element> before;
         final List<Element> after;
         final Set<String> inserted = new TreeSet<>();
         final Set<String> removed = new TreeSet<>();
@@ -83,7 +85,6 @@ public final class ListChecker {
         Update(long mark, long seen, List<Element> before, List<Element> after) {
             this.mark = mark;
             this.seen = seen;
-            this.before = before;
             this.after = after;
             List<String> from =
                     ids(before).stream().filter(ids(after)::contains).toList();
@@ -137,7 +138,8 @@ public final class ListChecker {
             for (Element element : list) {
                 if (!shown.add(element.id)) {
                     report("repeats " + element.id);
-                } else if (isRequired(element.id)) {
+                } else if (isRequired(element.id)
+                        || (!hasIds && !placing(element.id).isEmpty())) {
                     checkFields(element);
                 } else {
                     report("shows the removed or unwritten " + element);
@@ -157,38 +159,43 @@ public final class ListChecker {
 
         /** With an id, a removal or delete wins over a concurrent move. Without one, a move is another insert. */
         private boolean isRequired(String id) {
-            return hasIds
-                    ? !select(update -> update.inserted.contains(id)).isEmpty()
-                            && removals(id).isEmpty()
-                    : !latest(id, update -> update.places(id)).isEmpty();
+            return !select(update -> update.inserted.contains(id)).isEmpty()
+                    && (hasIds ? removals(id).isEmpty() : !placing(id).isEmpty());
+        }
+
+        /** Returns whether an update has changed an element that was deleted. */
+        private boolean isLate(Update update, String id) {
+            return select(insert -> insert.inserted.contains(id) && (insert == update || update.hasSeen(insert)))
+                    .isEmpty();
+        }
+
+        private List<Update> placing(String id) {
+            return latest(id, update -> update.places(id));
         }
 
         private void checkFields(Element element) {
-            if (element.votes != votes(element.id)) {
-                report("miscounts " + element + ", which has the votes " + votes(element.id));
+            String id = element.id;
+            long certain = votes(update -> update.voted.contains(id) && !isLate(update, id));
+            long late = votes(update -> update.voted.contains(id) && isLate(update, id));
+            if ((element.votes & ~late) != certain) {
+                report("miscounts " + element + ", which has the votes " + certain);
             }
-            List<Integer> titles = titles(element.id);
+            List<Integer> titles = latest(id, update -> update.titles.containsKey(id)).stream()
+                    .map(update -> update.titles.getOrDefault(id, 0))
+                    .toList();
             if (titles.isEmpty() ? element.title != 0 : !titles.contains(element.title)) {
                 report("misnames " + element + ", whose latest titles are " + titles);
             }
         }
 
-        private long votes(String id) {
-            return unseenBy(erasures(id), select(update -> update.voted.contains(id))).stream()
-                    .mapToLong(update -> update.mark)
-                    .sum();
-        }
-
-        private List<Integer> titles(String id) {
-            return latest(id, update -> update.titles.containsKey(id)).stream()
-                    .map(update -> update.titles.getOrDefault(id, 0))
-                    .toList();
+        private long votes(Predicate<Update> hasVoted) {
+            return select(hasVoted).stream().mapToLong(update -> update.mark).sum();
         }
 
         List<Placement> placements() {
             return ids(list).stream()
-                    .filter(this::isRequired)
-                    .map(id -> new Placement(id, latest(id, update -> update.places(id))))
+                    .filter(id -> isRequired(id) && placing(id).stream().noneMatch(update -> isLate(update, id)))
+                    .map(id -> new Placement(id, placing(id)))
                     .toList();
         }
 
@@ -220,14 +227,7 @@ public final class ListChecker {
         /** Returns the writes of one part of an element that were neither overwritten nor removed. */
         private List<Update> latest(String id, Predicate<Update> writesPart) {
             List<Update> writes = select(writesPart);
-            return unseenBy(erasures(id), unseenBy(writes, writes));
-        }
-
-        /** An edit that has lost to a delete is erased by the next change of the list. */
-        private List<Update> erasures(String id) {
-            return select(update -> update.removed.contains(id)
-                    || (!update.before.equals(update.after)
-                            && !ids(update.before).contains(id)));
+            return unseenBy(removals(id), unseenBy(writes, writes));
         }
 
         private List<Update> removals(String id) {

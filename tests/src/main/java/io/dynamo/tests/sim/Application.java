@@ -11,14 +11,11 @@ import io.dynamo.json.AsyncCounters;
 import io.dynamo.json.AsyncRecords;
 import io.dynamo.json.Counters;
 import io.dynamo.json.Records;
-import io.dynamo.json.Sum;
 import io.dynamo.testkit.internal.SeededRandom;
 import io.dynamo.testkit.internal.VirtualCluster;
-import io.dynamo.tests.check.CallChecker;
 import io.dynamo.tests.check.CallEvent;
 import io.dynamo.tests.check.CallEvent.Consistency;
 import io.dynamo.tests.check.CallEvent.Content;
-import io.dynamo.tests.check.ListChecker.Element;
 import io.dynamo.tests.check.WriteEvent.Outcome;
 import io.dynamo.tests.sim.Step.Call;
 import io.dynamo.tests.sim.Step.Method;
@@ -29,9 +26,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -54,35 +49,6 @@ final class Application {
     private final Plan plan;
     private final Map<String, ApplicationKey> keys = new TreeMap<>();
     private int waiting;
-
-    record Order(Set<Integer> items, @Sum long count, @Sum long balance, List<String> tags, List<Element> tasks) {
-
-        static final Order EMPTY = new Order(Collections.emptySet(), 0, 0, List.of(), List.of());
-
-        // The JSON of a record lacks the lists if only the previous release has written it.
-        Order {
-            tags = Objects.requireNonNullElse(tags, List.of());
-            tasks = Objects.requireNonNullElse(tasks, List.of());
-        }
-
-        Order with(int number, List<String> newTags, List<Element> newTasks) {
-            Set<Integer> more = new TreeSet<>(items);
-            more.add(number);
-            return new Order(
-                    more, count + amount(number), number == 0 ? CallChecker.BALANCE : balance, newTags, newTasks);
-        }
-
-        Content content() {
-            return Content.of(items.stream(), count, balance);
-        }
-    }
-
-    /** The class of the previous release. Its puts must preserve the fields that it does not have. */
-    record OlderOrder(Set<Integer> items, @Sum long balance) {
-        static OlderOrder of(int number) {
-            return new OlderOrder(Collections.singleton(number), CallChecker.BALANCE);
-        }
-    }
 
     Application(VirtualCluster cluster, InvariantChecker checker, Plan plan) {
         this.cluster = cluster;
@@ -168,9 +134,9 @@ final class Application {
                 .ifPresent(key -> new CompactionPhase(cluster, checker, plan.seed(), key).run());
     }
 
-    List<String> judgeLists() {
+    List<String> judgeRecords() {
         return keys.values().stream()
-                .flatMap(key -> key.lists.violations.stream())
+                .flatMap(key -> key.changes.violations.stream())
                 .toList();
     }
 
@@ -187,20 +153,20 @@ final class Application {
 
     private Order change(Part part, Order old) {
         return plan.features().contains(Feature.LISTS)
-                ? part.key.lists.change(old, part.number, 0, plan.seed())
-                : old.with(part.number, old.tags, old.tasks);
+                ? part.key.changes.changeWithLists(old, part.number, 0, plan.seed())
+                : part.key.changes.change(old, part.number, plan.seed());
     }
 
     private Content readBack(Part part, Order written) {
         if (plan.features().contains(Feature.LISTS)) {
             checker.occurred(Feature.LISTS);
-            part.key.lists.readBack(part.number, written);
+            part.key.changes.readBack(part.number, written);
         }
         return written.content();
     }
 
     private static Content checked(Part part, Order found) {
-        part.key.lists.read(found);
+        part.key.changes.read(found);
         return found.content();
     }
 
@@ -211,6 +177,8 @@ final class Application {
         private final List<Option> options = new ArrayList<>();
         private final List<Part> parts = new ArrayList<>();
         private final TrueTime.Interval began = checker.time.now();
+        private final int r;
+        private final int w;
         private Map<String, DynamoException> failures = Collections.emptyMap();
         private @Nullable Content content;
 
@@ -226,13 +194,15 @@ final class Application {
                 parts.add(new Part(name, key, number, key.calls.add(event.writes(adds(number), removes()))));
             }
             int n = plan.profile().shape().n();
+            boolean isMajority = consistency == Consistency.MAJORITY;
+            this.r = isMajority ? n / 2 + 1 : plan.profile().shape().r();
+            this.w = Math.max(isMajority ? n / 2 + 1 : 0, plan.profile().shape().w());
             if (consistency == Consistency.CONVERGED) {
                 options.addAll(List.of(Option.r(n), Option.pr(n)));
-            } else if (consistency == Consistency.MAJORITY) {
-                options.addAll(List.of(Option.r(n / 2 + 1), Option.pr(n / 2 + 1)));
+            } else if (isMajority) {
+                options.addAll(List.of(Option.r(r), Option.pr(r)));
                 if (call.method().storesValue() || call.method() == Method.DELETE) {
-                    options.addAll(List.of(
-                            Option.w(Math.max(n / 2 + 1, plan.profile().shape().w())), Option.pw(n / 2 + 1)));
+                    options.addAll(List.of(Option.w(w), Option.pw(n / 2 + 1)));
                 }
             }
             if (call.lifetimeMillis() > 0) {
@@ -283,8 +253,8 @@ final class Application {
         private CompletionStage<?> onRecords(Part only, Option... all) {
             AsyncRecords<Order> orders =
                     Records.open(node, RECORDS, Order.EMPTY).async();
-            AsyncRecords<OlderOrder> older = Records.open(node, RECORDS, new OlderOrder(Collections.emptySet(), 0))
-                    .async();
+            AsyncRecords<Order.Older> older =
+                    Records.open(node, RECORDS, Order.Older.EMPTY).async();
             return switch (call.method()) {
                 case GET ->
                     orders.get(only.name, all)
@@ -301,9 +271,9 @@ final class Application {
                                         order.map(found -> readBack(only, found))
                                                 .orElse(Content.NONE));
                             });
-                case PUT -> older.put(only.name, OlderOrder.of(only.number), all);
+                case PUT -> older.put(only.name, Order.Older.of(only.number), all);
                 case PUT_ALL ->
-                    older.putAll(parts.stream().map(part -> Map.entry(part.name, OlderOrder.of(part.number))), all)
+                    older.putAll(parts.stream().map(part -> Map.entry(part.name, Order.Older.of(part.number))), all)
                             .thenAccept(result -> failures = result.failures());
                 case DELETE -> orders.delete(only.name, all);
                 case GET_ALL ->
@@ -371,6 +341,9 @@ final class Application {
             Outcome outcome = failure == null ? Outcome.OK : SimulatedClient.outcomeOf(failure);
             part.key.observe();
             part.event.ended(outcome, cluster.scheduler().nowNanos());
+            if (!checker.fallbacks.mayHaveAnswered(part.key.name, node.id(), began.nanos())) {
+                part.event.answeredByOwners(checker.disks.owners(part.key.name).size(), r, w);
+            }
             cluster.network().trace().noted(part.event + " " + content);
             if (failure == null) {
                 succeeded(part);

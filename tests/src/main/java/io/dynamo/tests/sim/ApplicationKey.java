@@ -12,7 +12,8 @@ import io.dynamo.testkit.internal.VirtualCluster;
 import io.dynamo.tests.check.CallChecker;
 import io.dynamo.tests.check.CallChecker.DataLoss;
 import io.dynamo.tests.check.CallEvent.Content;
-import io.dynamo.tests.sim.Application.Order;
+import io.dynamo.tests.check.Exemption;
+import io.dynamo.tests.check.Exemptions;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -28,7 +29,7 @@ final class ApplicationKey implements CallChecker.Evidence {
     long bulkMarks;
 
     final CallChecker calls;
-    final OrderLists lists;
+    final OrderChanges changes;
 
     private final VirtualCluster cluster;
     private final InvariantChecker checker;
@@ -43,8 +44,9 @@ final class ApplicationKey implements CallChecker.Evidence {
         this.checker = checker;
         this.name = name;
         this.isPlain = name.startsWith(Application.VALUES);
-        this.calls = new CallChecker(name, this, checker.history.exemptions);
-        this.lists = new OrderLists(name);
+        this.calls = new CallChecker(name, name.startsWith(Application.RECORDS), this, checker.history.exemptions);
+        this.changes = new OrderChanges(name);
+        checker.fallbacks.observe(name);
     }
 
     int nextNumber() {
@@ -73,12 +75,13 @@ final class ApplicationKey implements CallChecker.Evidence {
         Content content = content(read.value().orElse(Document.EMPTY));
         calls.notified(watch, content, cluster.scheduler().nowNanos());
         if (name.startsWith(Application.RECORDS)) {
-            // As JSON, which is how the command line and the dashboard show the lists.
+            // As JSON, which is how the command line and the dashboard show a record.
             read.value()
                     .map(Json::of)
                     .map(Codec.utf8()::encode)
                     .map(Json.codec(Order.class)::decode)
-                    .ifPresent(lists::read);
+                    .map(Order::completed)
+                    .ifPresent(changes::read);
         }
         return content;
     }
@@ -153,6 +156,29 @@ final class ApplicationKey implements CallChecker.Evidence {
     }
 
     @Override
+    public boolean hadExpiredWithout(long some, long removed, long nanos) {
+        return versionsWith(some)
+                .filter(version -> (marks(version) & removed) == 0)
+                .filter(version -> versionsWith(removed).anyMatch(other -> outlives(other, version)))
+                .anyMatch(version -> checker.expiry.hadExpired(version, nanos));
+    }
+
+    @Override
+    public boolean mayBeExtended(long mark, long nanos) {
+        Exemptions exemptions = checker.history.exemptions;
+        return versionsWith(mark)
+                .filter(version -> checker.expiry.hadExpired(version, nanos))
+                .anyMatch(version -> exemptions.applies(
+                                Exemption.EXPIRED_VALUE_UNSEEN,
+                                versionsWith(-1).anyMatch(other -> outlives(other, version)))
+                        || exemptions.applies(Exemption.NO_MAJORITY_OF_CLOCKS, checker.time.wasInDoubtSince(0)));
+    }
+
+    private static boolean outlives(Version version, Version other) {
+        return other.expiresAtMillis() != 0 && !version.isExpiredAt(other.expiresAtMillis());
+    }
+
+    @Override
     public boolean wasExecutedTwice(long mark) {
         return isPlain && versionsWith(mark).count() > 1;
     }
@@ -216,6 +242,6 @@ final class ApplicationKey implements CallChecker.Evidence {
         return Content.of(
                 document.children("/items").stream().map(Integer::valueOf),
                 document.sum("/count"),
-                document.sum("/balance"));
+                document.get("/balance").map(Long::parseLong).orElse(0L) + document.sum("/balance"));
     }
 }

@@ -5,7 +5,6 @@ import io.dynamo.api.Option;
 import io.dynamo.api.document.Document;
 import io.dynamo.json.Records;
 import io.dynamo.testkit.internal.VirtualCluster;
-import io.dynamo.tests.sim.Application.Order;
 import java.time.Duration;
 import java.util.List;
 
@@ -44,7 +43,7 @@ final class CompactionPhase {
                 compact(owners.get(0), owners.get(1));
             }
         } catch (DynamoException e) {
-            key.lists.violations.add("HEAL " + key.name + ": a call around the compaction failed: " + e);
+            key.changes.violations.add("HEAL " + key.name + ": a call around the compaction failed: " + e);
         }
     }
 
@@ -60,9 +59,10 @@ final class CompactionPhase {
         cluster.run(RECONNECTION);
         Option[] fromAll = {Option.r(owners.size()), Option.pr(owners.size())};
         Order merged = orders(isolated).get(Disks.keyOf(key.name), fromAll).orElse(Order.EMPTY);
-        key.lists.read(merged);
+        key.changes.read(merged);
         if (merged.count() != marks) {
-            key.lists.violations.add("I1 " + key.name + ": the compaction has left " + merged.count() + " of " + marks);
+            key.changes.violations.add(
+                    "I1 " + key.name + ": the compaction has left " + merged.count() + " of " + marks);
         }
         cluster.open(compacting)
                 .store(Application.RECORDS, Document.CODEC, Document.RECONCILER)
@@ -85,12 +85,12 @@ final class CompactionPhase {
                         Disks.keyOf(key.name),
                         old -> {
                             afterRead.run();
-                            return key.lists.change(old, number, insertsMin, seed);
+                            return key.changes.changeWithLists(old, number, insertsMin, seed);
                         },
                         Option.r(quorum),
                         Option.w(quorum),
                         Option.expiresAfter(Duration.ofDays(1)));
-        key.lists.readBack(number, written);
+        key.changes.readBack(number, written);
         marks |= written.count();
     }
 

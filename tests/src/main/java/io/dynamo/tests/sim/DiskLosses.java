@@ -26,7 +26,7 @@ final class DiskLosses {
     private final Disks disks;
     private final BiConsumer<Long, Runnable> after;
     private final boolean isSynced;
-    private final boolean mayGrow;
+    private final boolean cannotBootstrap;
     // Nodes that lost their data and have not reported a complete recovery.
     private final Set<String> lost = new TreeSet<>();
     private final int lostMax;
@@ -38,8 +38,8 @@ final class DiskLosses {
         this.disks = checker.disks;
         this.after = after;
         this.isSynced = shape.synced();
-        this.mayGrow = checker.profile().faults().kinds().stream()
-                .anyMatch(kind -> kind == FaultKind.JOIN || kind == FaultKind.REPLACE);
+        this.cannotBootstrap = checker.profile().faults().kinds().stream()
+                .anyMatch(kind -> kind == FaultKind.JOIN || kind == FaultKind.REPLACE || kind == FaultKind.LOST_SUFFIX);
         // In most runs, so few nodes are without data at once that every acknowledged write must survive.
         boolean isBounded = cluster.scheduler().random("atlas of disks").happens(0.8);
         this.lostMax = isBounded ? shape.w() - 1 : cluster.ids().size();
@@ -49,9 +49,12 @@ final class DiskLosses {
         return isSynced && lost.size() + (lost.contains(id) ? 0 : 1) <= lostMax && !isLastToKnowTheMembers(id);
     }
 
-    /** Where members change, the seeds of the nodes differ, so they cannot bootstrap a new cluster. */
+    /**
+     * Where members change, the seeds of the nodes differ, so they cannot bootstrap a new cluster. A seed whose storage was
+     * rolled back refuses to.
+     */
     private boolean isLastToKnowTheMembers(String id) {
-        return mayGrow
+        return cannotBootstrap
                 && cluster.members().latest().voters().stream()
                         .allMatch(voter -> voter.equals(id) || lost.contains(voter));
     }

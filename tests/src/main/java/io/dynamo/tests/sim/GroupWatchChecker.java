@@ -87,9 +87,17 @@ final class GroupWatchChecker<V> {
     private boolean isAnyLive(String name, List<Version> versions) {
         checker.expiry.observe(name);
         VersionSet all = checker.disks.copies(name).stream().reduce(VersionSet.EMPTY, VersionSet::merge);
-        return DotLedger.visible(group.store, all).versions().stream()
-                .filter(current -> versions.stream().map(Version::dot).anyMatch(current.dot()::equals))
-                .anyMatch(current -> !current.isTombstone() && !checker.expiry.hadExpired(current, Long.MAX_VALUE));
+        return !hasLostToDelete(all)
+                && DotLedger.visible(group.store, all).versions().stream()
+                        .filter(current -> versions.stream().map(Version::dot).anyMatch(current.dot()::equals))
+                        .anyMatch(current ->
+                                !current.isTombstone() && !checker.expiry.hadExpired(current, Long.MAX_VALUE));
+    }
+
+    /** The edits of a record stay on disk beside the tombstone that hides them. */
+    private boolean hasLostToDelete(VersionSet stored) {
+        return group.store.equals(Application.RECORDS)
+                && stored.versions().stream().anyMatch(version -> version.tombstoneMetadata() != null);
     }
 
     private void called(String key, ReadResult<V> read) {

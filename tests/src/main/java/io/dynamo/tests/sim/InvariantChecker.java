@@ -52,6 +52,7 @@ final class InvariantChecker {
     final History history = new History();
     final DotLedger ledger;
     final Disks disks;
+    final Fallbacks fallbacks;
     final TrueTime time;
     final ExpiryChecker expiry;
     final DurabilityChecker durability;
@@ -86,6 +87,7 @@ final class InvariantChecker {
         this.coordinationChecker = new CoordinationChecker(this::mustLook);
         this.ledger = new DotLedger(coordinationChecker);
         this.disks = new Disks(cluster, profile);
+        this.fallbacks = new Fallbacks(cluster, disks);
         this.time = new TrueTime(cluster, profile);
         this.expiry = new ExpiryChecker(
                 disks::copies,
@@ -94,8 +96,10 @@ final class InvariantChecker {
                 SimulatedSettings.clockSkewMax(profile),
                 history.exemptions,
                 this::violated);
-        cluster.network()
-                .tap((from, to, frame) -> ledger.sent(SimulatedSettings.idOf(from), SimulatedSettings.idOf(to), frame));
+        cluster.network().tap((from, to, frame) -> {
+            ledger.sent(SimulatedSettings.idOf(from), SimulatedSettings.idOf(to), frame);
+            fallbacks.sent(SimulatedSettings.idOf(from), SimulatedSettings.idOf(to), frame);
+        });
         this.pruning =
                 new PruningChecker(cluster, disks, ledger, SimulatedSettings.clockSkewMax(profile), this::violated);
         this.purges = new PurgeChecker(cluster, disks, pruning, this::violated);

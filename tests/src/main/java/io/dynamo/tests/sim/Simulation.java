@@ -178,7 +178,7 @@ public final class Simulation {
             watchers.forEach(WatchChecker::close);
             application.compactLists();
         }
-        violations.addAll(application.judgeLists());
+        violations.addAll(application.judgeRecords());
         return new Report(
                 plan.seed(),
                 violations,

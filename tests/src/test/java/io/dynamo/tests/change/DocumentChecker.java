@@ -17,6 +17,9 @@ import java.util.stream.Collectors;
  *
  * <p>Each update leaves two <em>marks</em>: an element in a set, and an add to two bits of a sum that no other update uses.
  * So a read shows which updates it contains, and how often each was counted. Update n has the marks 2n and 2n + 1.
+ *
+ * <p>An update that renews its paths, as counters and the cart do, never loses to a delete that has not seen it. Any other
+ * update loses if deletes have seen all the creations that it has found. A document with a mark always has a creation.
  */
 final class DocumentChecker {
     private static final int ADDS_PER_SUM = 31;
@@ -40,6 +43,8 @@ final class DocumentChecker {
         private BitSet gone = new BitSet();
         private BitSet shown = new BitSet();
         private final BitSet taken = new BitSet();
+        // The numbers of the writes that have created the document which it has found.
+        private BitSet creators = new BitSet();
         private boolean readsAgain;
         private String removedSum = "";
         private long compactedMillis;
@@ -58,13 +63,16 @@ final class DocumentChecker {
     }
 
     private final String key;
+    private final boolean renews;
     private final Supplier<Duration> clock;
     private final Duration compactionAge;
     private final Exemptions exemptions;
     private final List<Write> writes = new ArrayList<>();
 
     /** No change is compacted before it has the {@code compactionAge}, whatever the clocks say. */
-    DocumentChecker(String key, Supplier<Duration> clock, Duration compactionAge, Exemptions exemptions) {
+    DocumentChecker(
+            String key, boolean renews, Supplier<Duration> clock, Duration compactionAge, Exemptions exemptions) {
+        this.renews = renews;
         this.exemptions = exemptions;
         this.key = key;
         this.clock = clock;
@@ -87,6 +95,8 @@ final class DocumentChecker {
     /** Checks the document that a write has read, and forgets any earlier run of its function. */
     void read(Write write, Document document) {
         write.shown = marks(document);
+        write.creators = new BitSet();
+        document.children("/created").forEach(number -> write.creators.set(Integer.parseInt(number)));
         write.past = new BitSet();
         write.gone = new BitSet();
         write.taken.clear();
@@ -121,9 +131,17 @@ final class DocumentChecker {
 
     Document update(Write write, Document old) {
         int digit = write.number / SUMS_AT_ONCE % ADDS_PER_SUM;
-        return old.add(sumOf(write.number), 1L << 2 * digit)
+        Document existing = renews ? old.renew("").renew("/set").renew("/sums") : create(write, old);
+        return existing.add(sumOf(write.number), 1L << 2 * digit)
                 .set("/set/" + write.number, "true")
                 .set("/last", "" + write.number);
+    }
+
+    /** Creates the document if it is missing, with a field that no later update writes. */
+    Document create(Write write, Document old) {
+        return renews || old.exists()
+                ? old
+                : old.set("/created/" + write.number, "true").renew("/set").renew("/sums");
     }
 
     Document removeElement(Write write, Document old, int number) {
@@ -178,6 +196,12 @@ final class DocumentChecker {
         BitSet missing = (BitSet) reader.past.clone();
         missing.andNot(reader.shown);
         missing.andNot(reader.gone);
+        // These may return, if a concurrent update has created the document again.
+        missing.stream()
+                .filter(mark -> mayHaveLostToDelete(writes.get(mark / 2)))
+                .boxed()
+                .toList()
+                .forEach(missing::clear);
         BitSet lost = new BitSet();
         missing.stream()
                 .filter(mark -> writes.stream().noneMatch(write -> mayHaveTaken(write, mark)))
@@ -188,6 +212,10 @@ final class DocumentChecker {
         refuse("lost", lost, reader);
         reader.gone.or(missing);
 
+        if (!renews && !reader.shown.isEmpty() && reader.creators.isEmpty()) {
+            throw new AssertionError(key + ": an edit has survived the delete of its document: " + document);
+        }
+
         int last = document.get("/last").map(Integer::parseInt).orElse(-1);
         boolean isWrong = last < 0
                 ? !reader.shown.isEmpty()
@@ -196,6 +224,19 @@ final class DocumentChecker {
         if (isWrong) {
             throw new AssertionError(key + ": the field /last is missing or was overwritten in " + document);
         }
+    }
+
+    private boolean mayHaveLostToDelete(Write edit) {
+        return !edit.creators.isEmpty()
+                && edit.creators.stream()
+                        .allMatch(creator -> writes.stream().anyMatch(write -> mayHaveDeleted(write, creator)));
+    }
+
+    private boolean mayHaveDeleted(Write delete, int creator) {
+        return delete.isDelete
+                && delete.fate != Fate.NOT_APPLIED
+                && (delete.creators.get(creator)
+                        || (delete.readsAgain && writes.get(creator).began.compareTo(delete.ended) <= 0));
     }
 
     private boolean mayHaveTaken(Write removal, int mark) {

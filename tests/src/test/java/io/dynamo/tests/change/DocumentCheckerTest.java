@@ -11,8 +11,18 @@ import org.junit.jupiter.api.Test;
 
 /** Shows wrong documents to the {@link DocumentChecker}. */
 class DocumentCheckerTest {
-    private final DocumentChecker checker =
-            new DocumentChecker("k", () -> Duration.ZERO, Duration.ofSeconds(5), new Exemptions());
+    private DocumentChecker checker = checker(false);
+
+    private static DocumentChecker checker(boolean renews) {
+        return new DocumentChecker("k", renews, () -> Duration.ZERO, Duration.ofSeconds(5), new Exemptions());
+    }
+
+    private void delete(Document seen) {
+        Write delete = checker.begin("b");
+        checker.read(delete, seen);
+        checker.delete(delete);
+        checker.end(delete, Fate.APPLIED);
+    }
 
     private Document update(Document old, Fate fate) {
         Write write = checker.begin("a");
@@ -44,13 +54,31 @@ class DocumentCheckerTest {
     }
 
     @Test
-    void deleteBesideAnUpdate_mustTakeExactlyWhatItHasSeen() {
+    void deleteBesideAnEdit_mayTakeIt_butLeavesNoPartOfTheDocument() {
         Document first = update(Document.EMPTY, Fate.APPLIED);
         Document second = update(first, Fate.APPLIED);
-        Write delete = checker.begin("b");
-        checker.read(delete, first);
-        checker.delete(delete);
-        checker.end(delete, Fate.APPLIED);
+        delete(first);
+        checker.checkComplete(Document.EMPTY);
+
+        assertRefused(second.remove("/set/0").remove("/sums/0").remove("/created"), "survived");
+    }
+
+    @Test
+    void deleteBesideACreation_mustLeaveItAndItsEdits() {
+        delete(update(Document.EMPTY, Fate.APPLIED));
+        Document created = update(Document.EMPTY, Fate.APPLIED);
+        checker.checkComplete(update(created, Fate.APPLIED));
+
+        assertRefused(created, "lost");
+        assertRefused(Document.EMPTY, "lost");
+    }
+
+    @Test
+    void deleteBesideARenewal_mustTakeExactlyWhatItHasSeen() {
+        checker = checker(true);
+        Document first = update(Document.EMPTY, Fate.APPLIED);
+        Document second = update(first, Fate.APPLIED);
+        delete(first);
         checker.checkComplete(second.remove("/set/0").remove("/sums/0"));
 
         assertRefused(second, "but back");

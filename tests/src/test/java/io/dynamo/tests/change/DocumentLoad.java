@@ -50,6 +50,16 @@ final class DocumentLoad {
     private boolean isRunning = true;
     private int deductions;
 
+    /** How a load treats its document. */
+    enum Kind {
+        /** Never deletes it. */
+        KEPT,
+        /** Deletes it, beside updates that renew their paths as counters and the cart do. */
+        RENEWED,
+        /** Deletes it, beside updates that lose to a delete as those of records do. */
+        EDITED
+    }
+
     /** Starts the load. It leaves out the nodes that are in {@code idle} at the time. */
     DocumentLoad(
             VirtualHosts hosts,
@@ -57,15 +67,15 @@ final class DocumentLoad {
             Random random,
             Set<String> idle,
             String key,
-            boolean hasDeletes,
+            Kind kind,
             Exemptions exemptions) {
         this.idle = idle;
         this.hosts = hosts;
         this.cluster = cluster;
         this.random = random;
         this.key = key;
-        this.hasDeletes = hasDeletes;
-        this.checker = new DocumentChecker(key, hosts::now, MESSAGE_LIFETIME, exemptions);
+        this.hasDeletes = kind != Kind.KEPT;
+        this.checker = new DocumentChecker(key, kind == Kind.RENEWED, hosts::now, MESSAGE_LIFETIME, exemptions);
         tick();
     }
 
@@ -248,18 +258,22 @@ final class DocumentLoad {
     /** Adds writers that have come and gone, so that the next update tries to compact. */
     private Document withOldWriters(Document old) {
         Document document = Document.EMPTY;
-        for (int i = 0; i < ENOUGH_TO_COMPACT; i++) {
+        for (int i = 1; i < ENOUGH_TO_COMPACT; i++) {
             document = document.set("/old", "" + i)
                     .stamp(new WriteId(old.compactedMillis(), random.nextLong()), Long.MIN_VALUE, null)
                     .document();
         }
-        return Document.RECONCILER.merge(old, document).remove("/old");
+        // Their root would survive a delete of the old one.
+        WriteId last = new WriteId(old.compactedMillis(), random.nextLong());
+        return Document.RECONCILER.merge(
+                old, document.clear().stamp(last, Long.MIN_VALUE, null).document());
     }
 
     /** Lets one node remove the sums of another, which leaves entries that only compaction can drop. */
     void leaveDeductions(String adder, String remover) {
+        Write write = checker.begin(adder);
         updateAllOwners(adder, old -> {
-            Document document = old;
+            Document document = checker.create(write, old);
             // More than all other entries, so that the count shows when they are gone.
             deductions = old.uncompacted() + 3 * ENOUGH_TO_COMPACT;
             for (int i = 0; i < deductions; i++) {
@@ -295,9 +309,11 @@ final class DocumentLoad {
         assertThat(bytes.split("/set/", -1).length - 1)
                 .as("%s: stored elements", key)
                 .isEqualTo(elements);
+        // Each creator has left a cell in the root, and its field.
+        int cells = elements + 2 * document.children("/created").size();
         assertThat(bytes.length())
                 .as("%s: bytes", key)
-                .isLessThan(200 + 40 * (elements + document.children("/sums").size() + 2 * document.uncompacted()));
+                .isLessThan(200 + 40 * (cells + document.children("/sums").size() + 2 * document.uncompacted()));
     }
 
     void checkDeleteBesideUpdate(String deleter, String updater) {

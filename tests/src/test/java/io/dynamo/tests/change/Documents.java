@@ -9,6 +9,7 @@ import io.dynamo.api.document.Document;
 import io.dynamo.api.inspect.NodeInspector;
 import io.dynamo.testkit.internal.SimulationProfile;
 import io.dynamo.testkit.internal.VirtualHosts;
+import io.dynamo.tests.change.DocumentLoad.Kind;
 import io.dynamo.tests.sim.Simulation;
 import io.dynamo.tests.sim.Watcher;
 import java.time.Duration;
@@ -47,6 +48,7 @@ public final class Documents {
     private final Random random;
     private final Deployment cluster;
     private final Story story;
+    private final Kind deleted;
     private final Set<String> idle = new TreeSet<>();
     private final List<DocumentLoad> loads = new ArrayList<>();
     private final Map<String, Duration> clockErrors = new TreeMap<>();
@@ -61,6 +63,7 @@ public final class Documents {
         random = new Random(seed * 0x9E3779B97F4A7C15L);
         cluster = new Deployment(hosts, "", false).seeds('a', 'b');
         story = new Story(hosts);
+        deleted = hosts.scheduler().random("deleted").happens(0.5) ? Kind.RENEWED : Kind.EDITED;
         // Some seeds have no watchers, since their reads repair replicas and could hide a bug.
         watchers = seed % 4 == 3
                 ? List.of()
@@ -81,8 +84,8 @@ public final class Documents {
             start(String.valueOf(nextId++));
         }
         cluster.awaitReady();
-        loads.add(new DocumentLoad(hosts, cluster, random, idle, "kept", false, story.exemptions));
-        loads.add(new DocumentLoad(hosts, cluster, random, idle, "deleted", true, story.exemptions));
+        loads.add(new DocumentLoad(hosts, cluster, random, idle, "kept", Kind.KEPT, story.exemptions));
+        loads.add(new DocumentLoad(hosts, cluster, random, idle, "deleted", deleted, story.exemptions));
         // Only one document is watched, so that the reads of watchers do not repair the other.
         watchers.forEach(loads.get(hosts.scheduler().random("watched").below(loads.size()))::watch);
         doClocksJump = random.nextInt(4) > 0;

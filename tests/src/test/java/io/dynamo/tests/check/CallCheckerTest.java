@@ -15,17 +15,20 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the checker of an application's calls on hand-made histories. Each begins with one acknowledged add. */
 class CallCheckerTest implements CallChecker.Evidence {
 
     private static final long ADD = 2;
-    private static final Content ADDED = new Content(0, 1, CallChecker.BALANCE);
+    private static final Content ADDED = new Content(0, 1, 0);
 
     private final Exemptions exemptions = new Exemptions();
-    private final CallChecker checker = new CallChecker("k", this, exemptions);
+    private CallChecker checker = new CallChecker("k", false, this, exemptions);
     private final List<DataLoss> losses = new ArrayList<>();
     private long expired;
+    private boolean isOutlived;
     private long nowNanos;
 
     @BeforeEach
@@ -74,19 +77,91 @@ class CallCheckerTest implements CallChecker.Evidence {
         assertThat(exemptions.counts()).isEqualTo(Map.of(Exemption.UNSEEN_BY_DELETE, 1));
     }
 
+    @ParameterizedTest
+    @CsvSource({"2, 2, true, true, 1", "1, 2, true, true, 0", "2, 2, false, true, 0", "2, 2, true, false, 0"})
+    void staleRead_isExemptOnlyWithSmallQuorumsOrAFallback(
+            int r, int w, boolean ownersWrote, boolean ownersRead, int violations) {
+        CallEvent write = call(SLOPPY, 0).writes(8, 0);
+        CallEvent read = call(SLOPPY, 0).returned(ADDED);
+        if (ownersWrote) {
+            write.answeredByOwners(3, r, w);
+        }
+        if (ownersRead) {
+            read.answeredByOwners(3, r, w);
+        }
+        assertThat(checker.check()).hasSize(violations);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, true, 0", "true, false, 1", "false, true, 1"})
+    void deletedAdd_returnsOnlyIfALongerLivedSiblingOutlastsTheDelete(
+            boolean followsDelete, boolean hasLongerLivedSibling, int violations) {
+        expired = 8;
+        isOutlived = hasLongerLivedSibling;
+        call(MAJORITY, 0).writes(followsDelete ? 0 : expired, 0);
+        call(MAJORITY, 0).writes(0, CallEvent.ADDS);
+        call(MAJORITY, 0).writes(followsDelete ? expired : 0, 0);
+        call(CONVERGED, 0).returned(ADDED);
+        assertThat(checker.check()).hasSize(violations);
+    }
+
     @Test
-    void putThatDoublesTheBalanceOrErasesAnUnknownField_isFound() {
-        call(ONE_OWNER, ADD).writes(4, CallEvent.ITEMS);
-        call(CONVERGED, 0).returned(new Content(4, 1, 2 * CallChecker.BALANCE));
-        call(CONVERGED, 0).returned(new Content(4, 0, CallChecker.BALANCE));
-        assertViolations("I3", "I1");
+    void putsThatDoubleTheBalanceOrEraseAnUnknownField_areFound() {
+        createRecord();
+        call(ONE_OWNER, 0).writes(4, CallEvent.ITEMS);
+        call(ONE_OWNER, 0).writes(16, CallEvent.ITEMS);
+        call(CONVERGED, 0).returned(new Content(20, 1, CallChecker.BALANCE));
+        call(CONVERGED, 0).returned(new Content(20, 1, 2 * CallChecker.BALANCE));
+        call(CONVERGED, 0).returned(new Content(20, 1, 0));
+        call(CONVERGED, 0).returned(new Content(20, 0, CallChecker.BALANCE));
+        assertViolations("I3", "I3", "I1");
+    }
+
+    @Test
+    void addThatHasMissedADelete_mustStayInACounter() {
+        delete();
+        call(SLOPPY, 0).writes(8, 0).returned(new Content(0, 5, 0));
+        call(CONVERGED, 0).returned(Content.NONE);
+        assertViolations("I1");
+    }
+
+    @Test
+    void editsThatHaveMissedADelete_mayBeGone() {
+        createRecord();
+        delete();
+        call(SLOPPY, 0).writes(12, 0).returned(record(5));
+        call(ONE_OWNER, 0).writes(16, CallEvent.ITEMS);
+        call(CONVERGED, 0).returned(Content.NONE);
+        assertViolations();
+    }
+
+    @Test
+    void creationAfterADelete_andItsEdit_mustStay() {
+        createRecord();
+        delete();
+        call(MAJORITY, 0).writes(4, CallEvent.ITEMS);
+        call(SLOPPY, 0).writes(48, 0).returned(new Content(20, 16, CallChecker.BALANCE + 16));
+        call(SLOPPY, 0).writes(192, 0).returned(record(64));
+        call(CONVERGED, 0).returned(Content.NONE);
+        assertViolations("I1", "I1", "I1", "I1", "I1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"20, 0", "4, 2", "21, 2"})
+    void watch_showsAnEditAgain_onlyWithANewCreation(long last, int violations) {
+        createRecord();
+        delete();
+        call(SLOPPY, 0).writes(12, 0).returned(record(5));
+        call(SLOPPY, 0).writes(48, 0).returned(record(16));
+        List.of(record(5), Content.NONE, record(last)).forEach(each -> checker.notified("watch", each, ++nowNanos));
+        assertThat(checker.check()).hasSize(violations);
     }
 
     @Test
     void expiry_explainsAMissingKey_butNoMissingPart() {
         expired = ADD;
         call(MAJORITY, 0).returned(Content.NONE);
-        call(SLOPPY, 0).writes(8, 0).returned(new Content(0, 5, CallChecker.BALANCE));
+        call(SLOPPY, 0).writes(8, 0).returned(new Content(0, 5, 0));
         call(CONVERGED, 0).returned(new Content(0, 4, 0));
         assertViolations("I1");
     }
@@ -104,6 +179,20 @@ class CallCheckerTest implements CallChecker.Evidence {
         assertViolations("BACK", "BACK");
     }
 
+    /** Begins the history again, with the update that creates a record. */
+    private void createRecord() {
+        checker = new CallChecker("k", true, this, exemptions);
+        call(MAJORITY, 0).writes(3, 0).returned(record(1));
+    }
+
+    private static Content record(long updates) {
+        return new Content(updates, updates, updates);
+    }
+
+    private void delete() {
+        call(MAJORITY, 0).writes(0, CallEvent.ITEMS | CallEvent.ADDS);
+    }
+
     private CallEvent call(Consistency consistency, long onAllOwners) {
         return checker.add(new CallEvent("call", consistency, ++nowNanos, onAllOwners))
                 .ended(Outcome.OK, ++nowNanos);
@@ -116,6 +205,16 @@ class CallCheckerTest implements CallChecker.Evidence {
     @Override
     public boolean hadExpired(long marks, long nanos) {
         return (marks & expired) != 0;
+    }
+
+    @Override
+    public boolean hadExpiredWithout(long marks, long removed, long nanos) {
+        return isOutlived && hadExpired(marks, nanos);
+    }
+
+    @Override
+    public boolean mayBeExtended(long mark, long nanos) {
+        return isOutlived && hadExpired(mark, nanos);
     }
 
     @Override

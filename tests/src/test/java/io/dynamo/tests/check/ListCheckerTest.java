@@ -23,7 +23,7 @@ class ListCheckerTest {
             # ids, update 2,  update 4,  a right merge, a wrong merge, violation
             false, a b c x,   a b c y,   a b c y x,     a b c x,       lacks
             true,  a b c x,   a b c y,   a b c x y,     a b c y,       lacks
-            false, a b c x,   a b c x,   a b c x,       a b c x x,     repeats
+            true,  a b c x,   a b c x,   a b c x,       a b c x x,     repeats
             true,  b c a,     b c x a,   b c x a,       b c a x a,     repeats
             false, a c,       a b,       a,             a b,           shows
             true,  a b c,     a b c,     a b c,         a b c z,       shows
@@ -81,7 +81,7 @@ class ListCheckerTest {
     }
 
     @Test
-    void delete_leavesExactlyTheConcurrentInserts() {
+    void recordThatWasCreatedAgain_hasTheInsertsOfLateUpdates_butNoDeletedElement() {
         ListChecker checker = history(true, "a b c x", "a:5 b c");
 
         checker.read(6, list("x"));

@@ -361,8 +361,9 @@ abstract class StoreContract extends WatchContract {
         ValueException update = catchThrowableOfType(
                 ValueException.class, () -> carts.update("k", old -> Optional.of(AddWinsCart.EMPTY), Option.r(3)));
         assertThat(Codec.utf8().decode(update.values().get(0))).isEqualTo("not a cart");
-        carts.put("k", AddWinsCart.EMPTY, get.context());
-        assertThat(carts.get("k", Option.r(3)).value()).contains(AddWinsCart.EMPTY);
+        AddWinsCart repaired = AddWinsCart.EMPTY.add("pen", 1).stamp(new WriteId(System.currentTimeMillis(), 1));
+        carts.put("k", repaired, get.context());
+        assertThat(carts.get("k", Option.r(3)).value()).contains(repaired);
         carts.delete("k", carts.get("k", Option.r(3)).context());
         assertThat(carts.get("k", Option.r(3)).value()).isEmpty();
     }

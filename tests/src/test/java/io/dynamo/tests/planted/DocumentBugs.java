@@ -34,13 +34,6 @@ final class DocumentBugs {
             named("an update shares a read that began before its call")
                     .in("UpdateQueue", " && other.arrival < arrivals", "")
                     .failsTest("SharedWriteTest", "updateThatArrivesDuringARead_seesWhatWasAcknowledgedBeforeIt"),
-            named("a put of a record clears it first")
-                    .in(
-                            "RecordMapper",
-                            "before = toJson(read(key, edit.root()));",
-                            "throw new IllegalStateException();")
-                    .inProfile("swarm")
-                    .failsTest("RecordPutTest", "concurrentPuts_thatLeaveASumUnchanged_doNotDoubleIt"),
             named("a delete trusts a read that only fallbacks have answered")
                     .in("RequestOptionResolver", "options.needsPrimary() ? 1 : 0", "0")
                     .inProfile("swarm")
@@ -50,15 +43,13 @@ final class DocumentBugs {
                     .in("document/Tree", "taken.isEmpty() ? 0 : taken.last().total()", "0"),
             named("a merge of documents keeps a base that was removed")
                     .in("document/Merge", " && !removed.contains(Deduction.hash(path))", ""),
-            named("a delete of a document starts no generation")
-                    .in("document/Draft", "Math.max(tree.generation + 1, dot.millis())", "tree.generation"),
             named("a read ignores the tombstone metadata of a deleted document")
                     .in("TombstoneMetadata", "!read.tombstoneMetadata().isEmpty() && ", "false && "),
             named("a read applies the tombstone metadata to each sibling")
                     .in(
                             "TombstoneMetadata",
-                            "values.add(Document.CODEC",
-                            "for (var each : read.values()) values.add(Document.CODEC")
+                            "ifPresent(values::add)",
+                            "ifPresent(all -> read.values().forEach(each -> values.add(all)))")
                     .inProfile("swarm")
                     .failsTest(
                             "TombstoneMetadataTest",

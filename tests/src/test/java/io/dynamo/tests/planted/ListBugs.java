@@ -21,7 +21,7 @@ final class ListBugs {
             named("a change of a list writes every position again")
                     .in("ListEdit", "item.position().compareTo(positions[i]) != 0", "true"),
             named("a change of a list renumbers the elements with ids")
-                    .in("ListEdit", "kept.add(source < 0", "kept.add(id != null || source < 0")
+                    .in("ListEdit", "kept.add(sources[i] >= 0", "kept.add(id == null && sources[i] >= 0")
                     .failsTest("ConcurrentListsTest", "laterEdit_doesNotUndoAMove"),
             named("a move in a list removes the element and inserts a copy")
                     .in(
@@ -30,8 +30,8 @@ final class ListBugs {
                             "id == null ? null : unmatched.getOrDefault(wanted.get(i), new ArrayDeque<>(0)).poll()")
                     .in(
                             "ListEdit",
-                            "unusedChild(wanted.get(i),",
-                            "unusedChild(wanted.get(i) + (id == null ? \"#\" + edit.millis : \"\"),")
+                            "unusedName(wanted.get(i),",
+                            "unusedName(wanted.get(i) + (id == null ? \"#\" + edit.millis : \"\"),")
                     .failsTest("ConcurrentListsTest", "twoMoves_ofOneValue_leaveItOnce"),
             named("an edit in a list writes the element's position again")
                     .in(

@@ -2,6 +2,7 @@ package io.dynamo.tests.planted;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -27,11 +28,18 @@ record PlantedBug(String name, List<Patch> patches, List<String> breaks, String 
                         MembershipBugs.ALL,
                         PurgeBugs.ALL,
                         DocumentBugs.ALL,
+                        RecordBugs.ALL,
                         ListBugs.ALL,
                         BatchBugs.ALL,
                         WatchBugs.ALL)
                 .flatMap(List::stream)
                 .toList();
+    }
+
+    /** Returns the bugs whose names match the regular expression in {@code -Dplanted.name} anywhere; without it, all. */
+    static Stream<PlantedBug> selected() {
+        Pattern part = Pattern.compile(System.getProperty("planted.name", ""));
+        return all().stream().filter(bug -> part.matcher(bug.name).find());
     }
 
     static PlantedBug named(String name) {

@@ -43,9 +43,7 @@ class PlantedBugSearchTest {
     }
 
     static List<PlantedBug> bugs() {
-        String part = System.getProperty("planted.name", "");
-        return PlantedBug.all().stream()
-                .filter(bug -> bug.name().contains(part))
+        return PlantedBug.selected()
                 .filter(bug -> bug.test().isEmpty() || Long.getLong("planted.search") != null)
                 .toList();
     }

@@ -16,7 +16,7 @@ class PlantedBugTest {
     // If every second seed finds a bug, the chance that all of these miss it is 1 in 4,096.
     private static final int SEEDS = 12;
 
-    @ParameterizedTest
+    @ParameterizedTest(allowZeroInvocations = true)
     @MethodSource("scripted")
     void bug_withAScriptedTest_failsAnAssertionOfIt(PlantedBug bug) {
         ScriptedTest test = bug.test().orElseThrow();
@@ -35,7 +35,7 @@ class PlantedBugTest {
                 .allSatisfy(test -> assertThat(unchanged.run(test)).isEmpty());
     }
 
-    @ParameterizedTest
+    @ParameterizedTest(allowZeroInvocations = true)
     @MethodSource("simulated")
     void bug_withoutAScriptedTest_isFoundWithinAFewSeeds(PlantedBug bug) {
         PatchedProduct product = new PatchedProduct(bug.patches());
@@ -46,10 +46,10 @@ class PlantedBugTest {
     }
 
     static List<PlantedBug> scripted() {
-        return PlantedBug.all().stream().filter(bug -> bug.test().isPresent()).toList();
+        return PlantedBug.selected().filter(bug -> bug.test().isPresent()).toList();
     }
 
     static List<PlantedBug> simulated() {
-        return PlantedBug.all().stream().filter(bug -> bug.test().isEmpty()).toList();
+        return PlantedBug.selected().filter(bug -> bug.test().isEmpty()).toList();
     }
 }

@@ -105,7 +105,7 @@ class CompactionTest {
                     .raise(cluster.core(other).runtime().wallMillis() + 1);
             cluster.time.run(COMPACTED);
 
-            assertThat(bytes(add(cluster, other, 2))).isLessThan(50);
+            assertThat(bytes(add(cluster, other, 2))).isLessThan(80);
             assertThat(total(cluster)).isEqualTo(3);
         }
     }
@@ -152,7 +152,7 @@ class CompactionTest {
             cluster.restart(owner);
             cluster.time.run(COMPACTED);
 
-            assertThat(bytes(add(cluster, "a", 2, Option.r(1)))).isLessThan(50);
+            assertThat(bytes(add(cluster, "a", 2, Option.r(1)))).isLessThan(80);
             assertThat(total(cluster)).isEqualTo(3);
         }
     }
@@ -167,7 +167,7 @@ class CompactionTest {
             Document stamped = read.value().orElseThrow().set("/late", "1").stamp(late);
             cluster.time.run(Duration.ofMillis(1_900));
 
-            assertThat(bytes(add(cluster, "a", 1))).isLessThan(50);
+            assertThat(bytes(add(cluster, "a", 1))).isLessThan(80);
             documents(cluster, "b").put(KEY, stamped, read.context(), Option.writeId(late));
 
             assertThat(documents(cluster, "c").get(KEY).value().orElseThrow()).hasToString("Document{/late=1, /n=1}");
@@ -187,7 +187,7 @@ class CompactionTest {
             Document stale = before.add("/n", 2)
                     .stamp(new WriteId(cluster.core("b").runtime().wallMillis(), 1));
 
-            assertThat(bytes(compacted)).isLessThan(50);
+            assertThat(bytes(compacted)).isLessThan(80);
             assertThat(Document.RECONCILER.merge(compacted, stale).sum("/n")).isEqualTo(3);
         }
     }

@@ -125,7 +125,7 @@ class LowWatermarkTest {
     void delete_withAContextFromBeforeTheLowWatermarkLeapt_takesOnlyWhatItHasSeen() {
         add("k");
         Context seen = store.get("k").context();
-        add("k");
+        store.update("k", old -> old.map(counter -> counter.add("/n", 1).renew("")));
         long leap =
                 cluster.core("a").runtime().wallMillis() + Duration.ofHours(1).toMillis();
         ALL.forEach(id -> cluster.core(id).lowWatermark().raise(leap));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.dynamo.api.BulkWriteResult;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoConfig;
@@ -12,13 +13,19 @@ import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
+import io.dynamo.api.ValueException;
 import io.dynamo.json.Records;
 import io.dynamo.json.Sum;
 import io.dynamo.testkit.SimulatedCluster;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests that {@code Records.put} is an update that ignores the old value (ADR 0050). */
+/** Tests that {@code Records.put} stores a state, and refuses a record that it cannot read (ADR 0050). */
 class RecordPutTest {
     record Player(String name, @Sum long coins) {}
 
@@ -50,6 +57,47 @@ class RecordPutTest {
         Records.open(cluster.open("b"), "players", new OlderPlayer("")).put("k", new OlderPlayer("Alice"));
 
         assertThat(players("c").get("k")).contains(new Player("Alice", 100));
+    }
+
+    @Test
+    void import_thatIsRunAgainThroughAnotherNode_doublesNoSum() {
+        List<String> keys = List.of("k1", "k2", "k3");
+        cluster.run(Duration.ofSeconds(3));
+        cluster.isolate("a");
+        players("a").putAll(keys.stream().map(key -> Map.entry(key, ALICE)), Option.r(1), Option.w(1));
+        players("b").putAll(keys.stream().map(key -> Map.entry(key, ALICE)));
+        cluster.reconnectAll();
+        assertThat(cluster.settle()).isTrue();
+
+        assertThat(bytes().get("k1", Option.r(3)).siblings()).hasSize(2);
+        assertThat(players("c").getAll(keys, Option.r(3)).values()).containsExactly(ALICE, ALICE, ALICE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void putAndPutAll_overARecordOfANewerRelease_areRefusedUntilItIsDeleted(boolean hasNewerFormat) {
+        record NewerPlayer(List<String> name, @Sum long coins) {}
+        Records.open(cluster.open("b"), "players", new NewerPlayer(List.of(), 0))
+                .put("k", new NewerPlayer(List.of("Alice", "Smith"), 500));
+        byte[] newer = bytes().get("k").value().orElseThrow();
+        newer[2] += (byte) (hasNewerFormat ? 1 : 0);
+        bytes().put("k", newer);
+
+        assertThatThrownBy(() -> players("a").put("k", ALICE))
+                .isInstanceOf(hasNewerFormat ? ValueException.class : IllegalStateException.class)
+                .hasMessageContaining("delete it first");
+        BulkWriteResult result = players("a").putAll(Stream.of("j", "k", "l").map(key -> Map.entry(key, ALICE)));
+
+        assertThat(result.stored()).isEqualTo(2);
+        assertThat(result.failures()).containsOnlyKeys("k");
+        assertThat(result.failures().get("k"))
+                .isInstanceOf(ValueException.class)
+                .hasMessageContaining("delete it first");
+        assertThat(bytes().get("k").siblings()).containsExactly(newer);
+
+        players("a").delete("k");
+        players("a").put("k", ALICE);
+        assertThat(players("c").get("k")).contains(ALICE);
     }
 
     @Test

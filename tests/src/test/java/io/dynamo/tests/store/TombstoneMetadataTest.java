@@ -116,8 +116,12 @@ class TombstoneMetadataTest {
         assertThat(bytes.get("k").siblings()).containsExactlyInAnyOrder(large(0), truncated);
     }
 
+    /** Renews the root as a counter does, so that the add survives a delete. */
     private void add(long amount) {
-        documents.update("k", old -> Optional.of(old.orElse(Document.EMPTY).add("/count", amount)));
+        documents.update(
+                "k",
+                old -> Optional.of(
+                        old.orElse(Document.EMPTY).add("/count", amount).renew("")));
     }
 
     private List<Context> emptySiblings(int count) {
