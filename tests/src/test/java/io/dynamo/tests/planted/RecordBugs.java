@@ -23,7 +23,7 @@ final class RecordBugs {
                     .in("json/Shape", "hasAdded && collection.value() != null", "false")
                     .failsTest("RecordRulesTest", "additionBesideTheRemovalOfItsSet_stays"),
             named("equal inserts into a list of a record count once")
-                    .in("ListEdit", "id == null ? edit.tag() : \"\"", "\"\"")
+                    .in("ListEdit", "edit.tag()", "\"\"")
                     .failsTest("RecordRulesTest", "equalAppends_allCount"),
             named("a put of a record increments a sum")
                     .in("json/Shape", "edit.isPut ? edit.changed.set(", "false ? edit.changed.set(")
