@@ -20,7 +20,8 @@ import java.lang.annotation.Target;
  *
  * <p>The annotation has an effect only on the direct elements of a list that merges. It determines how the list is
  * stored, so it cannot be added, moved or removed while that list has elements; see "Changing a class" in
- * {@code docs/modelling.md}.
+ * {@code docs/modelling.md}. For this reason, {@link Records#open} refuses elements that have only another package's
+ * {@code @Id}.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

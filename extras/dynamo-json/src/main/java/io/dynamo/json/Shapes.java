@@ -1,6 +1,7 @@
 package io.dynamo.json;
 
 import java.io.Serializable;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
 import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;
@@ -147,6 +148,7 @@ final class Shapes {
                 .toList();
         Shape parts = of(element, field, ids.isEmpty() ? Place.ELEMENT : Place.MERGED);
         if (ids.isEmpty()) {
+            refuseForeignId(element.getRawClass(), field);
             return new Shape.Sequence(value, value, null);
         }
         if (ids.size() > 1 || ids.get(0).contains("=") || parts instanceof Shape.Value) {
@@ -154,6 +156,20 @@ final class Shapes {
                     + "; allowed: one field, without '=' in its name, of a record that is not @Whole");
         }
         return new Shape.Sequence(value, parts, ids.get(0));
+    }
+
+    /** A wrong import would store the list without ids for good. The annotation's targets decide where Java puts it. */
+    private static void refuseForeignId(Class<?> element, String field) {
+        var components = Stream.ofNullable(element.getRecordComponents()).flatMap(Stream::of);
+        var parameters = Stream.of(element.getDeclaredConstructors()).flatMap(each -> Stream.of(each.getParameters()));
+        var places = components.<AnnotatedElement>flatMap(part -> Stream.of(part, fieldOf(part), part.getAccessor()));
+        Stream.concat(places, parameters)
+                .flatMap(place -> Stream.of(place.getAnnotations()))
+                .filter(found -> found.annotationType().getSimpleName().equals("Id") && !isWhole(element))
+                .forEach(id -> {
+                    throw new IllegalArgumentException(
+                            field + " has elements with " + id + "; allowed: @io.dynamo.json.Id, alone or beside it");
+                });
     }
 
     private Shape fields(Use use, String field) {
