@@ -20,7 +20,6 @@ public final class ConfigUnits {
 
     private static final Pattern NUMBER_AND_UNIT = Pattern.compile("\\s*(\\d+)\\s*([a-zA-Z]*)\\s*");
     private static final Map<String, Duration> TIMES = Map.of(
-            "", Duration.ofMillis(1),
             "us", Duration.ofNanos(1_000),
             "ms", Duration.ofMillis(1),
             "s", Duration.ofSeconds(1),
@@ -34,7 +33,7 @@ public final class ConfigUnits {
     private ConfigUnits() {}
 
     /**
-     * Parses a duration. A number without a unit means milliseconds.
+     * Parses a duration. A number without a unit is not one.
      *
      * @param text the text, for example {@code 500ms}, or {@code PT0.5S} (ISO 8601)
      * @return the duration; null if the text is not one

@@ -170,7 +170,7 @@ public final class PluginConfig {
             if (one == null) {
                 all.add(describe(key) + ": unknown key; nearest known: " + name(nearest(key)));
             } else if (!one.allows(setting.text())) {
-                all.add(describe(key) + "; allowed: " + one.allowed());
+                all.add(describe(key) + "; allowed: " + one.allowedInsteadOf(setting.text()));
             }
         });
         all.addAll(problems);

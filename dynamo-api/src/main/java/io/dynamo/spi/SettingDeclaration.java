@@ -21,9 +21,10 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code text of 1 to 9 characters}, or {@code text of at most 9 characters}
  *   <li>{@code 1 to 9 letters, digits, dots, hyphens or underscores}
  *   <li>{@code off, or} followed by one of these
+ *   <li>{@code the path of} anything: it must not start with {@code ~}, nor be empty if it is required
  * </ul>
  *
- * <p>Other phrases, such as {@code the path of a file}, allow any text. The code that reads the setting checks it.
+ * <p>Other phrases allow any text. The code that reads the setting checks it.
  *
  * @param name the dotted name; {@code NAME} stands for a name that the user chooses, a final {@code INDEX} for a list
  *     index
@@ -61,6 +62,9 @@ public record SettingDeclaration(
 
     /** {@return whether a value is allowed} */
     public boolean allows(String value) {
+        if (allowed.startsWith("the path of ")) {
+            return !value.strip().startsWith("~") && (defaultValue != null || !value.isBlank());
+        }
         try {
             return allowed.startsWith(OFF_OR)
                     ? value.equals("off") || satisfies(allowed.substring(OFF_OR.length()), value)
@@ -68,6 +72,13 @@ public record SettingDeclaration(
         } catch (NumberFormatException e) {
             return false;
         }
+    }
+
+    /** Returns the allowed values, with the rule that a refused value breaks if the phrase does not state it. */
+    String allowedInsteadOf(String value) {
+        String ofPath = allowed.startsWith("the path of ") ? ", not empty and without a leading ~" : "";
+        boolean lacksUnit = allowed.contains("a duration") && ConfigUnits.duration(value) == null;
+        return allowed + (lacksUnit ? ", with one of the units us, ms, s, m, h, d" : ofPath);
     }
 
     boolean matches(String key) {

@@ -58,8 +58,7 @@ final class WaitReadyCommand implements Callable<Integer> {
     @Override
     public Integer call() throws ExecutionException, InterruptedException {
         Duration limit = ConfigUnits.duration(timeout);
-        // A bare number would mean milliseconds.
-        if (limit == null || timeout.matches("[\\d ]+")) {
+        if (limit == null) {
             throw new ParameterException(
                     spec.commandLine(), "--timeout " + timeout + "; allowed: a time such as 90s, 10m or 1h");
         }
