@@ -28,6 +28,7 @@ import java.util.stream.Stream;
  *
  * <p>A burst of writes waits in a bounded queue, which reads bypass. A write fails with {@link OverloadedException},
  * without being sent, if the queue is full or too slow for the write's timeout. A longer timeout allows a larger burst.
+ * The queue is also full when its values take 1/16 of the heap. What an {@code update} function captures is not counted.
  *
  * <p>This interface is thread-safe. Stages complete on callback threads, which are separate from the node's internal
  * threads. Callbacks and {@code update} functions may therefore be slow, and may wait for other operations. A callback

@@ -42,7 +42,13 @@ public interface Dynamo extends AutoCloseable {
      */
     Health health();
 
-    /** Releases threads, ports and files. Later operations fail with {@link UnavailableException}. Idempotent. */
+    /**
+     * Finishes the accepted calls, and then releases threads, ports and files. New calls fail with
+     * {@link UnavailableException}, also in callbacks, and a running {@code putAll} takes no more entries. The wait
+     * lasts at most {@code request.timeout} on a node and {@code client.timeout} on a client, and an interrupt ends it.
+     * Calls that are still running then fail. If the function of an update calls this method, that update and those
+     * queued behind it fail. A second call returns at once.
+     */
     @Override
     void close();
 }

@@ -109,8 +109,8 @@ public interface DynamoNode extends Dynamo {
     NodeStatus status();
 
     /**
-     * Shuts the node down gracefully. The node rejects new requests, and waits up to the request timeout for those in
-     * flight. It then syncs its storage and releases its threads, ports and files. Closing a closed node has no effect.
+     * Shuts the node down gracefully. The node finishes the accepted calls as {@link Dynamo#close} describes, for at
+     * most {@code request.timeout}. It then syncs its storage and releases its threads, ports and files.
      */
     @Override
     void close();

@@ -142,12 +142,13 @@ public final class DynamoClient implements Dynamo {
     }
 
     /**
-     * Closes the connections. Running operations fail; a write that may have reached a node has an unknown outcome.
-     * Later calls fail with {@link UnavailableException}. Idempotent.
+     * Finishes the accepted calls as {@link Dynamo#close} describes, for at most {@code client.timeout}, and then closes
+     * the connections.
      */
     @Override
     public void close() {
-        stores.close();
-        connection.close();
+        if (stores.close(connection.timeout().toNanos())) {
+            connection.close();
+        }
     }
 }

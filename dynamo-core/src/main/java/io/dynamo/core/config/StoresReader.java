@@ -4,6 +4,7 @@ import io.dynamo.api.admin.StoreMode;
 import io.dynamo.core.config.NodeSettings.RequestDefaults;
 import io.dynamo.core.config.NodeSettings.StoreDurability;
 import io.dynamo.core.config.NodeSettings.StoreSettings;
+import io.dynamo.internal.store.Stores;
 import io.dynamo.spi.PluginConfig;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -46,11 +47,14 @@ final class StoresReader {
         config.keys().stream()
                 .map(OF_A_STORE::matcher)
                 .filter(Matcher::matches)
-                .forEach(match -> stores.computeIfAbsent(match.group(1), this::store));
+                .forEach(match -> stores.computeIfAbsent(match.group(1), name -> store(name, match.group())));
         return Collections.unmodifiableMap(stores);
     }
 
-    private StoreSettings store(String name) {
+    private StoreSettings store(String name, String firstKey) {
+        if (!Stores.NAME.matcher(name).matches()) {
+            config.refuse(firstKey, "a store name of 1 to 64 letters, digits, dashes or underscores");
+        }
         Count n = count(name, "n", 0);
         Optional<String> reconciler = config.given(key(name, "reconciler"));
         boolean isLww = reconciler.equals(Optional.of("lww"));

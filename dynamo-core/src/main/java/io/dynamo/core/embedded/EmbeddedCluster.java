@@ -172,9 +172,9 @@ final class EmbeddedCluster implements LocalCluster {
         String port = "transport." + transport() + ".port";
         String path = "storage." + config.storageEngine() + ".path";
         own = isInProcess() || firstPort().isEmpty() ? own : own.with(port, portOf(number));
-        return isInMemory()
-                ? withMemory(own, nodes)
-                : own.with(path, config.get(path).orElse("data") + "/" + id);
+        // An empty path stays empty, so that the node refuses it.
+        String parent = config.get(path).orElse("data");
+        return isInMemory() ? withMemory(own, nodes) : own.with(path, parent.isBlank() ? parent : parent + "/" + id);
     }
 
     /** All nodes are in one heap. */
@@ -333,6 +333,8 @@ final class EmbeddedCluster implements LocalCluster {
 
     @Override
     public void close() {
+        // The calls of the last node need the others for their quorum.
+        running.values().forEach(EmbeddedNode::finishCalls);
         running.values().forEach(EmbeddedNode::close);
         running.clear();
         kept.values().forEach(StorageEngine::close);

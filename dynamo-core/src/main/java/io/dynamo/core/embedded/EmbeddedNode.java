@@ -194,10 +194,19 @@ public final class EmbeddedNode implements DynamoNode, Inspectable {
 
     @Override
     public void close() {
-        long limit = core.settings().storeDefaults().defaults().timeout().toNanos();
-        if (end(limit)) {
+        if (end(closeLimitNanos())) {
             LOG.info("node {}: closed", id());
         }
+    }
+
+    /** Refuses new calls and finishes the accepted ones, but still serves the other nodes. */
+    void finishCalls() {
+        refuseOwnThreads();
+        stores.close(closeLimitNanos());
+    }
+
+    private long closeLimitNanos() {
+        return core.settings().storeDefaults().defaults().timeout().toNanos();
     }
 
     /** Stops at once, as if the process had died. Pending calls fail, as there is no connection that could break. */
@@ -210,9 +219,11 @@ public final class EmbeddedNode implements DynamoNode, Inspectable {
         if (!isClosed.compareAndSet(false, true)) {
             return false;
         }
-        stores.close();
+        long endNanos = core.runtime().nanoTime() + limitNanos;
+        stores.close(limitNanos);
+        long leftNanos = Math.max(0, endNanos - core.runtime().nanoTime());
         try {
-            core.runtime().await(core.drain(limitNanos), CallerTimeout.beyond(limitNanos));
+            core.runtime().await(core.drain(leftNanos), CallerTimeout.beyond(leftNanos));
         } catch (InterruptedException e) {
             LOG.warn("node {}: interrupted while closing; pending requests were abandoned", id());
         } catch (TimeoutException e) {

@@ -9,6 +9,7 @@ import io.dynamo.api.RequestOptions;
 import io.dynamo.api.RequestOptions.Verb;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.ValueException;
+import io.dynamo.internal.operation.AcceptedCall;
 import io.dynamo.internal.operation.Failures;
 import io.dynamo.internal.operation.OperationLimit;
 import io.dynamo.internal.operation.StoreHandle;
@@ -60,6 +61,7 @@ final class Bulk<R> {
 
     final NodeRuntime runtime;
     final long stallNanos;
+    final AcceptedCall call;
 
     private final StoreHandle<?> store;
     private final Verb verb;
@@ -133,6 +135,7 @@ final class Bulk<R> {
         this.source = source;
         this.succeeded = succeeded;
         this.progressNanos = runtime.nanoTime();
+        this.call = store.environment().accept(verb + " " + store.name(), false, null);
     }
 
     /**
@@ -149,11 +152,13 @@ final class Bulk<R> {
         if (pause > 0) {
             return runtime.delay(pause);
         }
+        call.thread = Thread.currentThread();
         try {
             fill(isAbandoned);
         } catch (RuntimeException e) {
             failAll(e);
         }
+        call.thread = null;
         return isAbandoned.getAsBoolean() ? new CompletableFuture<>() : unlessFinished(next);
     }
 
@@ -163,7 +168,7 @@ final class Bulk<R> {
             return report(null);
         }
         return stop(
-                store.environment().isClosed()
+                store.environment().isClosing()
                         ? "the node or client is closed"
                         : "no key succeeded for " + STALL_TIMEOUTS + " timeouts",
                 stall);
@@ -256,7 +261,8 @@ final class Bulk<R> {
         long collectedNanos = runtime.nanoTime();
         while (!isAbandoned.getAsBoolean() && mayBegin()) {
             long startNanos = runtime.nanoTime();
-            if (needsEntry()) {
+            // A stream may be endless, so closing finishes only the entries that were taken from it.
+            if (needsEntry() && !(verb == Verb.PUT_ALL && store.environment().isClosing())) {
                 isExhausted = !source.hasNext();
                 held = isExhausted ? null : new Attempt<>(source.next(), options, false);
             }
@@ -316,6 +322,9 @@ final class Bulk<R> {
         }
         held = null;
         attempted++;
+        // Large values also leave half of the limit of bytes to other writes.
+        window = Math.min(
+                window, 1 + OperationLimit.BYTES_MAX / 2.0 / (attempt.task().valueBytes() + 1));
         return attempt;
     }
 

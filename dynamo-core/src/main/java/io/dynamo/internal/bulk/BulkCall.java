@@ -174,6 +174,8 @@ public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Re
             throw abandoned.apply(bulk.stop("the calling thread was interrupted", e));
         } catch (TimeoutException e) {
             return summary.apply(bulk.stop("no result, even after the timeout", e));
+        } finally {
+            bulk.call.complete(null);
         }
         return summary.apply(bulk.finish());
     }
@@ -194,20 +196,21 @@ public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Re
                 return !isDone() || isCancelled();
             }
         };
+        bulk.call.thread = null;
         bulk.runtime.callbacks().execute(() -> resume(result));
-        return result;
+        return bulk.call.endingWith(result);
     }
 
     private void resume(CompletableFuture<T> result) {
         try {
             CompletableFuture<Void> next = bulk.advance(result::isDone);
             if (next == null) {
-                result.complete(summary.apply(bulk.finish()));
+                bulk.call.endingWith(result).complete(summary.apply(bulk.finish()));
             } else {
                 var unused = next.thenRunAsync(() -> resume(result), bulk.runtime.callbacks());
             }
         } catch (Throwable e) {
-            result.completeExceptionally(e);
+            bulk.call.endingWith(result).completeExceptionally(e);
         }
     }
 }

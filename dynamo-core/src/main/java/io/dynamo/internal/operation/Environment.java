@@ -1,11 +1,20 @@
 package io.dynamo.internal.operation;
 
+import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteId;
 import io.dynamo.internal.runtime.NodeRuntime;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /** The runtime, the clock and the limits that all stores of one node or client share. Thread-safe. */
+@SuppressWarnings("CollectionUndefinedEquality") // calls are compared by identity
 public final class Environment {
     // The low bits of a write id are a counter, so that recent writes use different slots in the replicas' tables.
     private static final long COUNTED_BITS = (1 << 14) - 1;
@@ -20,6 +29,8 @@ public final class Environment {
     private final LongSupplier clusterMillis;
     private final RandomGenerator random;
     private long idCount;
+    private final Set<AcceptedCall> calls = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean isClosing = new AtomicBoolean();
     private volatile boolean isClosed;
 
     public Environment(NodeRuntime runtime, OperationLimit limit, LongSupplier clusterMillis) {
@@ -45,11 +56,58 @@ public final class Environment {
         return clusterMillis.getAsLong();
     }
 
+    /**
+     * Registers a call that the current thread begins. While closing, only parts of accepted calls are accepted, such as
+     * a read in the function of an update.
+     *
+     * @param isPart whether the call is such a part, although it begins on another thread
+     * @param retried the write that an earlier attempt may have applied
+     * @throws UnavailableException if the call is refused
+     */
+    public AcceptedCall accept(Object name, boolean isPart, @Nullable WriteId retried) {
+        AcceptedCall call = new AcceptedCall();
+        // Added before the check, so that a concurrent close either finds the call or is noticed by it.
+        calls.add(call);
+        var unused = call.thenRun(() -> calls.remove(call));
+        Predicate<AcceptedCall> isOuter = other -> other != call && other.thread == Thread.currentThread();
+        if (isClosed || (isClosing() && !isPart && calls.stream().noneMatch(isOuter))) {
+            call.complete(null);
+            var refusal = new UnavailableException(name + ": its node or client is closed");
+            throw retried == null ? refusal : Failures.asUnknown(retried, refusal);
+        }
+        return call;
+    }
+
+    /** Returns whether {@link #close} has begun. */
+    public boolean isClosing() {
+        return isClosing.get();
+    }
+
+    /** Returns whether {@link #close} has stopped waiting, so that a retry is useless. */
     public boolean isClosed() {
         return isClosed;
     }
 
-    public void close() {
+    /** Refuses new calls, and waits for the accepted ones. Returns false at once if that has begun before. */
+    public boolean close(long limitNanos) {
+        if (isClosing.getAndSet(true)) {
+            return false;
+        }
+        try {
+            if (limitNanos > 0) {
+                runtime.await(othersEnded(Thread.currentThread()), limitNanos);
+            }
+        } catch (InterruptedException | TimeoutException e) {
+            // The remaining calls fail, and so report it to their callers.
+        }
         isClosed = true;
+        return true;
+    }
+
+    /** A call that the closing thread is running cannot end first. The others may add parts meanwhile. */
+    private CompletableFuture<Void> othersEnded(Thread closing) {
+        var others = calls.stream().filter(call -> call.thread != closing && !call.isDone());
+        var all = CompletableFuture.allOf(others.toArray(AcceptedCall[]::new));
+        return all.isDone() ? all : all.thenCompose(ended -> othersEnded(closing));
     }
 }

@@ -45,9 +45,13 @@ public class Operation<R> {
     @Nullable
     public WriteId unconfirmed;
 
+    /** The size of the value that this operation holds from its start, if that is known. */
+    public int valueBytes;
+
     private final Verb verb;
     private final long startNanos;
     private boolean isAsync;
+    private int reservedBytes;
 
     /** Checks key and options; nothing is sent yet. The key of a listing is empty, that of a scan is its prefix. */
     public Operation(
@@ -94,7 +98,7 @@ public class Operation<R> {
 
     /** Runs the steps on the caller's thread. */
     public final R call(Supplier<Step<R>> first) {
-        enter();
+        AcceptedCall call = enter();
         Step<R> step;
         try {
             step = first.get();
@@ -103,6 +107,8 @@ public class Operation<R> {
             }
         } catch (Throwable e) {
             throw Failures.unchecked(leave(e));
+        } finally {
+            call.complete(null);
         }
         return leave((Step.Done<R>) step);
     }
@@ -131,46 +137,62 @@ public class Operation<R> {
         if (executor instanceof CallbackThreads threads && !threads.mayBegin()) {
             throw restated(overloaded(CallbackThreads.REFUSAL));
         }
-        enter();
         CompletableFuture<R> result = new CompletableFuture<>();
-        advance(first, executor, result);
+        advance(enter(), first, executor, result);
         return result;
     }
 
-    private void advance(Supplier<Step<R>> next, Executor executor, CompletableFuture<R> result) {
+    private void advance(AcceptedCall call, Supplier<Step<R>> next, Executor executor, CompletableFuture<R> result) {
+        call.thread = Thread.currentThread();
         Step<R> step;
         try {
             step = next.get();
         } catch (Throwable e) {
-            result.completeExceptionally(leave(e));
+            call.endingWith(result).completeExceptionally(leave(e));
             return;
         }
         if (step instanceof Step.Await<?, R> await) {
-            resume(await, executor, result);
+            call.thread = null;
+            resume(call, await, executor, result);
         } else {
             // Before the application's callbacks run, so that a callback can begin the next operation.
-            result.complete(leave((Step.Done<R>) step));
+            call.endingWith(result).complete(leave((Step.Done<R>) step));
         }
     }
 
-    private <T> void resume(Step.Await<T, R> await, Executor executor, CompletableFuture<R> result) {
+    private <T> void resume(AcceptedCall call, Step.Await<T, R> await, Executor executor, CompletableFuture<R> result) {
         // A refusal stays on the caller's thread, so that refusals slow the caller down.
         var unused = await.request()
                 .whenCompleteAsync(
-                        (answer, failure) -> advance(() -> await.next(answer, failure), executor, result),
+                        (answer, failure) -> advance(call, () -> await.next(answer, failure), executor, result),
                         await.request().isCompletedExceptionally() ? Runnable::run : executor);
     }
 
-    private void enter() {
+    private AcceptedCall enter() {
         environment.limit.stack().check();
-        if (!environment.limit.enter()) {
-            throw restated(overloaded(environment.limit.refusal()));
+        // A batch belongs to a bulk call that has already taken its entries.
+        AcceptedCall call = environment.accept(this, verb == Verb.PUT_ALL, unconfirmed);
+        boolean fits = !isAsync || reserve(valueBytes);
+        if (!fits || !environment.limit.enter()) {
+            environment.limit.release(reservedBytes);
+            call.complete(null);
+            throw restated(overloaded(fits ? environment.limit.refusal() : OperationLimit.BYTES_REFUSAL));
         }
+        return call;
+    }
+
+    /** Counts the value of this operation towards the limit of bytes, unless it is counted already. */
+    private boolean reserve(int size) {
+        if (reservedBytes == 0 && size > 0 && environment.limit.reserve(size)) {
+            reservedBytes = size;
+        }
+        return reservedBytes > 0 || size == 0;
     }
 
     private R leave(Step.Done<R> done) {
         unconfirmed = null;
         environment.limit.leave();
+        environment.limit.release(reservedBytes);
         succeeded(done.result());
         ended(null);
         return done.result();
@@ -178,6 +200,7 @@ public class Operation<R> {
 
     private Throwable leave(Throwable thrown) {
         environment.limit.leave();
+        environment.limit.release(reservedBytes);
         Throwable failure = thrown instanceof DynamoException known ? restated(known) : thrown;
         ended(failure);
         return failure;
@@ -258,6 +281,10 @@ public class Operation<R> {
     }
 
     private CompletableFuture<WriteResult> requestInWindow(Write write) {
+        // The size of an update is known only now.
+        if (write.value() != null && !reserve(write.value().length)) {
+            return CompletableFuture.failedFuture(overloaded(OperationLimit.BYTES_REFUSAL));
+        }
         CompletableFuture<Boolean> permit = acquire(environment.writeWindow);
         return permit.thenComposeAsync(
                 isGranted -> isGranted ? requestWithPermit(write) : refusal(),

@@ -4,6 +4,8 @@ import io.dynamo.internal.runtime.StackReserve;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
 
 /**
  * Limits the operations in flight on a node or client, and with them all the work that they queue.
@@ -15,10 +17,16 @@ public final class OperationLimit {
     /** How long a rejected caller should wait before it retries. */
     public static final Duration RETRY_AFTER = Duration.ofMillis(100);
 
+    /** The limit for the values of asynchronous writes, and of those of clients. Each is copied several times. */
+    public static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 16;
+
+    static final String BYTES_REFUSAL = "the values of pending writes already fill 1/16 of the heap: retry later";
+
     private final int operationsMax;
     private final String setting;
     private final Runnable shed;
     private final AtomicInteger inFlight = new AtomicInteger();
+    private final AtomicLong reservedBytes = new AtomicLong();
     private final StackReserve stack = new StackReserve();
 
     /**
@@ -54,6 +62,16 @@ public final class OperationLimit {
         }
         shed.run();
         return false;
+    }
+
+    /** Counts a value if there is room, or if it is the only one; {@link #release} must follow. */
+    boolean reserve(int bytes) {
+        LongPredicate fits = reserved -> reserved == 0 || reserved + bytes <= BYTES_MAX;
+        return fits.test(reservedBytes.getAndUpdate(now -> fits.test(now) ? now + bytes : now));
+    }
+
+    void release(int bytes) {
+        reservedBytes.addAndGet(-bytes);
     }
 
     /** Counts an operation that was rejected before it reached this limit. */

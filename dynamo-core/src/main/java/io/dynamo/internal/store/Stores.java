@@ -29,7 +29,8 @@ public final class Stores {
     /** The codec that a restore uses for documents. The application may have the same store open with another codec. */
     public static final Codec<Document> RESTORED_DOCUMENTS = Codec.of(Document.CODEC::encode, Document.CODEC::decode);
 
-    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,64}");
+    /** Matches the names that a store may have. */
+    public static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,64}");
 
     final Watches watches;
     final Environment environment;
@@ -97,9 +98,9 @@ public final class Stores {
         return watches.failing();
     }
 
-    /** Notes that the node or client is closed, so that updates stop retrying their writes and watches end. */
-    public void close() {
-        environment.close();
+    /** Ends the watches and finishes the accepted calls; see {@link Environment#close}. */
+    public boolean close(long limitNanos) {
+        return environment.close(limitNanos);
     }
 
     /** Asks a node for the generation of a store; see {@link TypedStore#generation}. */

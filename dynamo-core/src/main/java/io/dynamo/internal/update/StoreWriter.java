@@ -66,6 +66,7 @@ public final class StoreWriter<V> {
     public Call<WriteResult> write(String key, @Nullable V value, Context context, Option... options) {
         Operation<WriteResult> write = store.operation(value == null ? Verb.DELETE : Verb.PUT, key, options);
         byte[] encoded = value == null ? null : store.encode(value);
+        write.valueBytes = encoded == null ? 0 : encoded.length;
         return new Call<>(write, () -> send(write, value, encoded, context, write.timeoutNanos));
     }
 
@@ -146,6 +147,7 @@ public final class StoreWriter<V> {
     /** Like {@link #replace}, for a value that is already encoded. */
     public Call<WriteResult> put(String key, V value, byte[] encoded, Option... options) {
         CoalescingPut put = new CoalescingPut(this, key, RequestOptions.of(Verb.REPLACE, options));
+        put.valueBytes = encoded.length;
         return new Call<>(put, () -> put.first(() -> readAndSend(put, value, encoded)));
     }
 
@@ -158,6 +160,7 @@ public final class StoreWriter<V> {
 
     public Call<Optional<V>> change(String key, UnaryOperator<Optional<V>> change, Option... options) {
         CoalescingUpdate<V> update = new CoalescingUpdate<>(this, key, change, RequestOptions.of(Verb.UPDATE, options));
+        update.valueBytes = change instanceof SizedChange<V> sized ? sized.bytes() : 0;
         return new Call<>(update, update::first);
     }
 }

@@ -62,13 +62,13 @@ abstract class AbstractWatch<V> implements Watch {
     }
 
     final boolean hasEnded() {
-        return isClosed.get() || store.environment().isClosed();
+        return isClosed.get() || store.environment().isClosing();
     }
 
     @Override
     public Optional<RuntimeException> problem() {
         return Optional.ofNullable(
-                store.environment().isClosed()
+                store.environment().isClosing()
                         ? new UnavailableException(this + ": its node or client is closed")
                         : problem);
     }

@@ -188,6 +188,6 @@ final class WatchLoop {
     }
 
     private boolean hasEnded() {
-        return isEnded || store.environment().isClosed();
+        return isEnded || store.environment().isClosing();
     }
 }

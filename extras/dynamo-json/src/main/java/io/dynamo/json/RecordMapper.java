@@ -7,6 +7,7 @@ import io.dynamo.api.Store;
 import io.dynamo.api.ValueException;
 import io.dynamo.api.document.Document;
 import io.dynamo.api.document.Node;
+import io.dynamo.internal.update.SizedChange;
 import java.util.AbstractMap;
 import java.util.Collection;
 import java.util.Collections;
@@ -183,7 +184,7 @@ final class RecordMapper<R extends Record> {
 
     UnaryOperator<Optional<Document>> put(String key, R record) {
         JsonNode after = toCheckedJson(Objects.requireNonNull(record, "record"));
-        return stored -> {
+        return new SizedChange<>(Jackson.text(after).length(), stored -> {
             Shape.Edit edit = new Shape.Edit(stored.orElse(Document.EMPTY), true, clockMillis.getAsLong(), random);
             R old;
             try {
@@ -196,7 +197,7 @@ final class RecordMapper<R extends Record> {
             }
             write(key, edit, toJson(old), after);
             return Optional.of(edit.changed);
-        };
+        });
     }
 
     /** Completes the edit, and returns the record that its document holds. */

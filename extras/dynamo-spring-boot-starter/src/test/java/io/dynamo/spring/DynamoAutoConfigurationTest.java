@@ -16,15 +16,21 @@ import io.dynamo.testkit.internal.VirtualCluster;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 
 class DynamoAutoConfigurationTest {
     private final ApplicationContextRunner application =
@@ -45,6 +51,60 @@ class DynamoAutoConfigurationTest {
             context.close();
             assertThatThrownBy(() -> names.get("alice")).isInstanceOf(UnavailableException.class);
         });
+    }
+
+    @Test
+    void shutdownUnderLoad_ofANode_losesNoAcceptedWrite(@TempDir Path data) {
+        var node = application.withPropertyValues("dynamo.storage.rocksdb.path=" + data, "dynamo.request.timeout=10s");
+
+        node.run(DynamoAutoConfigurationTest::closeUnderLoad);
+
+        node.run(DynamoAutoConfigurationTest::assertLoadIsStored);
+    }
+
+    @Test
+    void shutdownUnderLoad_ofAClient_losesNoAcceptedWrite() {
+        int port = FreePorts.inARow(1);
+        var client =
+                application.withPropertyValues("dynamo.client.seeds=127.0.0.1:" + port, "dynamo.client.timeout=10s");
+        application
+                .withPropertyValues(
+                        "dynamo.transport.type=grpc",
+                        "dynamo.transport.grpc.port=" + port,
+                        "dynamo.request.timeout=10s")
+                .run(node -> {
+                    client.run(DynamoAutoConfigurationTest::closeUnderLoad);
+                    assertLoadIsStored(node);
+                });
+    }
+
+    private static void closeUnderLoad(ConfigurableApplicationContext context) {
+        Store<String> names = names(context.getBean(Dynamo.class));
+        for (int i = 0; i < 100; i++) {
+            var unusedPut = names.async().put("k" + i, "v");
+            var unusedUpdate = names.async().update("hot", old -> Optional.of(old.orElse("") + "x"));
+        }
+        context.close();
+    }
+
+    private static void assertLoadIsStored(ApplicationContext context) {
+        Store<String> names = names(context.getBean(Dynamo.class));
+        assertThat(names.keys()).hasSize(101);
+        assertThat(names.get("hot").value()).contains("x".repeat(100));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "dynamo.stores.carts.expires-after=3600, one of the units",
+        "dynamo.stores.*.n=1, unknown key",
+        "dynamo.stores[*].n=1, a store name",
+        "dynamo.storage.rocksdb.path=, not empty",
+        "dynamo.storage.rocksdb.path=~/data, leading ~"
+    })
+    void mistakenProperty_stopsTheApplication(String property, String advice) {
+        application
+                .withPropertyValues(property)
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining(advice));
     }
 
     /** The build gives this module the versions of gRPC and protobuf that Spring Boot manages. */

@@ -73,8 +73,9 @@ class PutPaceTest {
     void waitingPut_nodeIsClosed_isNotApplied() {
         CompletionStage<WriteResult> last;
         DynamoConfig config = CONFIG.with("storage.memory.max-bytes", "64KiB").with("session.lifetime", "30d");
-        try (DynamoNode node =
-                DynamoNode.open(config.with("request.timeout", "1h").with("write-id.retention", "1h"))) {
+        try (DynamoNode node = DynamoNode.open(config.with("request.timeout", "1ms")
+                .with("stores.jobs.timeout", "1h")
+                .with("write-id.retention", "1h"))) {
             Store<String> store = node.store("jobs", Codec.utf8(), Reconciler.siblings());
             IntStream.range(0, 120).forEach(i -> store.put("job" + i, "job", Context.none()));
             IntStream.range(0, 120)
