@@ -220,9 +220,14 @@ public final class Coordinator {
         }
         CompletableFuture<CoordinatedWrite> reported = RetryOutcomes.unknownOnFailure(command, result);
 
-        if (!limit.enter()) {
-            reported.completeExceptionally(
-                    new OverloadedException("put " + key + ": " + limit.refusal(), OperationLimit.RETRY_AFTER));
+        int bytes = command.value() == null ? 0 : command.value().length;
+        boolean fits = limit.reserve(bytes);
+        if (fits) {
+            var unused = result.whenComplete((done, failure) -> limit.release(bytes));
+        }
+        if (!fits || !limit.enter()) {
+            String reason = fits ? limit.refusal() : OperationLimit.BYTES_REFUSAL;
+            reported.completeExceptionally(new OverloadedException("put " + key + ": " + reason, OperationLimit.RETRY_AFTER));
             return true;
         }
         var unused = result.whenComplete((done, failure) -> limit.leave());

@@ -418,9 +418,7 @@ public final class NodeCore {
     }
 
     void offer(NodeLane lane, Caller caller, Message.Request request, Runnable task) {
-        if (!lane.lane().offer(task, queueMax())) {
-            filter.onLaneFull(caller, request, queueMax());
-        }
+        filter.offer(lane.lane(), caller, request, task, queueMax());
     }
 
     private void countDropped(boolean wasTaken) {

@@ -1,5 +1,9 @@
 package io.dynamo.core.node;
 
+import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaRequest;
+import io.dynamo.internal.operation.OperationLimit;
+import io.dynamo.core.runtime.Lane;
+import java.util.concurrent.atomic.AtomicLong;
 import io.dynamo.core.membership.MembershipService;
 import io.dynamo.core.metrics.NodeStats;
 import io.dynamo.core.peer.Caller;
@@ -19,6 +23,8 @@ final class RequestFilter {
 
     private final MembershipService membership;
     private final NodeStats stats;
+    // The values of the writes that wait in all lanes.
+    private final AtomicLong queuedBytes = new AtomicLong();
 
     RequestFilter(NodeServices services, MembershipService membership) {
         this.membership = membership;
@@ -42,6 +48,34 @@ final class RequestFilter {
         return true;
     }
 
+    /** Queues a request on its lane, unless that has too many tasks or the lanes hold too many bytes. */
+    void offer(Lane lane, Caller caller, Message.Request request, Runnable task, int queueMax) {
+        long bytes = valueBytes(request);
+        if (bytes == 0 ? !lane.offer(task, queueMax) : !offerCounted(lane, task, queueMax, bytes)) {
+            onLaneFull(caller, request, queueMax);
+        }
+    }
+
+    private boolean offerCounted(Lane lane, Runnable task, int queueMax, long bytes) {
+        Runnable counted = () -> {
+            queuedBytes.addAndGet(-bytes);
+            task.run();
+        };
+        boolean isQueued = queuedBytes.getAndAdd(bytes) < OperationLimit.BYTES_MAX && lane.offer(counted, queueMax);
+        queuedBytes.addAndGet(isQueued ? 0 : -bytes);
+        return isQueued;
+    }
+
+    private static long valueBytes(Message.Request request) {
+        if (request instanceof BatchReplicaRequest batch) {
+            return batch.entries().stream().mapToLong(entry -> entry.set().encodedBytes()).sum();
+        }
+        if (request instanceof CoordinatePutRequest put) {
+            return put.write().value() == null ? 0 : put.write().value().length;
+        }
+        return request instanceof PutReplicaRequest put ? put.set().encodedBytes() : 0;
+    }
+
     void rejectPlacement(Caller caller) {
         if (caller.batch() == null) {
             reject(caller, Rejection.Reason.OTHER_PLACEMENT);
@@ -61,13 +95,13 @@ final class RequestFilter {
      * have delivered it twice, and the other copy may be in the queue. A batch is rejected, which only
      * leaves its keys unconfirmed.
      */
-    void onLaneFull(Caller caller, Message.Request request, int queueMax) {
+    private void onLaneFull(Caller caller, Message.Request request, int queueMax) {
         boolean isWrite = request instanceof PutReplicaRequest || request instanceof CoordinatePutRequest;
         if (isWrite || request instanceof ProbeRequest) {
             stats.dropped();
         } else {
             stats.shed();
-            caller.reject(Rejection.Reason.OVERLOADED, "a lane has " + queueMax + " waiting tasks (limits.lane-queue)");
+            caller.reject(Rejection.Reason.OVERLOADED, "a lane has " + queueMax + " waiting tasks (limits.lane-queue), or large ones");
         }
     }
 }

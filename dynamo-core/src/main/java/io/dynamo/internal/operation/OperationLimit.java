@@ -20,7 +20,7 @@ public final class OperationLimit {
     /** The limit for the values of asynchronous writes, and of those of clients. Each is copied several times. */
     public static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 16;
 
-    static final String BYTES_REFUSAL = "the values of pending writes already fill 1/16 of the heap: retry later";
+    public static final String BYTES_REFUSAL = "the values of pending writes already fill 1/16 of the heap: retry later";
 
     private final int operationsMax;
     private final String setting;
@@ -65,12 +65,12 @@ public final class OperationLimit {
     }
 
     /** Counts a value if there is room, or if it is the only one; {@link #release} must follow. */
-    boolean reserve(int bytes) {
+    public boolean reserve(int bytes) {
         LongPredicate fits = reserved -> reserved == 0 || reserved + bytes <= BYTES_MAX;
         return fits.test(reservedBytes.getAndUpdate(now -> fits.test(now) ? now + bytes : now));
     }
 
-    void release(int bytes) {
+    public void release(int bytes) {
         reservedBytes.addAndGet(-bytes);
     }
 

@@ -3,6 +3,7 @@ package io.dynamo.tests.admission;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dynamo.internal.operation.OperationLimit;
 import io.dynamo.api.Context;
 import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
@@ -140,6 +141,21 @@ class LaneQueueTest {
             assertThat(puts).noneMatch(CompletableFuture::isCompletedExceptionally);
             assertThat(cluster.network.sent(Rejection.class)).isEmpty();
             assertThat(cluster.node("a").stats().dropped()).isEqualTo(TURNED_AWAY);
+        }
+    }
+
+    @Test
+    void replicaWrites_ofLargeValues_areLimitedInBytes() {
+        String value = "x".repeat(1_000_000);
+        int fitting = (int) (OperationLimit.BYTES_MAX / value.length());
+        try (TestCluster cluster = TestCluster.of(2)) {
+            cluster.network.hold(message -> isRequest(message, "a", PutReplicaRequest.class));
+            CompletionStage<WriteResult> put = cluster.text("b").async().put("k", value, Context.none());
+            whileBusy(cluster, "a", "k", fitting + 5);
+            cluster.time.run(Duration.ofMillis(5));
+
+            assertThat(cluster.node("a").stats().dropped()).isBetween(4L, 6L);
+            assertThat(put).isCompleted();
         }
     }
 
