@@ -15,8 +15,11 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract class Context {
 
-    /** The maximum size of a token, in bytes. */
-    public static final int MAX_BYTES = 4096;
+    /**
+     * The maximum size of a token that is accepted, in bytes. Most tokens have fewer than 300. A token grows by about 18
+     * bytes with each start of a node that writes the key, until the cluster has run for long enough to prune it.
+     */
+    public static final int MAX_BYTES = 1 << 20;
 
     private static final Context NONE = new Token(new byte[0]);
 

@@ -385,31 +385,6 @@ class KeyValueServiceIT {
     }
 
     @Test
-    void oversizedContext_doesNotFailAnAppliedWrite() {
-        try (Clusters three = Clusters.open(3, "advanced.limits.context", "64B")) {
-            StatusRuntimeException failure = null;
-            Seen seen = BLIND;
-            // Each coordinator adds an actor to the chain of contexts.
-            for (String node : List.of("a", "b", "c")) {
-                ManagedChannel channel = three.channel(node);
-                try {
-                    WriteResponse written = KeyValueGrpc.newBlockingStub(channel)
-                            .put(put("k", "v of " + node, seen).build());
-                    seen = Seen.newBuilder().setContext(written.getContext()).build();
-                } catch (StatusRuntimeException e) {
-                    failure = e;
-                    break;
-                } finally {
-                    channel.shutdownNow();
-                }
-            }
-            assertThat(failure).isNotNull();
-            assertThat(said(failure).getOutcome()).isEqualTo(Outcome.OUTCOME_UNKNOWN);
-            assertThat(said(failure).hasWriteId()).isTrue();
-        }
-    }
-
-    @Test
     void requestForAnotherCluster_isRefused() {
         assertThatThrownBy(() -> a.put(put("k", "v", BLIND).setCluster("shop").build()))
                 .isInstanceOfSatisfying(StatusRuntimeException.class, e -> {

@@ -79,7 +79,6 @@ public record NodeSettings(
      * @param recordBytesMax the longest record with all siblings
      * @param siblingsWarn the number of siblings above which a warning is logged
      * @param siblingsMax the maximum number of siblings; a write that would add another is refused
-     * @param contextBytesMax the longest context token
      * @param inFlightMax the maximum number of concurrent operations on a node
      * @param laneQueueMax the maximum number of queued tasks of a lane before it refuses requests from other nodes
      * @param cacheBytesMax the memory for records
@@ -92,7 +91,6 @@ public record NodeSettings(
             int recordBytesMax,
             int siblingsWarn,
             int siblingsMax,
-            int contextBytesMax,
             int inFlightMax,
             int laneQueueMax,
             long cacheBytesMax,

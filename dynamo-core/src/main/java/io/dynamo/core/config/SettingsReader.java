@@ -158,7 +158,6 @@ public final class SettingsReader {
                 Math.toIntExact(entireRecord),
                 Math.min(warn, max),
                 max,
-                Math.toIntExact(config.bytes("advanced.limits.context")),
                 config.number("limits.in-flight"),
                 config.number("limits.lane-queue"),
                 config.optional("cache.bytes", config::bytes).orElse(heapBytes / 4),

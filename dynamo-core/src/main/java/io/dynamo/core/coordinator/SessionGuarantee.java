@@ -1,8 +1,10 @@
 package io.dynamo.core.coordinator;
 
+import io.dynamo.core.versioning.Actor;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.EndedIncarnations;
 import io.dynamo.core.versioning.VersionSet;
+import java.util.function.Predicate;
 
 /**
  * Names the writes that the result of a read must include (Dynamo §6.4: read your writes). The coordinator checks the
@@ -12,11 +14,13 @@ import io.dynamo.core.versioning.VersionSet;
  * @param isExpired whether the session is too old to be guaranteed: the writes that it has seen may have been purged
  * @param prunedBeforeMillis entries of incarnations that ended before this time may have been pruned, and are not
  *     required
+ * @param isRunning selects the actors of running incarnations, whose entries are never pruned
  */
-public record SessionGuarantee(CausalContext seen, boolean isExpired, long prunedBeforeMillis) {
+public record SessionGuarantee(
+        CausalContext seen, boolean isExpired, long prunedBeforeMillis, Predicate<Actor> isRunning) {
 
     /** No session: the read may return any version. */
-    public static final SessionGuarantee NONE = new SessionGuarantee(CausalContext.EMPTY, false, 0);
+    public static final SessionGuarantee NONE = new SessionGuarantee(CausalContext.EMPTY, false, 0, actor -> false);
 
     boolean isKeptBy(VersionSet found) {
         return seen.isEmpty() || found.context().covers(seen);
@@ -38,7 +42,7 @@ public record SessionGuarantee(CausalContext seen, boolean isExpired, long prune
      */
     private CausalContext pruned(VersionSet found) {
         return EndedIncarnations.endedBefore(found.context().join(seen), prunedBeforeMillis)
-                .only(actor -> found.context().highest(actor) == 0);
+                .only(actor -> found.context().highest(actor) == 0 && !isRunning.test(actor));
     }
 
     boolean isNone() {

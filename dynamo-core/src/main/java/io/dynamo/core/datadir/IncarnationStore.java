@@ -31,6 +31,7 @@ public final class IncarnationStore {
     private final NodeRuntime runtime;
     private final StorageEngine engine;
     private final MetaStore meta;
+    private final String member;
     private final byte[] directory;
     private final RandomGenerator random;
     private final KnownIncarnations runs = new KnownIncarnations();
@@ -42,10 +43,11 @@ public final class IncarnationStore {
     private volatile boolean hasLooked;
     private volatile String problem = "not started";
 
-    private IncarnationStore(NodeRuntime runtime, StorageEngine engine, byte[] directory) {
+    private IncarnationStore(NodeRuntime runtime, StorageEngine engine, String member, byte[] directory) {
         this.runtime = runtime;
         this.engine = engine;
         this.meta = new MetaStore(engine);
+        this.member = member;
         this.directory = directory.clone();
         this.random = runtime.random("incarnation");
     }
@@ -56,8 +58,8 @@ public final class IncarnationStore {
      * @return the store, once the incarnation is durable; fails with a {@link StorageException}
      */
     public static CompletableFuture<IncarnationStore> open(
-            NodeRuntime runtime, StorageEngine engine, byte[] directory) {
-        IncarnationStore store = new IncarnationStore(runtime, engine, directory);
+            NodeRuntime runtime, StorageEngine engine, String member, byte[] directory) {
+        IncarnationStore store = new IncarnationStore(runtime, engine, member, directory);
         CompletableFuture<IncarnationStore> opened = new CompletableFuture<>();
         store.start(() -> opened.complete(store), opened::completeExceptionally);
         return opened;
@@ -68,21 +70,24 @@ public final class IncarnationStore {
         try {
             long last = lastStart();
             // Later than all earlier incarnations of this directory, even if the wall clock went back.
-            Incarnation fresh = Incarnation.of(Math.max(runtime.wallMillis(), last + 1), directory, random.nextLong());
+            long millis = Math.max(runtime.wallMillis(), last + 1);
+            Incarnation fresh = Incarnation.of(millis, Incarnation.tagOf(member), random.nextLong());
             WriteBatch batch = new WriteBatch();
             if (!hasLooked) {
                 hasLooked = true;
                 checkpoint = StartupCheckpoint.of(engine, last);
                 checkpoint.putInto(batch, fresh.startedMillis());
             }
+            // The next start takes the time only from an incarnation of its own directory.
+            Incarnation ofDirectory = Incarnation.of(millis, Incarnation.tagOf(directory), fresh.low());
             byte[] value = ByteBuffer.allocate(VALUE_BYTES)
-                    .putLong(fresh.high())
-                    .putLong(fresh.low())
+                    .putLong(ofDirectory.high())
+                    .putLong(ofDirectory.low())
                     .array();
             Runnable stored = () -> {
                 startedMillis = fresh.startedMillis();
                 startedNanos = runtime.nanoTime();
-                runs.heard(directory, fresh.startedMillis());
+                runs.heard(member, directory, fresh.startedMillis());
                 current.set(fresh);
                 problem = "";
                 started.run();

@@ -56,9 +56,7 @@ public final class EmbeddedNode implements DynamoNode, Inspectable {
         this.release = release;
 
         this.tokens = new ContextTokens(
-                core.cluster(),
-                core.membership().state().origin().tokenKey(),
-                core.settings().limits().contextBytesMax());
+                core.cluster(), core.membership().state().origin().tokenKey());
         this.stores = new Stores(core.runtime(), core.limit(), core.clock()::millis, LOG::warn, this::open);
         this.admin = new EmbeddedAdmin(core, (name, answers) -> serve(name, StoreMode.UNDECIDED, answers));
     }

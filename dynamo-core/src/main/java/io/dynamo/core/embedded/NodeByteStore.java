@@ -74,7 +74,11 @@ final class NodeByteStore implements ByteStore {
         this.tokens = tokens;
         this.isForClient = isForClient;
         this.resolver = new RequestOptionResolver(node, store);
-        this.sessions = new SessionTokens(settings, tokens, node.clock()::millis);
+        this.sessions = new SessionTokens(
+                settings,
+                tokens,
+                node.clock()::millis,
+                node.services().incarnations().runs());
         this.expected = expected;
         this.openedGeneration = node.stores().generation(store);
         this.expiry = new Expiry(

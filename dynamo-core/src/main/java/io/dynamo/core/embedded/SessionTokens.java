@@ -5,6 +5,7 @@ import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.coordinator.SessionGuarantee;
 import io.dynamo.core.versioning.ContextTokens;
 import io.dynamo.core.versioning.HybridClock;
+import io.dynamo.core.versioning.KnownIncarnations;
 import io.dynamo.internal.update.OverwrittenContext;
 import java.util.function.LongSupplier;
 
@@ -14,11 +15,14 @@ final class SessionTokens {
     private final NodeSettings settings;
     private final ContextTokens tokens;
     private final LongSupplier wallMillis;
+    private final KnownIncarnations incarnations;
 
-    SessionTokens(NodeSettings settings, ContextTokens tokens, LongSupplier wallMillis) {
+    SessionTokens(
+            NodeSettings settings, ContextTokens tokens, LongSupplier wallMillis, KnownIncarnations incarnations) {
         this.settings = settings;
         this.tokens = tokens;
         this.wallMillis = wallMillis;
+        this.incarnations = incarnations;
     }
 
     /**
@@ -37,7 +41,7 @@ final class SessionTokens {
         boolean isFromTheFuture = newestMillis
                 > wallMillis.getAsLong() + settings.requests().clockSkewMax().toMillis();
         boolean isExpired = (newestMillis != 0 && newestMillis < lifetimeStartMillis) || isFromTheFuture;
-        return new SessionGuarantee(seen.causal(), isExpired, lifetimeStartMillis);
+        return new SessionGuarantee(seen.causal(), isExpired, lifetimeStartMillis, incarnations::isRunning);
     }
 
     /** Throws if the reads of a store cannot have a session. */

@@ -283,7 +283,7 @@ public final class MembershipService {
         return links.get(id);
     }
 
-    /** Returns the member whose data directory has a tag ({@code Incarnation.tagOf}); empty if it is unknown. */
+    /** Returns the member with a tag ({@code Incarnation.tagOf}); empty if it is unknown. */
     public String memberOf(int tag) {
         return directories.table().memberOf(tag);
     }
@@ -509,7 +509,7 @@ public final class MembershipService {
         link.linked(handshake, now);
         services.incarnations()
                 .runs()
-                .heard(handshake.directory(), handshake.state().startedMillis());
+                .heard(link.id(), handshake.directory(), handshake.state().startedMillis());
         directoryHighWaterMarks.update(link.id(), handshake, now);
         if (!isNew && link.isStored() && !dataLoss.canDecide()) {
             return;

@@ -149,7 +149,7 @@ public final class NodeCore {
             NodeSettings settings, NodeRuntime runtime, StorageEngine engine, BoundTransport endpoint, Host host) {
         return NodeIdentity.claim(engine, runtime, settings)
                 .thenCompose(directory -> SeedJoin.join(settings, runtime, engine, endpoint, directory)
-                        .thenCompose(joined -> IncarnationStore.open(runtime, engine, directory)))
+                        .thenCompose(joined -> IncarnationStore.open(runtime, engine, settings.nodeId(), directory)))
                 .thenCompose(incarnations ->
                         StaleDiskDetector.applySetting(settings, engine).thenApply(stored -> incarnations))
                 .thenApply(incarnations -> {

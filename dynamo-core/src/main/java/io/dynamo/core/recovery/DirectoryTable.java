@@ -11,7 +11,6 @@ import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * The data directories of all members: which are in use and which were replaced. Nodes gossip it (Dynamo §4.8.1).
@@ -101,16 +100,12 @@ public final class DirectoryTable {
         return entries;
     }
 
-    /** Returns the member that has, or had, a directory with this tag; empty if none is known. */
+    /** Returns the member with this tag; empty if none is known. */
     public String memberOf(int tag) {
-        for (Map.Entry<String, Entry> member : entries.entrySet()) {
-            Entry known = member.getValue();
-            if (Stream.concat(known.current().stream(), known.retired().keySet().stream())
-                    .anyMatch(directory -> Incarnation.tagOf(directory.bytes()) == tag)) {
-                return member.getKey();
-            }
-        }
-        return "";
+        return entries.keySet().stream()
+                .filter(member -> Incarnation.tagOf(member) == tag)
+                .findFirst()
+                .orElse("");
     }
 
     /** Returns the entries of some members. */

@@ -1,5 +1,6 @@
 package io.dynamo.core.tombstone;
 
+import io.dynamo.core.datadir.IncarnationStore;
 import io.dynamo.core.merkle.Digest;
 import io.dynamo.core.peer.Caller;
 import io.dynamo.core.peer.LaneServices;
@@ -177,7 +178,8 @@ final class PurgeRequestHandler {
 
     /**
      * CONFIRM: agrees to an item if no hint was stored for it since QUIESCE. A frame that was in the network then may
-     * have brought one. After a restart the node does not know, and agrees to nothing.
+     * have brought one. After a restart the node does not know, and agrees to nothing. Each member knows its own
+     * incarnation, so no entry of a running one is pruned, whatever the clocks say.
      */
     private void confirm(
             String sender, PurgeRequest request, List<Candidate> items, Consumer<@Nullable PurgeResponse> done) {
@@ -188,12 +190,12 @@ final class PurgeRequestHandler {
             return;
         }
         // A start with a clock that is behind makes the previous incarnation look too old for retries.
-        boolean mayPrune = services.node()
-                .incarnations()
-                .hasRunFor(services.settings().requests().idTtl());
+        IncarnationStore incarnations = services.node().incarnations();
+        boolean mayPrune = incarnations.hasRunFor(services.settings().requests().idTtl());
         List<Integer> agreed = places(
                 items,
                 item -> (item.isPurge() || mayPrune)
+                        && item.entries().actors().stream().noneMatch(incarnations.runs()::isRunning)
                         && tombstones.hasStayedWithoutHint(item.key(), watch.hints())
                         && !tombstones.hasHint(item.key()));
         agreed.stream()

@@ -15,6 +15,7 @@ import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.tombstone.DueQueue.Due;
 import io.dynamo.core.versioning.CausalContext;
+import io.dynamo.core.versioning.KnownIncarnations;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.internal.runtime.NodeRuntime;
 import io.dynamo.spi.Durability;
@@ -46,6 +47,7 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
     private final PurgedTombstones purgedTombstones;
     private final ObsoleteEntries obsoleteEntries;
     private final PurgeHistory history;
+    private final KnownIncarnations incarnations;
     // The number of the latest hint, by the hash of its key. Keys that share a slot only delay each other's purge.
     private final long[] latestHints = new long[HINT_SLOTS];
     private long hints;
@@ -60,6 +62,7 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
         this.purgedTombstones = new PurgedTombstones(node.meta());
         this.obsoleteEntries = new ObsoleteEntries(policy);
         this.history = node.purges();
+        this.incarnations = node.incarnations().runs();
     }
 
     /** Moves the entry of a record in the purge queue, and notes a hint. */
@@ -162,7 +165,12 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
             if (policy.dueMillis(key, record.set()) <= nowMillis) {
                 due.put(key, new Candidate(key, record.digest(key), CausalContext.EMPTY));
             } else if (obsoleteEntries.dueMillis(record.set()) <= nowMillis) {
-                due.put(key, new Candidate(key, Digest.NONE, obsoleteEntries.prunable(record.set(), nowMillis)));
+                // One entry of a running incarnation would make its member refuse all of them.
+                CausalContext ended =
+                        obsoleteEntries.prunable(record.set(), nowMillis).only(actor -> !incarnations.isRunning(actor));
+                if (!ended.isEmpty()) {
+                    due.put(key, new Candidate(key, Digest.NONE, ended));
+                }
             } else if (!replica.isStaged(key)) {
                 queue.move(key, one.millis(), dueMillis(key, record.set()), replica.batch());
             }

@@ -13,7 +13,7 @@ import io.dynamo.api.WriteId;
  */
 public record Actor(long incarnationHigh, long incarnationLow, long number) implements Comparable<Actor> {
 
-    // A marker in the bits where a node's actors have the id of its data directory (see Incarnation).
+    // A marker in the bits where a node's actors have its tag (see Incarnation).
     private static final long RETRY = 0xffff;
     private static final int RETRY_SHIFT = 16;
     private static final int RETRY_LOW_SHIFT = 48;

@@ -150,14 +150,18 @@ public final class CausalContext {
      * @return the counter; 0 if none was seen
      */
     public long highest(Actor actor) {
-        int at = indexOf(actor);
-        long highest = at < 0 ? 0 : counters[at];
+        long highest = counter(actor);
         for (Dot dot : detached) {
             if (dot.actor().equals(actor)) {
                 highest = Math.max(highest, dot.counter());
             }
         }
         return highest;
+    }
+
+    private long counter(Actor actor) {
+        int at = indexOf(actor);
+        return at < 0 ? 0 : counters[at];
     }
 
     /**
@@ -200,7 +204,12 @@ public final class CausalContext {
      */
     public CausalContext without(CausalContext pruned, Predicate<Actor> stays) {
         TreeSet<Actor> gone = new TreeSet<>(pruned.actors());
-        gone.removeIf(actor -> stays.test(actor) || !pruned.covers(only(actor::equals)));
+        gone.removeIf(actor -> stays.test(actor) || pruned.counter(actor) < counter(actor));
+        for (Dot dot : detached) {
+            if (!pruned.contains(dot)) {
+                gone.remove(dot.actor());
+            }
+        }
         return gone.isEmpty() ? this : only(actor -> !gone.contains(actor));
     }
 

@@ -28,17 +28,12 @@ public final class ContextTokens {
     private static final String MAC_ALGORITHM = "HmacSHA256";
 
     private final SecretKeySpec secret;
-    private final int maxBytes;
 
     // Finding and keying a MAC costs more than using it.
     private final AtomicReference<@Nullable Mac> idleMac = new AtomicReference<>();
 
-    /**
-     * @param maxBytes the longest token that is made or accepted
-     */
-    public ContextTokens(String cluster, String tokenKey, int maxBytes) {
+    public ContextTokens(String cluster, String tokenKey) {
         this.secret = new SecretKeySpec((cluster + '\0' + tokenKey).getBytes(StandardCharsets.UTF_8), MAC_ALGORITHM);
-        this.maxBytes = maxBytes;
     }
 
     /** Returns the name to which the contexts of a store are bound, so that none of them outlives a drop. */
@@ -75,9 +70,9 @@ public final class ContextTokens {
                     "Context.none() used for " + where(store, key) + "; pass the context of a get of this key");
         }
         byte[] token = context.toBytes();
-        if (token.length > maxBytes || token.length <= MAC_BYTES) {
+        if (token.length > Context.MAX_BYTES || token.length <= MAC_BYTES) {
             throw new InvalidContextException("a context token of " + token.length + " bytes for " + where(store, key)
-                    + "; the length must be " + (MAC_BYTES + 1) + " to " + maxBytes + " bytes");
+                    + "; the length must be " + (MAC_BYTES + 1) + " to " + Context.MAX_BYTES + " bytes");
         }
         int end = token.length - MAC_BYTES;
         byte[] expected = mac(store, key, Arrays.copyOf(token, end));
@@ -110,10 +105,6 @@ public final class ContextTokens {
         Bytes.Writer out = new Bytes.Writer(64).u8(FORMAT).varint(seen.highestTimestamp);
         VersionSetCodec.writeContext(out, seen.causal);
         byte[] body = out.done();
-        if (body.length + MAC_BYTES > maxBytes) {
-            throw new InvalidContextException("the context of " + where(seen.store, seen.key) + " needs "
-                    + (body.length + MAC_BYTES) + " bytes, but advanced.limits.context is " + maxBytes + " bytes");
-        }
         byte[] token = Arrays.copyOf(body, body.length + MAC_BYTES);
         System.arraycopy(mac(seen.store, seen.key, body), 0, token, body.length, MAC_BYTES);
         return token;

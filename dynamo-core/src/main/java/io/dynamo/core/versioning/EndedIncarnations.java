@@ -6,8 +6,11 @@ import java.util.TreeMap;
 
 /**
  * Finds the actors in a context whose incarnations have ended. An incarnation has ended if the context has an actor of
- * a later one of the same data directory. The answer depends on the context alone, so all replicas with the same record
- * agree. The latest incarnation of each directory never counts as ended.
+ * a later one of the same member. The answer depends on the context alone, so all replicas with the same record
+ * agree. The latest incarnation of each member never counts as ended.
+ *
+ * <p>A new directory does not know when its predecessor started. If its clock is behind, its incarnation looks ended
+ * while it runs, so callers also ask {@link KnownIncarnations#isRunning}.
  */
 public final class EndedIncarnations {
 
@@ -15,7 +18,7 @@ public final class EndedIncarnations {
 
     private EndedIncarnations() {}
 
-    /** An incarnation of a directory, and the start of the next one known. */
+    /** An incarnation of a member, and the start of the next one known. */
     private record Successor(long startedMillis, long nextMillis) {}
 
     /** Maps each actor of an ended incarnation to the time by which that had ended. */

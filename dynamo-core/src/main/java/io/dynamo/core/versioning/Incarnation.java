@@ -1,16 +1,18 @@
 package io.dynamo.core.versioning;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.zip.CRC32;
 
 /**
  * One run of a node's process on one data directory; draws the actors that mint dots. Each start creates a new
  * incarnation, because the directory may be a restored copy. So does a failed commit (traps T3, T5).
  *
- * <p>128 bits: 48 of the start time in milliseconds, so that incarnations sort by age; 32 of the directory's id, so
- * that a later incarnation of a directory shows that earlier ones have ended ({@link KnownIncarnations}); 48 random
- * ones, which distinguish copies of a directory that start in the same millisecond.
+ * <p>128 bits: 48 of the start time in milliseconds, so that incarnations sort by age; 32 of the member's tag, so
+ * that a later incarnation of a member shows that earlier ones have ended, even on another directory
+ * ({@link EndedIncarnations}); 48 random ones, which distinguish starts of a member in the same millisecond.
  *
  * <p>Thread-safe.
  */
@@ -35,21 +37,28 @@ public final class Incarnation {
      *
      * @param startedMillis the start, in milliseconds since 1970; above that of all earlier incarnations of the
      *     directory
-     * @param directory the directory's id
+     * @param tag the member's tag
      * @param chance random bits, of which 48 are used
      */
-    public static Incarnation of(long startedMillis, byte[] directory, long chance) {
+    public static Incarnation of(long startedMillis, int tag, long chance) {
         long started = Math.min(MILLIS_MAX, Math.max(0, startedMillis));
-        long tag = tagOf(directory) & 0xffff_ffffL;
-        return new Incarnation(started << MILLIS_SHIFT | tag >>> MILLIS_SHIFT, tag << TAG_SHIFT | (chance & CHANCE));
+        long bits = Integer.toUnsignedLong(tag);
+        return new Incarnation(started << MILLIS_SHIFT | bits >>> MILLIS_SHIFT, bits << TAG_SHIFT | (chance & CHANCE));
     }
 
-    /** Returns the part of a directory's id that its incarnations contain. */
+    /** Returns the tag of a member. A CRC never gives one tag to ids that differ only in four adjacent bytes. */
+    public static int tagOf(String member) {
+        CRC32 crc = new CRC32();
+        crc.update(member.getBytes(StandardCharsets.UTF_8));
+        return (int) crc.getValue();
+    }
+
+    /** Returns the first 32 bits of a directory's id. */
     public static int tagOf(byte[] directory) {
         return ByteBuffer.wrap(Arrays.copyOf(directory, Integer.BYTES)).getInt();
     }
 
-    /** Returns the same part of the directory's id, taken from an actor. */
+    /** Returns the tag of the member that drew an actor. */
     public static int tagOf(Actor actor) {
         return (int) (actor.incarnationHigh() << MILLIS_SHIFT | actor.incarnationLow() >>> TAG_SHIFT);
     }

@@ -1,12 +1,11 @@
 package io.dynamo.core.versioning;
 
-import java.util.HexFormat;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * Tracks the latest known incarnation of each data directory, to determine which earlier ones have ended. Incarnations
- * of a directory follow one another and their start times only grow. So all that started before the latest have ended,
- * and their actors never mint again.
+ * Tracks the latest known incarnation of each member, to determine which earlier ones have ended. Incarnations
+ * of a member follow one another, and on one directory their start times only grow. So all that started before the
+ * latest have ended, and their actors never mint again.
  *
  * <p>This does not hold if a directory and a copy of it run at the same time. The uniqueness of dots does not depend on
  * it.
@@ -15,30 +14,39 @@ import java.util.concurrent.ConcurrentSkipListMap;
  */
 public final class KnownIncarnations {
 
-    // By directory id; one for each member.
+    // By member id.
     private final ConcurrentSkipListMap<String, Latest> latest = new ConcurrentSkipListMap<>();
 
-    private record Latest(int tag, long startedMillis) {}
+    private record Latest(int tag, int directory, long startedMillis) {}
 
     public KnownIncarnations() {}
 
     /**
-     * Records a running incarnation. Late news of an earlier one changes nothing.
+     * Records a running incarnation. Late news of an earlier one of the same directory changes nothing.
      *
      * @param startedMillis its start by its own clock; 0 if unknown, which is ignored
      */
-    public void heard(byte[] directory, long startedMillis) {
+    public void heard(String member, byte[] directory, long startedMillis) {
         latest.merge(
-                HexFormat.of().formatHex(directory),
-                new Latest(Incarnation.tagOf(directory), startedMillis),
-                (before, now) -> before.startedMillis() >= now.startedMillis() ? before : now);
+                member,
+                new Latest(Incarnation.tagOf(member), Incarnation.tagOf(directory), startedMillis),
+                (before, now) -> before.directory() == now.directory() && before.startedMillis() >= now.startedMillis()
+                        ? before
+                        : now);
+    }
+
+    /** Returns whether an actor was drawn by the latest known incarnation of a member. */
+    public boolean isRunning(Actor actor) {
+        return latest.values().stream()
+                .anyMatch(known -> known.tag() == Incarnation.tagOf(actor)
+                        && known.startedMillis() == Incarnation.startedMillis(actor));
     }
 
     /**
      * Returns whether the incarnation that drew an actor is known to have ended.
      *
-     * @return true only if a later incarnation of the same directory was recorded; false if nothing is known of the
-     *     directory
+     * @return true only if a later incarnation of the same member was recorded; false if nothing is known of the
+     *     member
      */
     public boolean hasEnded(Actor actor) {
         int tag = Incarnation.tagOf(actor);
@@ -46,7 +54,7 @@ public final class KnownIncarnations {
         boolean isKnown = false;
         for (Latest known : latest.values()) {
             if (known.tag() == tag) {
-                // Two directories may share a tag: then it must have ended by the latest incarnation of both.
+                // Two members may share a tag: then it must have ended by the latest incarnation of both.
                 if (started >= known.startedMillis()) {
                     return false;
                 }

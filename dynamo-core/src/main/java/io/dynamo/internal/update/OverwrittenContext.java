@@ -9,9 +9,9 @@ import java.util.Arrays;
  * the later put. In a write it covers only what that put has replaced, because its caller has not seen the later value.
  */
 public final class OverwrittenContext extends Context {
-    // Every other token begins with its format, which is at least 1.
-    private static final byte MARK = 0;
-    private static final int HEADER_BYTES = 1 + Character.BYTES;
+    // Every other token begins with its format, which is positive.
+    private static final byte MARK = -1;
+    private static final int HEADER_BYTES = 1 + Integer.BYTES;
 
     private final Context replaced;
     private final Context written;
@@ -28,7 +28,7 @@ public final class OverwrittenContext extends Context {
         byte[] second = written.toBytes();
         return ByteBuffer.allocate(HEADER_BYTES + first.length + second.length)
                 .put(MARK)
-                .putChar((char) first.length)
+                .putInt(first.length)
                 .put(first)
                 .put(second)
                 .array();
@@ -40,8 +40,8 @@ public final class OverwrittenContext extends Context {
         if (token.length <= HEADER_BYTES || token[0] != MARK) {
             return context;
         }
-        int middle = HEADER_BYTES + ByteBuffer.wrap(token).getChar(1);
-        if (middle >= token.length) {
+        int middle = HEADER_BYTES + ByteBuffer.wrap(token).getInt(1);
+        if (middle < HEADER_BYTES || middle >= token.length) {
             return context;
         }
         return Context.ofBytes(

@@ -63,7 +63,6 @@ final class SettingsReaderTest {
                         4 << 20,
                         25,
                         100,
-                        4096,
                         10_000,
                         4_096,
                         64L << 20,

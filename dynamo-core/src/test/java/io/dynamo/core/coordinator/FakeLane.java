@@ -63,7 +63,7 @@ final class FakeLane {
                 SettingsReader.read(CONFIG).require(List.of()),
                 runtime,
                 engine,
-                IncarnationStore.open(runtime, engine, new byte[16]).join());
+                IncarnationStore.open(runtime, engine, "a", new byte[16]).join());
         ReplicaLookup owners = new ReplicaLookup(routing);
         Replica replica = new Replica(node, owners, RecordCache.last(), actor -> "");
         data = LaneData.of(

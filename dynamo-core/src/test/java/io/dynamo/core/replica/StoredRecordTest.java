@@ -14,9 +14,10 @@ import org.junit.jupiter.api.Test;
 class StoredRecordTest {
 
     private static final byte[] DIRECTORY = new byte[16];
-    private static final Incarnation PRESENT = Incarnation.of(2, DIRECTORY, 7);
+    private static final Incarnation PRESENT = Incarnation.of(2, Incarnation.tagOf(DIRECTORY), 7);
     private static final Actor PRESENT_ACTOR = PRESENT.draw();
-    private static final Actor EARLIER = Incarnation.of(1, DIRECTORY, 7).draw();
+    private static final Actor EARLIER =
+            Incarnation.of(1, Incarnation.tagOf(DIRECTORY), 7).draw();
     private static final CausalContext BOTH =
             CausalContext.of(List.of(new Dot(PRESENT_ACTOR, 9), new Dot(EARLIER, 4)), List.of());
 

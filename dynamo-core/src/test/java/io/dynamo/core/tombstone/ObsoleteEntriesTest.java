@@ -28,7 +28,7 @@ class ObsoleteEntriesTest {
     private static final Actor THIRD = actor(30, HERE);
     private static final Actor LAST = actor(40, HERE);
     private static final CausalContext ALL = context(FIRST, SECOND, THIRD, LAST);
-    private static final Incarnation NOW = Incarnation.of(50, HERE, 1);
+    private static final Incarnation NOW = Incarnation.of(50, Incarnation.tagOf(HERE), 1);
     private static final StoredKey KEY = StoredKey.of("notes", "k".getBytes(StandardCharsets.UTF_8), 256);
 
     private final ObsoleteEntries obsolete = new ObsoleteEntries(new PurgePolicy(AGE, true, 2, store -> false));
@@ -93,7 +93,7 @@ class ObsoleteEntriesTest {
     /** Another process on a copy of the directory has written the key, so this incarnation seems to have ended. */
     @Test
     void owner_neverAgreesToPruneItsCurrentIncarnation() {
-        Incarnation present = Incarnation.of(20, HERE, 9);
+        Incarnation present = Incarnation.of(20, Incarnation.tagOf(HERE), 9);
         Actor own = present.draw();
 
         CausalContext all = context(FIRST, own, LAST);

@@ -44,7 +44,7 @@ class OwnershipChangeTest {
             SettingsReader.read(DynamoConfig.empty()).require(List.of()),
             runtime,
             engine,
-            IncarnationStore.open(runtime, engine, new byte[16]).join());
+            IncarnationStore.open(runtime, engine, "a", new byte[16]).join());
     private boolean isOwner = true;
     private final Replica replica = new Replica(node, key -> isOwner, RecordCache.last(), actor -> "");
     private final LaneData data =

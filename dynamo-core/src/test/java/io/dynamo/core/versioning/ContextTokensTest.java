@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ContextTokensTest {
 
     private static final byte[] KEY = "alice".getBytes(StandardCharsets.UTF_8);
-    private static final ContextTokens TOKENS = new ContextTokens("shop", "secret", Context.MAX_BYTES);
+    private static final ContextTokens TOKENS = new ContextTokens("shop", "secret");
     private static final CausalContext SEEN = CausalContext.of(
             List.of(new Dot(Key.actor(1), 3)), List.of(new Dot(Key.actor(1), 5), new Dot(Key.actor(2), 2)));
 
@@ -39,8 +39,7 @@ class ContextTokensTest {
 
             Context made = TOKENS.context("carts", key, seen, timestamp);
             Context carried = Context.fromToken(made.toToken());
-            ContextTokens.Seen opened =
-                    new ContextTokens("shop", "secret", Context.MAX_BYTES).open(carried, "carts", key);
+            ContextTokens.Seen opened = new ContextTokens("shop", "secret").open(carried, "carts", key);
 
             assertThat(opened.causal()).isEqualTo(seen);
             assertThat(opened.highestTimestamp()).isEqualTo(timestamp);
@@ -52,10 +51,8 @@ class ContextTokensTest {
 
     @Test
     void context_insideTheProcess_isOpenedWithoutBytes() {
-        ContextTokens small = new ContextTokens("shop", "secret", 20);
-        Context made = small.context("carts", KEY, SEEN, 1);
-        assertThat(small.open(made, "carts", KEY)).isSameAs(made);
-        assertRefused(made::toBytes, "advanced.limits.context is 20");
+        Context made = TOKENS.context("carts", KEY, SEEN, 1);
+        assertThat(TOKENS.open(made, "carts", KEY)).isSameAs(made);
     }
 
     @Test
@@ -74,11 +71,9 @@ class ContextTokensTest {
             assertRefused(() -> TOKENS.open(context, "carts", new byte[0]), "carts/");
             assertRefused(() -> TOKENS.open(context, "carts", "alicf".getBytes(StandardCharsets.UTF_8)), "carts/alicf");
             assertRefused(
-                    () -> new ContextTokens("shop2", "secret", 4096).open(context, "carts", KEY),
-                    "another key or cluster");
+                    () -> new ContextTokens("shop2", "secret").open(context, "carts", KEY), "another key or cluster");
             assertRefused(
-                    () -> new ContextTokens("shop", "secret2", 4096).open(context, "carts", KEY),
-                    "another key or cluster");
+                    () -> new ContextTokens("shop", "secret2").open(context, "carts", KEY), "another key or cluster");
         }
     }
 
@@ -106,11 +101,10 @@ class ContextTokensTest {
     }
 
     @Test
-    void token_tooLong_isRefusedWhenCreatedAndWhenOpened() {
-        ContextTokens small = new ContextTokens("shop", "secret", 40);
-        Context large = TOKENS.context("carts", KEY, SEEN, 1);
-        assertRefused(() -> small.open(Context.ofBytes(large.toBytes()), "carts", KEY), "must be 13 to 40");
-        assertRefused(() -> small.context("carts", KEY, SEEN, 1).toToken(), "advanced.limits.context is 40");
+    void context_beyondTheLimit_worksInsideTheProcess_butIsNotAcceptedAsBytes() {
+        Context made = TOKENS.context("carts", KEY, ofStarts(60_000), 1);
+        assertThat(TOKENS.open(made, "carts", KEY)).isEqualTo(made).hasSameHashCodeAs(made);
+        assertRefused(() -> Context.ofBytes(made.toBytes()), "at most 1048576");
     }
 
     @Test
@@ -122,7 +116,7 @@ class ContextTokensTest {
     @Test
     void malformedText_isRefused() {
         assertRefused(() -> Context.fromToken("not base64!"), "not base64url");
-        assertRefused(() -> Context.fromToken("A".repeat(10_000)), "too long");
+        assertRefused(() -> Context.fromToken("A".repeat(2 * Context.MAX_BYTES)), "too long");
     }
 
     @Test
@@ -185,13 +179,23 @@ class ContextTokensTest {
 
     /** How many incarnations a key's context can contain before it is too long for a token. */
     @Test
-    void largestToken_holdsMoreThanTwoHundredActors() {
+    void largestToken_holdsFiftyThousandActors_whichArePrunedAtOnce() {
+        CausalContext all = ofStarts(50_000);
+        Context carried = Context.fromToken(
+                TOKENS.context("carts", KEY, all, Long.MAX_VALUE).toToken());
+        assertThat(TOKENS.open(carried, "carts", KEY)
+                        .causal()
+                        .without(all, actor -> false)
+                        .isEmpty())
+                .isTrue();
+    }
+
+    private static CausalContext ofStarts(int starts) {
         List<Dot> runs = new ArrayList<>();
-        for (int i = 0; i < 200; i++) {
-            runs.add(new Dot(new Actor(i, i, 1_000 + i), 100));
+        for (int i = 0; i < starts; i++) {
+            runs.add(new Dot(new Actor(i, i, 1_000), 100));
         }
-        Context made = TOKENS.context("carts", KEY, CausalContext.of(runs, List.of()), Long.MAX_VALUE);
-        assertThat(made.toBytes()).hasSizeLessThan(Context.MAX_BYTES);
+        return CausalContext.of(runs, List.of());
     }
 
     private static void assertRefused(ThrowingCallable action, String why) {

@@ -13,7 +13,8 @@ public class EndedIncarnationsTest {
     private static final byte[] THERE = {-1, 2, 3, 4, 5};
 
     public static Actor actor(long startedMillis, byte[] directory) {
-        return Incarnation.of(startedMillis, directory, startedMillis).draw();
+        return Incarnation.of(startedMillis, Incarnation.tagOf(directory), startedMillis)
+                .draw();
     }
 
     public static CausalContext context(Actor... actors) {
@@ -25,7 +26,7 @@ public class EndedIncarnationsTest {
     }
 
     @Test
-    void incarnation_endsWhenTheNextOneOfItsDirectoryBegins() {
+    void incarnation_endsWhenTheNextOneOfItsMemberBegins() {
         Actor first = actor(10, HERE);
         Actor second = actor(20, HERE);
         Actor last = actor(30, HERE);
@@ -41,7 +42,7 @@ public class EndedIncarnationsTest {
 
     @Test
     void actorsOfOneIncarnation_endTogether() {
-        Incarnation run = Incarnation.of(10, HERE, 7);
+        Incarnation run = Incarnation.of(10, Incarnation.tagOf(HERE), 7);
         Actor one = run.draw();
         Actor another = run.draw();
 

@@ -27,7 +27,7 @@ class IncarnationTest {
         byte[] copied = directory(7);
         TreeSet<Actor> actors = new TreeSet<>();
         for (int run = 0; run < RUNS; run++) {
-            actors.add(Incarnation.of(1_700_000_000_000L, copied, random.nextLong())
+            actors.add(Incarnation.of(1_700_000_000_000L, Incarnation.tagOf(copied), random.nextLong())
                     .draw());
         }
         assertThat(actors).hasSize(RUNS);
@@ -36,24 +36,26 @@ class IncarnationTest {
     /** Every bit of each part makes a difference. */
     @Test
     void incarnations_differingInOneBit_areDistinct() {
-        Incarnation base = Incarnation.of(0, new byte[16], 0);
+        Incarnation base = Incarnation.of(0, Incarnation.tagOf(new byte[16]), 0);
         TreeSet<Actor> actors = new TreeSet<>();
         actors.add(base.draw());
         for (int bit = 0; bit < 48; bit++) {
-            actors.add(Incarnation.of(1L << bit, new byte[16], 0).draw());
-            actors.add(Incarnation.of(0, new byte[16], 1L << bit).draw());
+            actors.add(Incarnation.of(1L << bit, Incarnation.tagOf(new byte[16]), 0)
+                    .draw());
+            actors.add(Incarnation.of(0, Incarnation.tagOf(new byte[16]), 1L << bit)
+                    .draw());
         }
         for (int bit = 0; bit < 32; bit++) {
             byte[] directory = new byte[16];
             directory[bit / 8] = (byte) (1 << bit % 8);
-            actors.add(Incarnation.of(0, directory, 0).draw());
+            actors.add(Incarnation.of(0, Incarnation.tagOf(directory), 0).draw());
         }
         assertThat(actors).hasSize(1 + 48 + 48 + 32);
     }
 
     @Test
     void actors_ofOneIncarnation_neverCollide() {
-        Incarnation run = Incarnation.of(5, directory(1), 9);
+        Incarnation run = Incarnation.of(5, Incarnation.tagOf(directory(1)), 9);
         TreeSet<Actor> actors = new TreeSet<>();
         for (int i = 0; i < 10_000; i++) {
             actors.add(run.draw());

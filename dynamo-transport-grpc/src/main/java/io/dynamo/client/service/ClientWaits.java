@@ -2,7 +2,6 @@ package io.dynamo.client.service;
 
 import com.google.protobuf.ByteString;
 import io.dynamo.api.Context;
-import io.dynamo.api.InvalidContextException;
 import io.dynamo.api.OverloadedException;
 import io.dynamo.client.mapping.ErrorMapper;
 import io.dynamo.client.proto.LongPollRequest;
@@ -93,9 +92,10 @@ final class ClientWaits {
         LongPollResponse.Builder response = LongPollResponse.newBuilder().setCursor(changes.cursor());
         response.setReset(changes.isReset());
         changes.contexts().forEach((key, context) -> {
-            try {
-                response.putChanges(key, ByteString.copyFrom(context.toBytes()));
-            } catch (InvalidContextException tooLarge) {
+            byte[] token = context.toBytes();
+            if (token.length <= Context.MAX_BYTES) {
+                response.putChanges(key, ByteString.copyFrom(token));
+            } else {
                 // The cursor must get past this key. The scan that follows reports the problem.
                 response.setReset(true);
             }

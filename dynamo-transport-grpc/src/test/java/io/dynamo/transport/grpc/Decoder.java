@@ -58,7 +58,7 @@ public enum Decoder {
     ADD_WINS_CART(IllegalArgumentException.class, stable(AddWinsCart.CODEC::decode, AddWinsCart.CODEC::encode)),
     UNION_CART(IllegalArgumentException.class, stable(UnionCart.CODEC::decode, UnionCart.CODEC::encode));
 
-    private static final ContextTokens TOKENS = new ContextTokens("cluster", "secret", Context.MAX_BYTES);
+    private static final ContextTokens TOKENS = new ContextTokens("cluster", "secret");
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
     private final Class<? extends RuntimeException> refusal;

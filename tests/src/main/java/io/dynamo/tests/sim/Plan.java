@@ -41,10 +41,16 @@ record Plan(
     private static final long SHORT_RUN_NANOS = 12_000_000_000L;
     // Long enough for tombstones to be purged, and for a snapshot to be restored after that.
     private static final long LONG_RUN_NANOS = 40_000_000_000L;
+    // Long enough for several restarts, and for writes after their entries were pruned.
+    private static final long MEMORY_RUN_NANOS = 100_000_000_000L;
     private static final long FAULT_MIN_NANOS = 20_000_000L;
 
     /** Draws the plan of a predefined profile. */
     static Plan named(long seed, String name) {
+        if (name.equals(Profiles.MEMORY)) {
+            Plan base = draw(seed, Profiles.named(name, seed));
+            return base.with(base.spreadUntil(MEMORY_RUN_NANOS), seed).until(MEMORY_RUN_NANOS);
+        }
         return name.equals(Profiles.SWARM) ? swarm(seed, Feature.draw(seed)) : draw(seed, Profiles.named(name, seed));
     }
 

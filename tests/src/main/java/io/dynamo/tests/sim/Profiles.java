@@ -14,8 +14,11 @@ final class Profiles {
     /** The default profile, which combines all features. */
     static final String SWARM = "swarm";
 
+    /** The profile whose nodes lose their data at every restart. */
+    static final String MEMORY = "memory";
+
     /** The names, with the default first. Each of the others isolates a mechanism whose faults the rest would hide. */
-    static final List<String> NAMES = List.of(SWARM, "calm", "repair", "missed-writes", "returns", "forwarded");
+    static final List<String> NAMES = List.of(SWARM, "calm", "repair", "missed-writes", "returns", "forwarded", MEMORY);
 
     private static final int N_MAX = 5;
     // Watches keep reading after the faults, when no operation may be refused.
@@ -47,6 +50,7 @@ final class Profiles {
             case "returns" -> drawn.returns();
 
             case "forwarded" -> drawn.forwarded();
+            case MEMORY -> drawn.memory();
 
             default -> throw new IllegalArgumentException("profile '" + name + "'; allowed: " + NAMES);
         };
@@ -199,6 +203,28 @@ final class Profiles {
                 .with(new SimulationProfile.Workload(
                         work.clients(), work.operations(), 1 + returning.below(40), work.lastWriteWins()))
                 .with(bounds(0).repairing(healing.happens(0.3) ? repairEvery() : Duration.ZERO));
+    }
+
+    /**
+     * Runs nodes as the memory engine does: each start is on a new directory. Every node writes the same few keys, and
+     * the faults leave enough time to prune their entries. Clocks jump, so a start may seem earlier than the previous one.
+     */
+    private SimulationProfile memory() {
+        EnumSet<FaultKind> kinds = EnumSet.of(FaultKind.WIPE);
+        for (FaultKind kind : List.of(FaultKind.CLOCK_JUMP, FaultKind.ISOLATE, FaultKind.CLOG)) {
+            if (random.happens(0.4)) {
+                kinds.add(kind);
+            }
+        }
+        return SimulationProfile.calm()
+                .with(new SimulationProfile.Shape(3 + random.below(2), 3, 2, 2, 1 + random.below(2), true, 0.1))
+                .with(network())
+                .with(new SimulationProfile.Faults(kinds, Duration.ofMillis(500), Duration.ofSeconds(20)))
+                .with(new SimulationProfile.Workload(2, 300, 1 + random.below(4), random.happens(0.5) ? 0.3 : 0))
+                .with(bounds(0)
+                        .repairing(repairEvery())
+                        .purging(Duration.ofMillis(random.between(500, 2_000)))
+                        .pruning(1 + random.below(2)));
     }
 
     private Duration repairEvery() {

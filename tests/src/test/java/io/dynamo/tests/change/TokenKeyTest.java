@@ -41,7 +41,7 @@ class TokenKeyTest {
         Context token = startAndWrite();
         ClusterState state =
                 ClusterStateCodec.decode(cluster.engines.get("a").get(KeySpace.META, MetaKey.CLUSTER_STATE.bytes()));
-        Consumer<String> verify = key -> new ContextTokens(state.fullName("dynamo"), key, Context.MAX_BYTES)
+        Consumer<String> verify = key -> new ContextTokens(state.fullName("dynamo"), key)
                 .open(token, "notes", "k".getBytes(StandardCharsets.UTF_8));
 
         verify.accept(state.origin().tokenKey());

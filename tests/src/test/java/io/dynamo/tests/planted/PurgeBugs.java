@@ -34,11 +34,18 @@ final class PurgeBugs {
                             "EndedIncarnations.endedBefore(set.context(), nowMillis - policy.millis())",
                             "set.context()")
                     .in("ObsoleteEntries", "actors.stream().noneMatch(current::drew)", "true")
+                    .in("KnownIncarnations", "known.startedMillis() == Incarnation.startedMillis(actor)", "false")
                     .in("StoredRecord", "current != null && current.drew(actor)", "false")
                     .in("StoredRecord", "own != null && rest.context().highest(own) == 0 ? null : own", "own")
                     .breaks("I9")
                     .inProfile("swarm")
                     .failsTest("VectorPruningTest", "entryOfARunningNode_withoutALiveVersion_keepsItsCounter"),
+            PlantedBug.named("the entries of a replaced directory are pruned as soon as the next one has written")
+                    .in("EndedIncarnations", "ends.put(actor, incarnation.nextMillis());", "ends.put(actor, 0L);")
+                    .in("PurgeRequestHandler", "item.isPurge() || mayPrune", "true")
+                    .breaks("I3")
+                    .inProfile("memory")
+                    .failsTest("ReplacedDirectoryTest", "entriesOfReplacedDirectories_arePruned_onlyWhenOldEnough"),
             PlantedBug.named("the entry of a live version is pruned")
                     .in("ObsoleteEntries", ".only(actor -> !set.hasLiveOf(actor))", "")
                     .in("ObsoleteEntries", ".filter(actor -> !set.hasLiveOf(actor))", "")

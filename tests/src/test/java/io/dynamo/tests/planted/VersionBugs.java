@@ -16,8 +16,8 @@ final class VersionBugs {
             PlantedBug.named("two starts of a node within ten seconds share an incarnation")
                     .in(
                             "IncarnationStore",
-                            "Incarnation.of(Math.max(runtime.wallMillis(), last + 1), directory, random.nextLong())",
-                            "Incarnation.of(Math.max(runtime.wallMillis(), last + 1) / 10_000 * 10_000, directory, 0)")
+                            "Incarnation.of(millis, Incarnation.tagOf(member), random.nextLong())",
+                            "Incarnation.of(millis / 10_000 * 10_000, Incarnation.tagOf(member), 0)")
                     .breaks("I9")
                     .inProfile("swarm")
                     .failsTest("MintingTest", "cleanStop_nextStartStillDrawsANewIncarnation"),

@@ -24,7 +24,7 @@ public final class TestReplica {
                 SettingsReader.read(DynamoConfig.empty()).require(List.of()),
                 runtime,
                 engine,
-                IncarnationStore.open(runtime, engine, new byte[16]).join());
+                IncarnationStore.open(runtime, engine, "a", new byte[16]).join());
         Replica replica = new Replica(
                 node, OwnedKeys.ALL, RecordCache.forLanes(engine, 1 << 20, true).get(), actor -> "");
         replica.confineTo(new Lane(runtime, replica::commitStaged, failure -> {}));

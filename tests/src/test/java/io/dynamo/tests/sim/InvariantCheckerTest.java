@@ -37,7 +37,7 @@ class InvariantCheckerTest {
     private static final Actor ACTOR = new Actor(1, 2, 3);
     private static final WriteId WRITE = new WriteId(1_600_000_000_000L, 7);
 
-    private final ContextTokens tokens = new ContextTokens("cluster", "secret", 1 << 16);
+    private final ContextTokens tokens = new ContextTokens("cluster", "secret");
     private final VirtualCluster cluster = new VirtualCluster(1, SimulationProfile.calm());
     private final InvariantChecker checker = new InvariantChecker(cluster, SimulationProfile.calm());
 

@@ -184,8 +184,9 @@ class ContextTest {
                 assertRefused(() -> cluster.text("a").put("k", "x", Context.ofBytes(changed)), "notes/k");
             }
             assertRefused(() -> cluster.text("a").put("k", "x", Context.ofBytes(new byte[] {1})), "1 bytes");
-            assertRefused(() -> cluster.text("a").put("k", "x", Context.ofBytes(new byte[4096])), "notes/k");
-            assertRefused(() -> Context.ofBytes(new byte[4097]), "4096");
+            assertRefused(
+                    () -> cluster.text("a").put("k", "x", Context.ofBytes(new byte[Context.MAX_BYTES])), "notes/k");
+            assertRefused(() -> Context.ofBytes(new byte[Context.MAX_BYTES + 1]), "1048576");
             assertRefused(() -> Context.fromToken("not base64url!"), "base64url");
             assertThat(cluster.values("a", "k")).containsExactly("one");
         }

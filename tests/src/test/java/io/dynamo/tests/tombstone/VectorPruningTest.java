@@ -27,11 +27,11 @@ import org.junit.jupiter.api.Test;
 class VectorPruningTest {
 
     /** Covers the lifetime of a session, the clock skew, and a pruning round with its wait. */
-    private static final Duration LONG_ENOUGH = Duration.ofMinutes(2);
+    static final Duration LONG_ENOUGH = Duration.ofMinutes(2);
 
     private static final List<String> ALL = List.of("a", "b", "c");
 
-    private static TestCluster cluster(int nodes, String... more) {
+    static TestCluster cluster(int nodes, String... more) {
         String[] settings = {
             "anti-entropy.interval", "1d",
             "tombstones.purge-interval", "5s",
@@ -47,7 +47,7 @@ class VectorPruningTest {
     }
 
     /** Overwrites a key once in each of several incarnations of a node; the last one keeps running. */
-    private static void runs(TestCluster cluster, String node, String key, int count) {
+    static void runs(TestCluster cluster, String node, String key, int count) {
         for (int run = 1; run <= count; run++) {
             overwrite(cluster, node, key, node + run);
             if (run < count) {
@@ -56,11 +56,11 @@ class VectorPruningTest {
         }
     }
 
-    private static void overwrite(TestCluster cluster, String node, String key, String value) {
+    static void overwrite(TestCluster cluster, String node, String key, String value) {
         cluster.text(node).put(key, value, cluster.text(node).get(key).context(), Option.w(3));
     }
 
-    private static int entries(TestCluster cluster, String node, String key) {
+    static int entries(TestCluster cluster, String node, String key) {
         return cluster.held(node, key).context().entries();
     }
 

@@ -101,7 +101,7 @@ public class ReplicaWriteBenchmark {
                 SettingsReader.read(DynamoConfig.empty()).require(List.of()),
                 runtime,
                 engine,
-                IncarnationStore.open(runtime, engine, new byte[16]).join());
+                IncarnationStore.open(runtime, engine, "a", new byte[16]).join());
         replica = new Replica(
                 node,
                 OwnedKeys.ALL,

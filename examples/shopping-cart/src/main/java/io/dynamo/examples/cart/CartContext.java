@@ -30,7 +30,7 @@ record CartContext(Context context, AddWinsCart cart) {
     /** The maximum length of the text form. */
     static final int TEXT_MAX = 2 << 20;
 
-    private static final int FORMAT = 1;
+    private static final int FORMAT = 2;
     private static final int CHECKSUM_BYTES = 4;
 
     /** Returns the text form for the cart with this id. */
@@ -39,7 +39,7 @@ record CartContext(Context context, AddWinsCart cart) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(bytes)) {
             out.writeByte(FORMAT);
-            out.writeShort(token.length);
+            out.writeInt(token.length);
             out.write(token);
             out.write(AddWinsCart.CODEC.encode(cart));
             out.writeInt(checksum(cartId, bytes.toByteArray()));
@@ -69,7 +69,7 @@ record CartContext(Context context, AddWinsCart cart) {
             if (checksum != checksum(cartId, bytes(in.duplicate())) || in.get() != FORMAT) {
                 throw broken();
             }
-            Context context = Context.ofBytes(bytes(in.slice(in.position() + 2, in.getShort())));
+            Context context = Context.ofBytes(bytes(in.slice(in.position() + Integer.BYTES, in.getInt())));
             in.position(in.position() + context.toBytes().length);
             return new CartContext(context, AddWinsCart.CODEC.decode(bytes(in)));
         } catch (IllegalArgumentException | IndexOutOfBoundsException | BufferUnderflowException e) {

@@ -83,7 +83,6 @@ public final class SimulatedSettings {
                         16 << 20,
                         Math.min(25, siblingsMax),
                         siblingsMax,
-                        64 << 10,
                         profile.bounds().inFlightMax(),
                         4_096,
                         64 << 10,
