@@ -6,6 +6,7 @@ import io.dynamo.api.DynamoNode;
 import io.dynamo.api.admin.MemberChange;
 import io.dynamo.api.inspect.LocalRecord;
 import io.dynamo.api.inspect.NodeInspector;
+import io.dynamo.core.storage.MemoryStorageProvider;
 import io.dynamo.spi.PluginConfig;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.storage.rocksdb.RocksDbStorageProvider;
@@ -36,8 +37,9 @@ import javax.management.JMException;
 import javax.management.ObjectName;
 
 /**
- * Runs a shop for weeks of virtual time, on real nodes with RocksDB. Its nights are quiet, one node
+ * Runs a shop for weeks of virtual time, on real nodes with RocksDB or in memory. Its nights are quiet, one node
  * restarts each day, a fourth node joins after a third of the time, and the first leaves after two thirds.
+ * In memory, where each start is on a new directory, a node restarts in every opening hour.
  */
 public final class Soak implements AutoCloseable {
     private static final int N = 3;
@@ -71,12 +73,14 @@ public final class Soak implements AutoCloseable {
     private record Running(DynamoNode node, CountingEngine engine) {}
 
     private final Path directory;
+    private final boolean isInMemory;
     private final VirtualHosts hosts = new VirtualHosts(1);
     private final Shop shop = new Shop(hosts);
     private final Map<String, Running> running = new TreeMap<>();
     private final LongAdder entries = new LongAdder();
 
-    Soak(Path directory) {
+    Soak(Path directory, boolean isInMemory) {
+        this.isInMemory = isInMemory;
         this.directory = directory;
         start("a", "b", "c");
     }
@@ -84,14 +88,14 @@ public final class Soak implements AutoCloseable {
     /**
      * Writes a row for each day and measure, for {@link Plot}.
      *
-     * @param args the number of days, and the CSV file
+     * @param args the number of days, the CSV file, and optionally {@code memory} for that engine
      * @throws IOException if a file cannot be written
      * @throws JMException if the JVM cannot be asked for its memory
      */
     public static void main(String[] args) throws IOException, JMException {
         Path directory = Files.createTempDirectory("soak");
         Path file = Files.writeString(Path.of(args[1]), "line,day,value,figure\n");
-        try (Soak soak = new Soak(directory)) {
+        try (Soak soak = new Soak(directory, args.length > 2 && args[2].equals("memory"))) {
             int days = Integer.parseInt(args[0]);
             for (int day = 0; day < days; day++) {
                 List<Hour> hours = new ArrayList<>();
@@ -164,8 +168,8 @@ public final class Soak implements AutoCloseable {
     }
 
     private void operate(int hour, int hours) throws IOException {
-        if (hour % 24 == 12) {
-            String id = node(hour / 24).id();
+        if (isInMemory ? isOpen(hour) : hour % 24 == 12) {
+            String id = node(isInMemory ? hour : hour / 24).id();
             hosts.stop(id.charAt(0));
             start(id);
         }
@@ -176,7 +180,9 @@ public final class Soak implements AutoCloseable {
             hosts.await(node(1).admin().change(MemberChange.leave("a")));
             hosts.stop('a');
             running.remove("a");
-            Directories.delete(directory.resolve("a"));
+            if (!isInMemory) {
+                Directories.delete(directory.resolve("a"));
+            }
         }
     }
 
@@ -199,17 +205,25 @@ public final class Soak implements AutoCloseable {
     private void start(String... ids) {
         List<CompletableFuture<Void>> starts = new ArrayList<>();
         for (String id : ids) {
-            Setting path = new Setting(directory.resolve(id).toString(), "the soak");
-            StorageEngine rocks = new RocksDbStorageProvider()
-                    .configure(new PluginConfig("storage.rocksdb", Map.of("path", path)))
-                    .open();
-            CountingEngine engine = new CountingEngine(rocks, entries);
+            CountingEngine engine = new CountingEngine(open(id), entries);
             starts.add(hosts.start(config(id), id.charAt(0), engine)
                     .thenAccept(node -> running.put(id, new Running(node, engine))));
         }
         starts.forEach(hosts::await);
         hosts.runUntil(() ->
                 running.values().stream().allMatch(one -> one.node().health().ready()));
+    }
+
+    private StorageEngine open(String id) {
+        if (isInMemory) {
+            return new MemoryStorageProvider()
+                    .configure(new PluginConfig("storage.memory", Map.of()))
+                    .open();
+        }
+        Setting path = new Setting(directory.resolve(id).toString(), "the soak");
+        return new RocksDbStorageProvider()
+                .configure(new PluginConfig("storage.rocksdb", Map.of("path", path)))
+                .open();
     }
 
     private static DynamoConfig config(String id) {
@@ -230,7 +244,7 @@ public final class Soak implements AutoCloseable {
             records += one.engine().records();
             Map<String, Long> statistics = one.engine().statistics();
             nativeBytes += Stream.of("cur.size.all.mem.tables", "estimate.table.readers.mem", "block.cache.bytes")
-                    .mapToLong(statistics::get)
+                    .mapToLong(name -> isInMemory ? 0 : statistics.get(name))
                     .sum();
             for (int product = 0; product < Shop.PRODUCTS; product++) {
                 LocalRecord record = hosts.await(NodeInspector.of(one.node()).record("stock", Shop.product(product)));

@@ -14,7 +14,16 @@ class SoakIT {
 
     @Test
     void day_leavesNoDeadKeysBehind_andAQuietHourCostsLittle(@TempDir Path directory) throws IOException {
-        try (Soak soak = new Soak(directory)) {
+        liveOneDay(directory, false);
+    }
+
+    @Test
+    void dayInMemory_withHourlyRestarts_keepsVersionVectorsShort(@TempDir Path directory) throws IOException {
+        liveOneDay(directory, true);
+    }
+
+    private static void liveOneDay(Path directory, boolean isInMemory) throws IOException {
+        try (Soak soak = new Soak(directory, isInMemory)) {
             for (int i = 0; i < 24; i++) {
                 Soak.Hour hour = soak.live(i, 24);
                 System.out.println(hour);
