@@ -8,7 +8,9 @@ import io.dynamo.core.wire.ReplicaProtocol.GroupChangesResponse.Change;
 import io.dynamo.spi.KeyGroups;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -126,35 +128,44 @@ final class ChangeLogs {
 
     /** Appends a commit to the log of each prefix of its key. A purge is left out, as it changes nothing for a reader. */
     void committed(StoredKey key, Consumer<Log> appended) {
-        Map.Entry<byte[], Log> candidate = byPrefix.floorEntry(key.bytes());
-        while (candidate != null) {
+        List<Log> logs = new ArrayList<>();
+        Iterator<Map.Entry<byte[], Log>> candidates = downFrom(key.bytes());
+        while (candidates.hasNext()) {
+            Map.Entry<byte[], Log> candidate = candidates.next();
             int common = Arrays.mismatch(candidate.getKey(), key.bytes());
             if (common >= 0 && common < candidate.getKey().length) {
                 // Every remaining prefix of the key is also a prefix of the common part.
-                candidate = byPrefix.floorEntry(Arrays.copyOf(key.bytes(), common));
-                continue;
+                candidates = downFrom(Arrays.copyOf(key.bytes(), common));
+            } else {
+                logs.add(candidate.getValue());
             }
-            Log log = candidate.getValue();
+        }
+        if (!logs.isEmpty()) {
             services.replica().read(key, (set, failure) -> {
                 if (set != null && !set.isEmpty()) {
-                    append(log, key.key(), set);
-                    appended.accept(log);
+                    append(logs, key.key(), set, appended);
                 }
             });
-            candidate = byPrefix.lowerEntry(candidate.getKey());
         }
     }
 
-    private void append(Log log, byte[] key, VersionSet set) {
+    private Iterator<Map.Entry<byte[], Log>> downFrom(byte[] key) {
+        return byPrefix.headMap(key, true).descendingMap().entrySet().iterator();
+    }
+
+    private void append(List<Log> logs, byte[] key, VersionSet set, Consumer<Log> appended) {
         int dots = set.context().vector().size() + set.context().detached().size();
         Change change = new Change(new String(key, StandardCharsets.UTF_8), set.context(), set.highestTimestamp());
         Entry entry = new Entry(change, key.length + 32 * (1 + dots));
-        log.entries.put(++log.cursor, entry);
-        evictionOrder.add(log);
-        freeBytes -= entry.heapBytes();
-        while (freeBytes < 0) {
-            freeBytes +=
-                    evictionOrder.remove().entries.pollFirstEntry().getValue().heapBytes();
+        for (Log log : logs) {
+            log.entries.put(++log.cursor, entry);
+            evictionOrder.add(log);
+            freeBytes -= entry.heapBytes();
+            while (freeBytes < 0) {
+                Log oldest = evictionOrder.remove();
+                freeBytes += oldest.entries.pollFirstEntry().getValue().heapBytes();
+            }
+            appended.accept(log);
         }
     }
 }

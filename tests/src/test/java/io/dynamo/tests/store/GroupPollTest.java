@@ -102,6 +102,25 @@ class GroupPollTest {
     }
 
     @Test
+    void write_underNestedPrefixes_isReadOnceForAllLogs() {
+        String key = GROUP + "a".repeat(20);
+        List<Poller> pollers = IntStream.rangeClosed(GROUP.length(), key.length())
+                .mapToObj(length -> new Poller(outsider, key.substring(0, length), 0))
+                .toList();
+
+        notes.put(key, "v", Option.w(3));
+
+        pollers.forEach(poller -> assertThat(poller.next().contexts()).containsOnlyKeys(key));
+        // Each read of the record builds a new object.
+        var changes = cluster.network.sent(GroupChangesResponse.class).stream()
+                .flatMap(sent -> ((GroupChangesResponse) sent.message()).changes().stream())
+                .toList();
+        assertThat(changes)
+                .hasSameSizeAs(pollers)
+                .allSatisfy(one -> assertThat(one).isSameAs(changes.get(0)));
+    }
+
+    @Test
     void batch_arrivesInPages_unlessThePollIsTooFarBehind() {
         Poller poller = new Poller(outsider, GROUP, 0);
         Map<String, String> batch = putAll(GROUP, 300);
