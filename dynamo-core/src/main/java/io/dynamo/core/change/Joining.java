@@ -213,7 +213,7 @@ public final class Joining implements Transport.Receiver {
 
     private void handle(Frame frame, Predicate<String> isCaller) {
         try {
-            Envelope envelope = MessageFrame.open(frame);
+            Envelope envelope = MessageFrame.openUntrusted(frame);
             if (!isCaller.test(envelope.from())) {
                 LOG.debug("node {}: dropped a frame that names another sender", settings.nodeId());
             } else if (envelope.message() instanceof ClusterStateMessage message) {

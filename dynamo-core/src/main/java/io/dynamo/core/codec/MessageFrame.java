@@ -1,8 +1,11 @@
 package io.dynamo.core.codec;
 
+import io.dynamo.core.codec.proto.Wire;
 import io.dynamo.core.wire.Envelope;
 import io.dynamo.internal.admin.ProtoFrame;
 import io.dynamo.spi.Frame;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /** A frame that contains the message object and encodes it only when a transport needs bytes. */
@@ -29,6 +32,18 @@ public final class MessageFrame implements Frame {
      */
     public static Envelope open(Frame frame) {
         return frame instanceof MessageFrame own ? own.envelope : MessageCodec.decode(frame.bytes());
+    }
+
+    /** Like {@link #open}, but also refuses a frame with too many fields, as any certificate may send one. */
+    public static Envelope openUntrusted(Frame frame) {
+        try {
+            if (!(frame instanceof MessageFrame)) {
+                ProtoFrame.checkFieldCount(new ByteArrayInputStream(frame.bytes()), Wire.Envelope.getDescriptor());
+            }
+            return open(frame);
+        } catch (IOException e) {
+            throw new IllegalArgumentException("malformed message: " + e.getMessage(), e);
+        }
     }
 
     @Override

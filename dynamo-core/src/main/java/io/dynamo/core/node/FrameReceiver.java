@@ -40,7 +40,7 @@ final class FrameReceiver implements Transport.Receiver {
     @Override
     public Transport.Receiver from(String node) {
         return frame -> {
-            Envelope envelope = open(frame);
+            Envelope envelope = open(frame, isPeer.test(node));
             if (envelope == null) {
                 return;
             }
@@ -54,15 +54,15 @@ final class FrameReceiver implements Transport.Receiver {
 
     @Override
     public void receive(Frame frame) {
-        Envelope envelope = open(frame);
+        Envelope envelope = open(frame, true);
         if (envelope != null) {
             receive(envelope);
         }
     }
 
-    private @Nullable Envelope open(Frame frame) {
+    private @Nullable Envelope open(Frame frame, boolean isFromMember) {
         try {
-            return MessageFrame.open(frame);
+            return isFromMember ? MessageFrame.open(frame) : MessageFrame.openUntrusted(frame);
         } catch (UnknownMessageException e) {
             if (isPeer.test(e.from()) && !hasMetNewerVersion.getAndSet(true)) {
                 LOG.warn(

@@ -1,12 +1,16 @@
 package io.dynamo.internal.admin;
 
 import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import com.google.protobuf.UnsafeByteOperations;
+import com.google.protobuf.WireFormat;
 import io.dynamo.spi.Frame;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 
 /** Writes and parses protobuf messages without copying their large values (ADR 0007). */
@@ -14,6 +18,15 @@ public final class ProtoFrame implements Frame {
 
     /** Twice the buffer that protobuf allocates to write to a stream. */
     private static final int LARGE_BYTES = 8 << 10;
+
+    /** A full batch of puts has about 40,000 fields, and a handshake up to four per partition. */
+    private static final int FIELDS_MAX = 300_000;
+
+    /** The parser allocates much more for an unknown field than for a known one. */
+    private static final int UNKNOWN_FIELD_WEIGHT = 256;
+
+    /** A message this small cannot exceed the limit, as a field takes at least two bytes. */
+    private static final int UNCHECKED_BYTES = 2 * (FIELDS_MAX / UNKNOWN_FIELD_WEIGHT);
 
     private final MessageLite message;
 
@@ -33,6 +46,41 @@ public final class ProtoFrame implements Frame {
         M message = parser.parseFrom(input);
         input.checkLastTagWas(0);
         return message;
+    }
+
+    /**
+     * Refuses an untrusted message that would allocate too much when it is parsed: two bytes can become a whole object.
+     * The stream must support marks and know its length, and is left at its start.
+     */
+    public static void checkFieldCount(InputStream message, Descriptor type) throws IOException {
+        if (message.available() > UNCHECKED_BYTES) {
+            message.mark(Integer.MAX_VALUE);
+            countFields(CodedInputStream.newInstance(message), type, FIELDS_MAX);
+            message.reset();
+        }
+    }
+
+    /** Returns how many more fields are allowed. No schema is recursive, so only groups could nest without a limit. */
+    private static int countFields(CodedInputStream in, Descriptor type, int allowed) throws IOException {
+        int left = allowed;
+        for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+            FieldDescriptor field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
+            boolean hasLength = WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED;
+            int start = in.getTotalBytesRead();
+            if (field != null && hasLength && field.getType() == FieldDescriptor.Type.MESSAGE) {
+                int outer = in.pushLimit(in.readRawVarint32());
+                left = countFields(in, field.getMessageType(), left);
+                in.popLimit(outer);
+            } else if (WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_START_GROUP || !in.skipField(tag)) {
+                throw new InvalidProtocolBufferException("the message contains a group, which is not allowed");
+            }
+            // Each byte of a packed field may be an element.
+            left -= field == null ? UNKNOWN_FIELD_WEIGHT : field.isPackable() ? in.getTotalBytesRead() - start : 1;
+            if (left < 0) {
+                throw new InvalidProtocolBufferException("the message has too many fields; allowed: " + FIELDS_MAX);
+            }
+        }
+        return left;
     }
 
     @Override

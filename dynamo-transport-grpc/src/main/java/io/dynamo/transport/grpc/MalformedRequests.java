@@ -1,5 +1,7 @@
 package io.dynamo.transport.grpc;
 
+import com.google.protobuf.Descriptors.Descriptor;
+import io.dynamo.internal.admin.ProtoFrame;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -9,10 +11,15 @@ import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Objects;
 
 /**
  * Answers requests that are not valid protobuf with INVALID_ARGUMENT. gRPC alone would log each of them as SEVERE, with
- * its stack trace, so that strangers could fill the disk.
+ * its stack trace, so that strangers could fill the disk. It also refuses requests that would exhaust the heap when they
+ * are parsed, which happens before permissions are checked.
  */
 final class MalformedRequests implements ServerInterceptor {
 
@@ -28,6 +35,8 @@ final class MalformedRequests implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        var schema = (ProtoMethodDescriptorSupplier) call.getMethodDescriptor().getSchemaDescriptor();
+        Descriptor type = Objects.requireNonNull(schema).getMethodDescriptor().getInputType();
         return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
             private boolean isRefused;
 
@@ -37,12 +46,13 @@ final class MalformedRequests implements ServerInterceptor {
                     return;
                 }
                 try {
+                    ProtoFrame.checkFieldCount((InputStream) message, type);
                     super.onMessage(message);
-                } catch (StatusRuntimeException e) {
+                } catch (StatusRuntimeException | IOException e) {
                     isRefused = true;
-                    call.close(
-                            Status.INVALID_ARGUMENT.withDescription("the request is not a valid protobuf message"),
-                            new Metadata());
+                    String why =
+                            e instanceof IOException ? e.getMessage() : "the request is not a valid protobuf message";
+                    call.close(Status.INVALID_ARGUMENT.withDescription(why), new Metadata());
                 }
             }
 
