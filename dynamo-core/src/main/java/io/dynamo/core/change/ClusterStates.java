@@ -101,13 +101,19 @@ public final class ClusterStates {
 
     /**
      * Returns the address at which others reach this node: the configured one, unless it is a loopback address and they know
-     * a better one.
+     * a better one. With a seed on the loopback interface, that one belongs to the cluster from which it was copied.
      */
     public Address ownAddress() {
         String id = services.id();
         Address configured = services.settings().self().address();
         Member known = current.member(id);
-        return known != null && configured.isLoopback() && !known.address().isLoopback() ? known.address() : configured;
+        boolean isLocal = services.settings().cluster().seeds().stream().anyMatch(Address::isLoopback);
+        return known != null
+                        && configured.isLoopback()
+                        && !isLocal
+                        && !known.address().isLoopback()
+                ? known.address()
+                : configured;
     }
 
     /**

@@ -263,8 +263,8 @@ final class MembershipCodec {
     private static Wire.Gossip.Builder encode(GossipMessage gossip) {
         Wire.Gossip.Builder out =
                 Wire.Gossip.newBuilder().setTable(gossip.table()).setClusterState(gossip.clusterState());
-        gossip.moved()
-                .forEach((node, address) -> out.addMoved(Wire.Moved.newBuilder()
+        gossip.addresses()
+                .forEach((node, address) -> out.addAddresses(Wire.MemberAddress.newBuilder()
                         .setNode(node)
                         .setHost(address.host())
                         .setPort(address.port())));
@@ -272,9 +272,9 @@ final class MembershipCodec {
     }
 
     private static GossipMessage decode(Wire.Gossip in) {
-        Map<String, Address> moved = new TreeMap<>();
-        in.getMovedList().forEach(one -> moved.put(one.getNode(), address(one.getHost(), one.getPort())));
-        return new GossipMessage(in.getTable(), in.getClusterState(), moved);
+        Map<String, Address> addresses = new TreeMap<>();
+        in.getAddressesList().forEach(one -> addresses.put(one.getNode(), address(one.getHost(), one.getPort())));
+        return new GossipMessage(in.getTable(), in.getClusterState(), addresses);
     }
 
     private static Wire.JoinRequest.Builder encode(JoinRequest join) {

@@ -49,6 +49,12 @@ public record MetaKey(String name) {
     /** By member: the data directory with which this node has linked. */
     public static final MetaKey LINKED_DIRECTORY = new MetaKey("directory/");
 
+    /** The address at which the cluster knew this node before it first moved; absent if it has never moved. */
+    public static final MetaKey FIRST_ADDRESS = new MetaKey("first-address");
+
+    /** By member: the address at which this node, after it moved, has last linked with it. */
+    public static final MetaKey LINKED_ADDRESS = new MetaKey("address/");
+
     /** By member: the latest known state of its data directory. */
     public static final MetaKey HIGH_WATER_MARK = new MetaKey("seen/");
 

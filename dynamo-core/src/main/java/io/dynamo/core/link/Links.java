@@ -14,14 +14,20 @@ public final class Links implements PeerLink.Sender {
 
     private final Transport transport;
     private final NodeSettings settings;
+    private final KnownAddresses addresses;
     private final Map<String, PeerLink> links = new ConcurrentSkipListMap<>();
     private volatile MembershipRoutingTable routing;
 
     /** Creates the links of a cluster state. */
-    public Links(Transport transport, NodeSettings settings, ClusterState state) {
+    public Links(Transport transport, NodeSettings settings, ClusterState state, KnownAddresses addresses) {
         this.transport = transport;
+        this.addresses = addresses;
         this.settings = settings;
         this.routing = prepare(state);
+    }
+
+    public KnownAddresses addresses() {
+        return addresses;
     }
 
     public Map<String, PeerLink> byId() {
@@ -42,8 +48,8 @@ public final class Links implements PeerLink.Sender {
     public MembershipRoutingTable prepare(ClusterState state) {
         ClusterState.Member own = state.member(id());
         for (ClusterState.Member member : state.members()) {
-            links.computeIfAbsent(member.id(), id -> new PeerLink(this, id, member.address()))
-                    .follow(member, own == null ? settings.self().zone() : own.zone());
+            links.computeIfAbsent(member.id(), id -> new PeerLink(this, id, addresses.of(member)))
+                    .follow(member, own == null ? settings.self().zone() : own.zone(), addresses.hasMoved());
         }
         return new MembershipRoutingTable(state, settings, this::to);
     }

@@ -102,12 +102,12 @@ public final class PeerLink implements Peer {
         return !stated.equals(ClusterState.NOWHERE);
     }
 
-    /** Applies the member's entry in the cluster state. */
-    void follow(ClusterState.Member member, String ownZone) {
+    /** Applies the member's entry in the cluster state. A node that has moved never calls the address in it. */
+    void follow(ClusterState.Member member, String ownZone, boolean hasThisNodeMoved) {
         isInOtherZone = !member.zone().equals(ownZone);
         if (!stated.equals(member.address())) {
             stated = member.address();
-            address = stated;
+            address = hasThisNodeMoved ? address : stated;
         }
         isRemoved = member.standing() == ClusterState.Standing.REMOVED;
     }
@@ -359,11 +359,14 @@ public final class PeerLink implements Peer {
         if (isLinked()) {
             return "";
         }
-        if (address.equals(ClusterState.NOWHERE)) {
+        if (!wasAdmitted()) {
             return "it has not started yet";
         }
         // Without a connection, the transport knows more than the handshake.
         String noConnection = sender.transport().problem(address);
+        if (noConnection.isEmpty() && address.equals(ClusterState.NOWHERE)) {
+            return "this node has moved, and has not found it through cluster.seeds";
+        }
         return noConnection.isEmpty() ? problem : noConnection;
     }
 

@@ -66,12 +66,18 @@ final class Gossip {
                 .filter(link -> !link.isSelf() && link.isLinked())
                 .toList();
         if (!linked.isEmpty()) {
-            PeerLink member = linked.get(random.nextInt(linked.size()));
-            Map<String, Address> moved = new TreeMap<>();
-            linked.stream().filter(PeerLink::hasMoved).forEach(link -> moved.put(link.id(), link.address()));
-            member.send(new GossipMessage(directories.table().digest(), states.digest(), moved));
-            emitRound(member, false);
+            sendTo(linked.get(random.nextInt(linked.size())));
         }
+    }
+
+    /** Sends the digests, and the addresses of all linked members: a node that has moved learns them only this way. */
+    void sendTo(PeerLink member) {
+        Map<String, Address> addresses = new TreeMap<>();
+        links.values().stream()
+                .filter(link -> !link.isSelf() && link.isLinked())
+                .forEach(link -> addresses.put(link.id(), link.address()));
+        member.send(new GossipMessage(directories.table().digest(), states.digest(), addresses));
+        emitRound(member, false);
     }
 
     /** Handles a message of a linked member. */
@@ -85,7 +91,7 @@ final class Gossip {
 
     /** Answers if the member's digests differ. */
     private void onDigests(PeerLink member, GossipMessage theirs) {
-        theirs.moved().forEach((id, address) -> {
+        theirs.addresses().forEach((id, address) -> {
             PeerLink link = links.get(id);
             if (link != null) {
                 link.tryAt(address);

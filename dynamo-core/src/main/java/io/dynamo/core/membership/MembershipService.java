@@ -517,6 +517,7 @@ public final class MembershipService {
         // HandshakePolicy has accepted this directory: it is the known one, or the first.
         WriteBatch batch = directories.remember(new WriteBatch(), link.id(), DirectoryId.of(handshake.directory()));
         directoryHighWaterMarks.store(batch, link.id(), now);
+        all.addresses().remember(batch, link);
         if (dataLoss.notAcceptedBy().isEmpty()) {
             // No member knows an earlier directory, a later state or a later purge than this node does by now.
             StartupCheckpoint.acknowledged(services.recovery().putFirstStart(batch));
@@ -524,6 +525,10 @@ public final class MembershipService {
         }
         if (isNew) {
             onLinked.accept(link);
+            if (link.hasMoved()) {
+                // It knows only its seeds, and would otherwise wait for a random round.
+                gossip.sendTo(link);
+            }
             heartbeats.sendIfAllAreLinked(links.values());
             LOG.debug("node {}: connected to {}", services.id(), link.id());
         }

@@ -16,12 +16,14 @@ import io.dynamo.core.coordinator.ReadPlan;
 import io.dynamo.core.coordinator.WritePlan;
 import io.dynamo.core.datadir.IncarnationStore;
 import io.dynamo.core.datadir.LowWatermark;
+import io.dynamo.core.datadir.MetaStore;
 import io.dynamo.core.datadir.NodeIdentity;
 import io.dynamo.core.datadir.StoreDefinitions;
 import io.dynamo.core.datadir.StoredClusterState;
 import io.dynamo.core.events.EventLog;
 import io.dynamo.core.events.EventSink;
 import io.dynamo.core.handoff.HintQuota;
+import io.dynamo.core.link.KnownAddresses;
 import io.dynamo.core.link.Links;
 import io.dynamo.core.membership.MembershipService;
 import io.dynamo.core.metrics.NodeStats;
@@ -109,7 +111,7 @@ public final class NodeCore {
      */
     public record Host(int lanes, boolean isVirtual, Durability defaultDurability) {}
 
-    private NodeCore(NodeServices services, Transport transport, Host host) {
+    private NodeCore(NodeServices services, Transport transport, Host host, KnownAddresses addresses) {
         this.services = services;
         this.problem = services.stopReason();
         NodeStats stats = services.stats();
@@ -117,7 +119,7 @@ public final class NodeCore {
         new EventLog(runtime()).subscribeTo(events());
         this.limit = new OperationLimit(settings().limits().inFlightMax(), "limits.in-flight", stats::shed);
         ClusterState state = StoredClusterState.read(services.meta());
-        Links links = new Links(transport, settings(), state);
+        Links links = new Links(transport, settings(), state, addresses);
         NodeSettings.Limits limits = settings().limits();
         long totalBytes = Math.min(
                 (long) RestoreLimits.FACTOR * limits.recordBytesMax(), transport.maxFrameBytes() - FRAME_BYTES_EXTRA);
@@ -152,13 +154,14 @@ public final class NodeCore {
                         .thenCompose(joined -> IncarnationStore.open(runtime, engine, settings.nodeId(), directory)))
                 .thenCompose(incarnations ->
                         StaleDiskDetector.applySetting(settings, engine).thenApply(stored -> incarnations))
-                .thenApply(incarnations -> {
-                    NodeServices services = NodeServices.of(settings, runtime, engine, incarnations);
-                    NodeCore node = new NodeCore(services, endpoint.toMembers(), host);
-                    endpoint.deliverTo(node.receiver);
-                    node.begin();
-                    return node;
-                });
+                .thenCompose(incarnations -> KnownAddresses.open(new MetaStore(engine), settings)
+                        .thenApply(addresses -> {
+                            NodeServices services = NodeServices.of(settings, runtime, engine, incarnations);
+                            NodeCore node = new NodeCore(services, endpoint.toMembers(), host, addresses);
+                            endpoint.deliverTo(node.receiver);
+                            node.begin();
+                            return node;
+                        }));
     }
 
     private void begin() {

@@ -186,9 +186,10 @@ public final class MembershipProtocol {
      *
      * @param table the digest of what the sender knows about the data directories of all members
      * @param clusterState the digest of the latest cluster state that the sender knows
-     * @param moved the members that the sender reaches at another address than that state has
+     * @param addresses the addresses of the members to which the sender has a link
      */
-    public record GossipMessage(long table, long clusterState, Map<String, Address> moved) implements Message.Notice {}
+    public record GossipMessage(long table, long clusterState, Map<String, Address> addresses)
+            implements Message.Notice {}
 
     /**
      * Carries what the sender knows about the data directories of all members.

@@ -126,7 +126,7 @@ class GrowingTest extends GrowingCluster {
         });
     }
 
-    /** A copy of a data directory is started on another machine, while its node runs. */
+    /** A copy of a data directory is started on another machine, while its node runs. Its seed is a real member. */
     @Test
     void copyOfARunningNode_isRefusedWithTheReason() {
         start(4, 3);
@@ -142,7 +142,7 @@ class GrowingTest extends GrowingCluster {
         copy.start(
                 cluster,
                 new SimulationProfile.Shape(4, 3, 2, 2, 4, true, 0.1),
-                own.with(elsewhere, List.of(elsewhere.address())));
+                own.with(elsewhere, List.of(cluster.machine("a").member.address())));
         repeat("copy of a node", () -> cluster.run(Duration.ofSeconds(10)));
         assertThat(copy.node().health().serving()).isFalse();
         assertThat(copy.node().health().problem()).contains("refused by a: node d is also running at virtual:4");

@@ -116,6 +116,11 @@ public final class VirtualHosts {
         network.become(profile);
     }
 
+    /** Shows the frames on the network to a test. */
+    public void tap(VirtualNetwork.Tap tap) {
+        network.tap(tap);
+    }
+
     /** Drops all frames between two ports for a time. */
     public void disconnect(int port, int otherPort, Duration time) {
         network.disconnect(port, otherPort);
