@@ -79,9 +79,8 @@
     <jackson3.version>3.1.10</jackson3.version>
     <jspecify.version>1.0.1</jspecify.version>
     <micrometer.version>1.17.4</micrometer.version>
-    <protobuf.version>4.33.6</protobuf.version>
-    <!-- Generated code runs on no older runtime, so this is the oldest protobuf-java that applications may pin. -->
-    <protoc.version>4.33.2</protoc.version>
+    <!-- Also the version of protoc. Code that is generated and compiled for 3.25 runs on 4 as well, but not the reverse. -->
+    <protobuf.version>3.25.9</protobuf.version>
     <!-- Its executables stop at an earlier version than the runtime. -->
     <protoc-gen-grpc-java.version>1.83.1</protoc-gen-grpc-java.version>
     <rocksdb.version>11.8.1</rocksdb.version>
@@ -344,6 +343,11 @@
         <version>2.50.0</version>
       </dependency>
       <dependency>
+        <groupId>com.google.j2objc</groupId>
+        <artifactId>j2objc-annotations</artifactId>
+        <version>3.1</version>
+      </dependency>
+      <dependency>
         <groupId>com.google.code.gson</groupId>
         <artifactId>gson</artifactId>
         <version>2.14.0</version>
@@ -426,7 +430,7 @@
           <artifactId>protobuf-maven-plugin</artifactId>
           <version>${protobuf-maven-plugin.version}</version>
           <configuration>
-            <protocVersion>${protoc.version}</protocVersion>
+            <protocVersion>${protobuf.version}</protocVersion>
           </configuration>
           <executions>
             <execution>

@@ -12,8 +12,7 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
-import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
+import io.grpc.netty.shaded.io.netty.channel.nio.NioEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.grpc.netty.shaded.io.netty.util.NetUtil;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
@@ -54,10 +53,11 @@ final class Channels {
     private final ClientSettings settings;
     private final @Nullable TrustFile trust;
     private final ChannelCredentials credentials;
-    private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(
-            1,
-            Threads.withoutInheritance(new DefaultThreadFactory("dynamo-client-io", true)),
-            NioIoHandler.newFactory());
+
+    @SuppressWarnings("deprecation") // Its replacement is missing from the Netty 4.1 in gRPC 1.80.
+    private final EventLoopGroup loop = new NioEventLoopGroup(
+            1, Threads.withoutInheritance(new DefaultThreadFactory("dynamo-client-io", true)));
+
     private final ConcurrentHashMap<Address, ManagedChannel> channels = new ConcurrentHashMap<>();
     /** Nodes that did not answer, with the time of their next probe. */
     private final ConcurrentHashMap<Address, Long> suspects = new ConcurrentHashMap<>();

@@ -12,6 +12,7 @@ import io.dynamo.api.admin.Health;
 import io.dynamo.client.proto.AdminGrpc;
 import io.dynamo.client.proto.HealthRequest;
 import io.dynamo.client.proto.HealthResponse;
+import io.dynamo.internal.Dependency;
 import io.dynamo.internal.operation.OperationLimit;
 import io.dynamo.internal.store.Stores;
 import java.nio.file.Path;
@@ -44,6 +45,8 @@ public final class DynamoClient implements Dynamo {
     private final Stores stores;
 
     private DynamoClient(DynamoConfig config, boolean waits) {
+        Dependency.PROTOBUF.check(DynamoClient.class);
+        Dependency.GRPC.check(DynamoClient.class);
         ClientSettings settings = ClientSettings.read(Objects.requireNonNull(config, "config"));
         this.connection = Connection.open(settings, waits);
         this.stores = new Stores(

@@ -6,6 +6,7 @@ import io.dynamo.api.LocalCluster;
 import io.dynamo.api.NodeProvider;
 import io.dynamo.core.config.ConfigFiles;
 import io.dynamo.core.config.NodeSettings;
+import io.dynamo.internal.Dependency;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.UnaryOperator;
@@ -18,6 +19,7 @@ public final class CoreNodeProvider implements NodeProvider {
 
     @Override
     public DynamoNode open(DynamoConfig config) {
+        Dependency.PROTOBUF.check(CoreNodeProvider.class);
         return open(NodeOpener.prepareAlone(config));
     }
 
@@ -43,6 +45,7 @@ public final class CoreNodeProvider implements NodeProvider {
 
     @Override
     public LocalCluster local(int nodes, DynamoConfig config, UnaryOperator<String> zones) {
+        Dependency.PROTOBUF.check(CoreNodeProvider.class);
         return EmbeddedCluster.open(nodes, config, zones);
     }
 

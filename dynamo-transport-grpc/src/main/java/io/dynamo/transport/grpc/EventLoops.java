@@ -4,16 +4,15 @@ import io.dynamo.internal.runtime.Threads;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
+import io.grpc.netty.shaded.io.netty.channel.DefaultEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
-import io.grpc.netty.shaded.io.netty.channel.IoHandlerFactory;
-import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
 import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
-import io.grpc.netty.shaded.io.netty.channel.epoll.EpollIoHandler;
+import io.grpc.netty.shaded.io.netty.channel.epoll.EpollEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollSocketChannel;
-import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
+import io.grpc.netty.shaded.io.netty.channel.nio.NioEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.grpc.netty.shaded.io.netty.util.concurrent.AbstractEventExecutor;
@@ -23,6 +22,7 @@ import io.grpc.netty.shaded.io.netty.util.concurrent.Future;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -45,30 +45,31 @@ final class EventLoops {
     /** {@code watch} sees each connection, accepted or outgoing, and returns it. */
     EventLoops(String node, int threads, UnaryOperator<Channel> watch) {
         this.watch = watch;
-        IoHandlerFactory io = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
-        // Netty's own factory, because its threads have faster access to their buffer caches.
-        members = new MultiThreadIoEventLoopGroup(
-                threads, Threads.withoutInheritance(new DefaultThreadFactory("dynamo-grpc-" + node, true)), io);
-        clients =
-                new MultiThreadIoEventLoopGroup(
-                        threads,
-                        Threads.withoutInheritance(new DefaultThreadFactory("dynamo-grpc-" + node + "-clients", true)),
-                        io) {
-                    @Override
-                    public ChannelFuture register(Channel connection) {
-                        callLimits.add(connection);
-                        return ConnectionSorter.isMember(connection)
-                                ? members.register(watch.apply(connection))
-                                : super.register(watch.apply(connection));
-                    }
-                };
+        members = group("dynamo-grpc-" + node, threads);
+        clients = group("dynamo-grpc-" + node + "-clients", threads);
         members.forEach(all::add);
         clients.forEach(all::add);
     }
 
+    @SuppressWarnings("deprecation") // Their replacement is missing from the Netty 4.1 in gRPC 1.80.
+    private EventLoopGroup group(String name, int threads) {
+        // Netty's own factory, because its threads have faster access to their buffer caches.
+        ThreadFactory factory = Threads.withoutInheritance(new DefaultThreadFactory(name, true));
+        return epoll ? new EpollEventLoopGroup(threads, factory) : new NioEventLoopGroup(threads, factory);
+    }
+
     /** Makes a server listen on these threads. */
+    @SuppressWarnings("deprecation") // as above
     NettyServerBuilder carry(NettyServerBuilder server) {
-        return server.bossEventLoopGroup(members).workerEventLoopGroup(clients).channelFactory(() -> {
+        // This group only passes connections on, so its own thread never starts.
+        EventLoopGroup router = new DefaultEventLoopGroup(1) {
+            @Override
+            public ChannelFuture register(Channel connection) {
+                callLimits.add(connection);
+                return (ConnectionSorter.isMember(connection) ? members : clients).register(watch.apply(connection));
+            }
+        };
+        return server.bossEventLoopGroup(members).workerEventLoopGroup(router).channelFactory(() -> {
             ServerChannel listener = epoll ? new EpollServerSocketChannel() : new NioServerSocketChannel();
             listener.pipeline().addLast(new ConnectionSorter());
             return listener;

@@ -1,5 +1,6 @@
 package io.dynamo.transport.grpc;
 
+import io.dynamo.internal.Dependency;
 import io.dynamo.spi.PluginConfig;
 import io.dynamo.spi.Transport;
 import io.dynamo.spi.TransportProvider;
@@ -17,6 +18,7 @@ public final class GrpcTransportProvider implements TransportProvider {
 
     @Override
     public Transport create(PluginConfig config, Identity identity) {
+        Dependency.GRPC.check(GrpcTransportProvider.class);
         return new GrpcTransport(GrpcSettings.read(config), identity);
     }
 }

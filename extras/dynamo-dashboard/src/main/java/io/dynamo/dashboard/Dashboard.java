@@ -14,6 +14,7 @@ import io.dynamo.dashboard.http.WebServer;
 import io.dynamo.dashboard.model.Overview;
 import io.dynamo.dashboard.page.OpenPages;
 import io.dynamo.dashboard.page.StorePage;
+import io.dynamo.internal.Dependency;
 import io.dynamo.internal.store.Stores;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -100,6 +101,7 @@ public final class Dashboard implements AutoCloseable {
      * @return a builder with the default settings
      */
     public static Builder of(Supplier<? extends Dynamo> dynamo) {
+        Dependency.JACKSON.check(Dashboard.class);
         return new Builder(Objects.requireNonNull(dynamo, "dynamo"));
     }
 

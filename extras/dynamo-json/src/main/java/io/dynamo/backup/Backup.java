@@ -10,6 +10,7 @@ import io.dynamo.api.UnavailableException;
 import io.dynamo.api.admin.ClusterAdmin;
 import io.dynamo.api.admin.RestoreLimits;
 import io.dynamo.api.admin.StoreMode;
+import io.dynamo.internal.Dependency;
 import io.dynamo.internal.admin.MembershipMapper;
 import io.dynamo.proto.ClusterStatus;
 import io.dynamo.proto.NodeStatus;
@@ -73,6 +74,7 @@ public final class Backup {
 
     /** {@return a backup of all stores, through a node or a client} */
     public static Backup of(Dynamo dynamo) {
+        Dependency.JACKSON.check(Backup.class);
         return new Backup(Objects.requireNonNull(dynamo, "dynamo"));
     }
 

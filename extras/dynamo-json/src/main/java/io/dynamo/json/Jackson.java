@@ -15,6 +15,7 @@ import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.BeanDescription.Supplier;
+import tools.jackson.databind.BeanProperty;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JavaType;
@@ -28,12 +29,17 @@ import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.cfg.EnumFeature;
 import tools.jackson.databind.cfg.JsonNodeFeature;
+import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.introspect.AccessorNamingStrategy;
+import tools.jackson.databind.introspect.AnnotatedClass;
+import tools.jackson.databind.introspect.AnnotatedMethod;
+import tools.jackson.databind.introspect.DefaultAccessorNamingStrategy;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.jsontype.TypeSerializer;
 import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.TreeBuildingGenerator;
 import tools.jackson.databind.ser.ValueSerializerModifier;
-import tools.jackson.databind.ser.std.DelegatingSerializer;
 import tools.jackson.databind.type.CollectionType;
 
 /** Configures Jackson so that values survive a round trip, and equal values have equal text. */
@@ -64,7 +70,7 @@ final class Jackson {
                 .enable(MapperFeature.ALLOW_FINAL_FIELDS_AS_MUTATORS)
                 .enable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
                 .enable(JsonNodeFeature.WRITE_PROPERTIES_SORTED, JsonNodeFeature.USE_BIG_DECIMAL_FOR_FLOATS)
-                .enable(MapperFeature.INFER_RECORD_GETTERS_FROM_COMPONENTS_ONLY)
+                .accessorNaming(new ComponentsOnly())
                 .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
                 .disable(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
                 .disable(EnumFeature.READ_ENUMS_USING_TO_STRING, EnumFeature.WRITE_ENUMS_USING_TO_STRING)
@@ -136,6 +142,30 @@ final class Jackson {
         }
     }
 
+    /** Keeps a record's derived getters, such as {@code isEmpty()}, out of its JSON. Jackson 3.0 has no switch for it. */
+    @SuppressWarnings("serial") // never serialized
+    private static final class ComponentsOnly extends DefaultAccessorNamingStrategy.Provider {
+        @Override
+        public AccessorNamingStrategy forRecord(MapperConfig<?> config, AnnotatedClass type) {
+            return new DefaultAccessorNamingStrategy.RecordNaming(config, type) {
+                @Override
+                public @Nullable String findNameForRegularGetter(AnnotatedMethod method, String name) {
+                    return isStored(method) ? super.findNameForRegularGetter(method, name) : null;
+                }
+
+                @Override
+                public @Nullable String findNameForIsGetter(AnnotatedMethod method, String name) {
+                    return isStored(method) ? super.findNameForIsGetter(method, name) : null;
+                }
+
+                private boolean isStored(AnnotatedMethod method) {
+                    return _fieldNames.contains(method.getName())
+                            || config.getAnnotationIntrospector().findNameForSerialization(config, method) != null;
+                }
+            };
+        }
+    }
+
     @SuppressWarnings("serial") // never serialized
     private static final class SetWriters extends ValueSerializerModifier {
         @Override
@@ -145,21 +175,35 @@ final class Jackson {
         }
     }
 
-    /** Writes the elements of a set in the order of their text. */
-    private static final class SetWriter extends DelegatingSerializer {
+    /** Writes the elements of a set in the order of their text. Jackson 3.0 has no base class that delegates. */
+    private static final class SetWriter extends ValueSerializer<Object> {
+        private final ValueSerializer<Object> writer;
+
+        @SuppressWarnings("unchecked") // it only gets the sets for which it was made
         SetWriter(ValueSerializer<?> writer) {
-            super(writer);
+            this.writer = (ValueSerializer<Object>) writer;
         }
 
         @Override
-        protected ValueSerializer<Object> newDelegatingInstance(ValueSerializer<?> writer) {
-            return new SetWriter(writer);
+        public ValueSerializer<?> createContextual(SerializationContext context, BeanProperty property) {
+            return new SetWriter(writer.createContextual(context, property));
+        }
+
+        @Override
+        public boolean isEmpty(SerializationContext context, Object value) {
+            return writer.isEmpty(context, value);
+        }
+
+        @Override
+        public void serializeWithType(
+                Object value, JsonGenerator out, SerializationContext context, TypeSerializer type) {
+            writer.serializeWithType(value, out, context, type);
         }
 
         @Override
         public void serialize(Object value, JsonGenerator out, SerializationContext context) {
             TreeBuildingGenerator tree = TreeBuildingGenerator.forSerialization(context, NODES);
-            super.serialize(value, tree, context);
+            writer.serialize(value, tree, context);
             JsonNode written = tree.treeBuilt();
             Map<String, JsonNode> sorted = new TreeMap<>();
             written.forEach(element -> sorted.put(text(element), element));

@@ -2,6 +2,7 @@ package io.dynamo.json;
 
 import io.dynamo.api.Codec;
 import io.dynamo.api.document.Document;
+import io.dynamo.internal.Dependency;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import tools.jackson.core.JacksonException;
@@ -11,6 +12,10 @@ import tools.jackson.databind.node.MissingNode;
 
 /** Converts values and documents to JSON. */
 public final class Json {
+    static {
+        Dependency.JACKSON.check(Json.class);
+    }
+
     private static final JsonMapper ANNOTATED =
             Jackson.builder().annotationIntrospector(new Annotations()).build();
 

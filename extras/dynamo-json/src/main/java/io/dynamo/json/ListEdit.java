@@ -19,6 +19,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Changes a stored list. A list that has elements keeps its form, because rewriting them in another one would discard
@@ -115,7 +116,7 @@ record ListEdit(Shape.Edit edit, Node stored, @Nullable String id, List<Item> it
                 if (field != null) {
                     edit.split(
                             target.path(),
-                            values.get(i).asObject().without(List.of(field, "")),
+                            ((ObjectNode) values.get(i)).without(List.of(field, "")),
                             StoredForm::undeclared);
                 }
                 String path = field != null ? target.child("").path() : target.path();

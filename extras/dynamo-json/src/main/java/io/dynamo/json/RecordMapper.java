@@ -213,7 +213,11 @@ final class RecordMapper<R extends Record> {
 
     private JsonNode toJson(R record) {
         try {
-            return Jackson.MAPPER.<JsonNode>valueToTree(record).asObject();
+            JsonNode json = Jackson.MAPPER.valueToTree(record);
+            if (!json.isObject()) {
+                throw new IllegalArgumentException(type.getSimpleName() + " cannot be stored: it is not a JSON object");
+            }
+            return json;
         } catch (JacksonException e) {
             throw new IllegalArgumentException(type.getSimpleName() + " cannot be stored: " + e.getMessage(), e);
         }

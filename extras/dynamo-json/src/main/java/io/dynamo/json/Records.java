@@ -10,6 +10,7 @@ import io.dynamo.api.RequestOptions;
 import io.dynamo.api.Store;
 import io.dynamo.api.Watch;
 import io.dynamo.api.document.Document;
+import io.dynamo.internal.Dependency;
 import io.dynamo.internal.store.TypedStore;
 import io.dynamo.internal.watch.GroupWatch;
 import io.dynamo.internal.watch.KeyWatch;
@@ -83,6 +84,7 @@ public final class Records<R extends Record> {
      */
     public static <R extends Record> Records<R> open(Dynamo dynamo, String name, R initial) {
         Objects.requireNonNull(dynamo, "dynamo");
+        Dependency.JACKSON.check(Records.class);
         return new Records<>(dynamo, name, Objects.requireNonNull(initial, "initial"));
     }
 

@@ -1,0 +1,54 @@
+import io.dynamo.api.*;
+import io.dynamo.backup.Backup;
+import io.dynamo.client.DynamoClient;
+import io.dynamo.json.*;
+import java.io.OutputStream;
+import java.util.*;
+
+/** Runs the README's program, and then records on two nodes with RocksDB and gRPC, through a client. */
+class Application {
+    record Item(@Id String id, @Sum long count) {}
+
+    record Cart(@Sum long visits, Set<String> tags, List<Item> items) {
+        public boolean isEmpty() {
+            return items.isEmpty();
+        }
+
+        public int getSize() {
+            return items.size();
+        }
+    }
+
+    public static void main(String[] args) throws Exception {
+        Main.main(args);
+
+        Cart empty = new Cart(0, Set.of(), List.of());
+        Cart full = new Cart(1, new LinkedHashSet<>(List.of("b", "a")), List.of(new Item("book", 2)));
+        expect(
+                "{\"items\":[{\"count\":2,\"id\":\"book\"}],\"tags\":[\"a\",\"b\"],\"visits\":1}",
+                new String(Json.codec(Cart.class).encode(full)));
+
+        DynamoConfig config = DynamoConfig.of(Map.of(
+                "storage.engine", "rocksdb",
+                "storage.rocksdb.path", "data",
+                "transport.type", "grpc",
+                "transport.grpc.port", "0",
+                "request.timeout", "10s"));
+        try (LocalCluster cluster = DynamoNode.local(2, config);
+                DynamoClient client = DynamoClient.connect(DynamoConfig.of(Map.of(
+                        "client.seeds", cluster.node("a").admin().members().members().get(0).address(),
+                        "client.timeout", "10s")))) {
+            Records.open(client, "carts", empty).update("alice", cart -> full);
+            expect(full, Records.open(cluster.node("b"), "carts", empty).get("alice").orElseThrow());
+            expect(full, Records.open(client, "carts", empty).get("alice").orElseThrow());
+            expect(true, client.health().live());
+            expect(1L, Backup.of(client).writeTo(OutputStream.nullOutputStream()).keys());
+        }
+    }
+
+    private static void expect(Object expected, Object seen) {
+        if (!expected.equals(seen)) {
+            throw new AssertionError("expected " + expected + ", but saw " + seen);
+        }
+    }
+}

@@ -1,0 +1,92 @@
+package io.dynamo.internal;
+
+import java.lang.module.ModuleDescriptor.Version;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks at startup that a library whose version the application chooses is usable (ADR 0071). The check fails if a jar
+ * is too old, or if a class cannot be linked. Thread-safe.
+ */
+public enum Dependency {
+    PROTOBUF(
+            "protobuf-java 3.25, or 4.28 or newer",
+            "com.google.protobuf:protobuf-bom:4.33.6",
+            "io.dynamo.proto.Common com.google.protobuf.Message"),
+    GRPC(
+            "gRPC 1.80 or newer, with the same version of all its jars",
+            "io.grpc:grpc-bom:1.85.1",
+            "io.grpc.Status io.grpc.internal.ManagedChannelImplBuilder io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder"),
+    JACKSON(
+            "jackson-annotations 2.20 or newer for Jackson 3.0, and 2.21 or newer for Jackson 3.1",
+            "com.fasterxml.jackson.core:jackson-annotations:2.22",
+            "com.fasterxml.jackson.annotation.JsonValue tools.jackson.databind.introspect.JacksonAnnotationIntrospector");
+
+    /** Manifests do not help: protobuf's has no standard version, and the module path ignores them. */
+    private static final Pattern JAR = Pattern.compile("/((?:protobuf|grpc|jackson)-[a-z-]+)-(\\d[\\d.]*)\\.jar");
+
+    private final String needed;
+    private final String remedy;
+    private final String classes;
+
+    @SuppressWarnings("ImmutableEnumChecker") // Only a cache: an application may open records for every request.
+    private volatile boolean isUsable;
+
+    /**
+     * @param needed the supported versions; the first number in it is the oldest
+     * @param remedy the Maven coordinates that select a supported version
+     * @param classes the classes to initialize, and whose jars to check
+     */
+    Dependency(String needed, String remedy, String classes) {
+        this.needed = needed;
+        this.remedy = remedy;
+        this.classes = classes;
+    }
+
+    /**
+     * Checks the library as the class loader of {@code user} sees it.
+     *
+     * @throws IllegalStateException if it is unusable; the message says what to add to the POM
+     */
+    public void check(Class<?> user) {
+        if (isUsable) {
+            return;
+        }
+        ClassLoader loader = user.getClassLoader();
+        Version oldest = Version.parse(needed.replaceFirst("\\D*([\\d.]+).*", "$1"));
+        List<String> found = new ArrayList<>();
+        boolean isTooOld = false;
+        Throwable cause = null;
+        for (String name : classes.split(" ", -1)) {
+            Matcher jar = JAR.matcher(String.valueOf(loader.getResource(name.replace('.', '/') + ".class")));
+            if (jar.find()) {
+                found.add(jar.group(1) + " " + jar.group(2));
+                isTooOld |= Version.parse(jar.group(2)).compareTo(oldest) < 0;
+            }
+            try {
+                // Listing the methods also loads the types in their signatures, which exposes jars that do not match.
+                var unused = Class.forName(name, true, loader).getDeclaredMethods();
+            } catch (ClassNotFoundException | LinkageError e) {
+                cause = e;
+            }
+        }
+        if (isTooOld || cause != null) {
+            throw refusal(found, cause);
+        }
+        isUsable = true;
+    }
+
+    private IllegalStateException refusal(List<String> found, @Nullable Throwable cause) {
+        String[] id = remedy.split(":", -1);
+        return new IllegalStateException(
+                "Dynamo needs " + needed + ", but found " + (found.isEmpty() ? "no usable version" : String.join(", ", found))
+                        + ". Add this as the first entry of <dependencyManagement><dependencies> in your POM, and remove"
+                        + " the version from your own dependencies on that library: <dependency><groupId>" + id[0]
+                        + "</groupId><artifactId>" + id[1] + "</artifactId><version>" + id[2] + "</version>"
+                        + (id[1].endsWith("-bom") ? "<type>pom</type><scope>import</scope>" : "") + "</dependency>",
+                cause);
+    }
+}
