@@ -9,6 +9,10 @@ import java.util.*;
 class Application {
     record Item(@Id String id, @Sum long count) {}
 
+    sealed interface Payment {}
+
+    record Card(String digits) implements Payment {}
+
     record Cart(@Sum long visits, Set<String> tags, List<Item> items) {
         public boolean isEmpty() {
             return items.isEmpty();
@@ -27,6 +31,8 @@ class Application {
         expect(
                 "{\"items\":[{\"count\":2,\"id\":\"book\"}],\"tags\":[\"a\",\"b\"],\"visits\":1}",
                 new String(Json.codec(Cart.class).encode(full)));
+        Codec<Payment> payments = Json.codec(Payment.class);
+        expect(new Card("1"), payments.decode(payments.encode(new Card("1"))));
 
         DynamoConfig config = DynamoConfig.of(Map.of(
                 "storage.engine", "rocksdb",

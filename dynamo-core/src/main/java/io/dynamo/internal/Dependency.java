@@ -82,7 +82,8 @@ public enum Dependency {
     private IllegalStateException refusal(List<String> found, @Nullable Throwable cause) {
         String[] id = remedy.split(":", -1);
         return new IllegalStateException(
-                "Dynamo needs " + needed + ", but found " + (found.isEmpty() ? "no usable version" : String.join(", ", found))
+                "Dynamo needs " + needed + ", but found "
+                        + (found.isEmpty() ? "no usable version" : String.join(", ", found))
                         + ". Add this as the first entry of <dependencyManagement><dependencies> in your POM, and remove"
                         + " the version from your own dependencies on that library: <dependency><groupId>" + id[0]
                         + "</groupId><artifactId>" + id[1] + "</artifactId><version>" + id[2] + "</version>"

@@ -55,8 +55,8 @@ final class Channels {
     private final ChannelCredentials credentials;
 
     @SuppressWarnings("deprecation") // Its replacement is missing from the Netty 4.1 in gRPC 1.80.
-    private final EventLoopGroup loop = new NioEventLoopGroup(
-            1, Threads.withoutInheritance(new DefaultThreadFactory("dynamo-client-io", true)));
+    private final EventLoopGroup loop =
+            new NioEventLoopGroup(1, Threads.withoutInheritance(new DefaultThreadFactory("dynamo-client-io", true)));
 
     private final ConcurrentHashMap<Address, ManagedChannel> channels = new ConcurrentHashMap<>();
     /** Nodes that did not answer, with the time of their next probe. */

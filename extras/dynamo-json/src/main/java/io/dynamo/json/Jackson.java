@@ -22,6 +22,7 @@ import tools.jackson.databind.JavaType;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.KeyDeserializer;
 import tools.jackson.databind.MapperFeature;
+import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.SerializationConfig;
 import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.SerializationFeature;
@@ -76,6 +77,13 @@ final class Jackson {
                 .disable(EnumFeature.READ_ENUMS_USING_TO_STRING, EnumFeature.WRITE_ENUMS_USING_TO_STRING)
                 .disable(
                         DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES, DeserializationFeature.ACCEPT_FLOAT_AS_INT);
+    }
+
+    /** Replaces {@code ObjectWriter.valueToTree}, which ignores the writer's declared type in Jackson 3.0. */
+    static JsonNode tree(ObjectWriter writer, @Nullable Object value) {
+        TreeBuildingGenerator tree = TreeBuildingGenerator.forSerialization(MAPPER._serializationContext(), NODES);
+        writer.writeValue(tree, value);
+        return tree.treeBuilt();
     }
 
     static String text(JsonNode node) {

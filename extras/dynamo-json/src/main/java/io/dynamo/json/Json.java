@@ -31,10 +31,10 @@ public final class Json {
     private static byte[] encode(Class<?> type, Object value) {
         ObjectWriter writer = type.isSealed() ? ANNOTATED.writerFor(type) : ANNOTATED.writer();
         try {
-            byte[] bytes = ANNOTATED.writeValueAsBytes(writer.valueToTree(value));
+            byte[] bytes = ANNOTATED.writeValueAsBytes(Jackson.tree(writer, value));
             Object read = ANNOTATED.readValue(bytes, type);
             String text = new String(bytes, StandardCharsets.UTF_8);
-            String again = new String(ANNOTATED.writeValueAsBytes(writer.valueToTree(read)), StandardCharsets.UTF_8);
+            String again = new String(ANNOTATED.writeValueAsBytes(Jackson.tree(writer, read)), StandardCharsets.UTF_8);
             Jackson.checkReadBack(text.equals(again), type.getSimpleName(), text, again);
             Inventory.check(ANNOTATED, type, value, read);
             return bytes;

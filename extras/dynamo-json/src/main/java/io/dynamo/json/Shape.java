@@ -217,7 +217,7 @@ sealed interface Shape {
 
         JsonNode roundTrip(String text) {
             Object value = Jackson.MAPPER.readValue(text, type);
-            return Jackson.MAPPER.writerFor(type).valueToTree(value);
+            return Jackson.tree(Jackson.MAPPER.writerFor(type), value);
         }
     }
 
