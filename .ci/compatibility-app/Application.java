@@ -1,9 +1,18 @@
-import io.dynamo.api.*;
+import io.dynamo.api.Codec;
+import io.dynamo.api.DynamoConfig;
+import io.dynamo.api.DynamoNode;
+import io.dynamo.api.LocalCluster;
 import io.dynamo.backup.Backup;
 import io.dynamo.client.DynamoClient;
-import io.dynamo.json.*;
+import io.dynamo.json.Id;
+import io.dynamo.json.Json;
+import io.dynamo.json.Records;
+import io.dynamo.json.Sum;
 import java.io.OutputStream;
-import java.util.*;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
 /** Runs the README's program, and then records on two nodes with RocksDB and gRPC, through a client. */
 class Application {
