@@ -77,6 +77,9 @@ final class NodeResolver extends NameResolver {
     }
 
     private StatusOr<List<EquivalentAddressGroup>> lookUp() {
+        if (node.port() == 0) {
+            return StatusOr.fromStatus(Status.UNAVAILABLE.withDescription("the member's address is not known yet"));
+        }
         Stream<InetAddress> resolved = Stream.empty();
         try {
             resolved = Stream.of(InetAddress.getAllByName(node.host()));

@@ -107,11 +107,10 @@ public final class ClusterStates {
         String id = services.id();
         Address configured = services.settings().self().address();
         Member known = current.member(id);
-        boolean isLocal = services.settings().cluster().seeds().stream().anyMatch(Address::isLoopback);
         return known != null
                         && configured.isLoopback()
-                        && !isLocal
                         && !known.address().isLoopback()
+                        && services.settings().cluster().seeds().stream().noneMatch(Address::isLoopback)
                 ? known.address()
                 : configured;
     }

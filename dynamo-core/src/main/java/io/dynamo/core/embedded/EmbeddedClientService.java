@@ -69,6 +69,8 @@ final class EmbeddedClientService implements ClientService {
 
     @Override
     public RingView ring() {
+        // The digest is read first, so that a client fetches the ring again if it changes meanwhile.
+        long digest = ringDigest();
         List<ClusterState.Member> current = core.membership().state().members().stream()
                 .filter(member -> member.standing() != ClusterState.Standing.REMOVED && !member.isExpected())
                 .toList();
@@ -82,10 +84,10 @@ final class EmbeddedClientService implements ClientService {
                     .toList());
         }
         List<Member> members = current.stream()
-                .map(member -> new Member(member.id(), member.address(), member.zone()))
+                .map(member -> new Member(member.id(), core.membership().addressForClients(member), member.zone()))
                 .toList();
         return new RingView(
-                ringDigest(),
+                digest,
                 core.clock().millis(),
                 core.settings().requests().idTtl(),
                 members,

@@ -283,6 +283,27 @@ public final class MembershipService {
         return links.get(id);
     }
 
+    /** Returns a member's address for clients. A node that has moved gives them only addresses that it calls itself. */
+    public Address addressForClients(ClusterState.Member member) {
+        if (!all.addresses().hasMoved()) {
+            return member.address();
+        }
+        PeerLink link = Objects.requireNonNull(links.get(member.id()));
+        return link.isSelf() ? states.ownAddress() : link.address();
+    }
+
+    /** Identifies the ring for clients. The number of the state covers its addresses, so only other ones are hashed. */
+    public long ringDigest() {
+        long digest = routing().digest() + state().number();
+        for (ClusterState.Member member : state().members()) {
+            Address address = addressForClients(member);
+            if (!address.equals(member.address()) && member.standing() != ClusterState.Standing.REMOVED) {
+                digest = 31 * digest + (member.id() + " " + address).hashCode();
+            }
+        }
+        return digest;
+    }
+
     /** Returns the member with a tag ({@code Incarnation.tagOf}); empty if it is unknown. */
     public String memberOf(int tag) {
         return directories.table().memberOf(tag);

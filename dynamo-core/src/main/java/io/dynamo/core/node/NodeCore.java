@@ -616,9 +616,9 @@ public final class NodeCore {
         return membership;
     }
 
-    /** Identifies the ring for clients. They need the addresses as well, which change with the number of the state. */
+    /** Identifies the ring for clients, including the addresses in it. */
     public long ringDigest() {
-        return routing().digest() + membership.state().number();
+        return membership.ringDigest();
     }
 
     public RoutingTable routing() {
