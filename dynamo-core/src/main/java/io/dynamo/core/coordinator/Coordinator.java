@@ -227,7 +227,8 @@ public final class Coordinator {
         }
         if (!fits || !limit.enter()) {
             String reason = fits ? limit.refusal() : OperationLimit.BYTES_REFUSAL;
-            reported.completeExceptionally(new OverloadedException("put " + key + ": " + reason, OperationLimit.RETRY_AFTER));
+            reported.completeExceptionally(
+                    new OverloadedException("put " + key + ": " + reason, OperationLimit.RETRY_AFTER));
             return true;
         }
         var unused = result.whenComplete((done, failure) -> limit.leave());

@@ -10,6 +10,7 @@ import io.dynamo.core.ring.ClusterState;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.WriteBatch;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -28,7 +29,7 @@ public record KnownAddresses(Address own, boolean hasMoved, Map<String, byte[]> 
         byte[] first = meta.get(MetaKey.FIRST_ADDRESS);
         boolean isAtFirst = first == null || new String(first, UTF_8).equals(own.toString());
         boolean hasMoved = !isAtFirst || !stated.equals(own);
-        var known = new KnownAddresses(own, hasMoved, hasMoved ? meta.getAll(MetaKey.LINKED_ADDRESS) : Map.of());
+        var known = new KnownAddresses(own, hasMoved, hasMoved ? meta.getAll(MetaKey.LINKED_ADDRESS) : new TreeMap<>());
         return hasMoved && isAtFirst
                 ? meta.sync(MetaKey.FIRST_ADDRESS.put(stated.toString().getBytes(UTF_8)))
                         .thenApply(synced -> known)

@@ -1,19 +1,19 @@
 package io.dynamo.core.node;
 
-import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaRequest;
-import io.dynamo.internal.operation.OperationLimit;
-import io.dynamo.core.runtime.Lane;
-import java.util.concurrent.atomic.AtomicLong;
 import io.dynamo.core.membership.MembershipService;
 import io.dynamo.core.metrics.NodeStats;
 import io.dynamo.core.peer.Caller;
+import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.wire.Envelope;
 import io.dynamo.core.wire.MembershipProtocol.ProbeRequest;
 import io.dynamo.core.wire.Message;
+import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
+import io.dynamo.internal.operation.OperationLimit;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Rejects requests that were sent to another incarnation of this node, use another placement, come from a removed
@@ -68,7 +68,9 @@ final class RequestFilter {
 
     private static long valueBytes(Message.Request request) {
         if (request instanceof BatchReplicaRequest batch) {
-            return batch.entries().stream().mapToLong(entry -> entry.set().encodedBytes()).sum();
+            return batch.entries().stream()
+                    .mapToLong(entry -> entry.set().encodedBytes())
+                    .sum();
         }
         if (request instanceof CoordinatePutRequest put) {
             return put.write().value() == null ? 0 : put.write().value().length;
@@ -101,7 +103,9 @@ final class RequestFilter {
             stats.dropped();
         } else {
             stats.shed();
-            caller.reject(Rejection.Reason.OVERLOADED, "a lane has " + queueMax + " waiting tasks (limits.lane-queue), or large ones");
+            caller.reject(
+                    Rejection.Reason.OVERLOADED,
+                    "a lane has " + queueMax + " waiting tasks (limits.lane-queue), or large ones");
         }
     }
 }

@@ -20,7 +20,8 @@ public final class OperationLimit {
     /** The limit for the values of asynchronous writes, and of those of clients. Each is copied several times. */
     public static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 16;
 
-    public static final String BYTES_REFUSAL = "the values of pending writes already fill 1/16 of the heap: retry later";
+    public static final String BYTES_REFUSAL =
+            "the values of pending writes already fill 1/16 of the heap: retry later";
 
     private final int operationsMax;
     private final String setting;

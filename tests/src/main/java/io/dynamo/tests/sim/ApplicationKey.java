@@ -174,8 +174,8 @@ final class ApplicationKey implements CallChecker.Evidence {
                         || exemptions.applies(Exemption.NO_MAJORITY_OF_CLOCKS, checker.time.wasInDoubtSince(0)));
     }
 
-    private static boolean outlives(Version version, Version other) {
-        return other.expiresAtMillis() != 0 && !version.isExpiredAt(other.expiresAtMillis());
+    private static boolean outlives(Version later, Version earlier) {
+        return earlier.expiresAtMillis() != 0 && !later.isExpiredAt(earlier.expiresAtMillis());
     }
 
     @Override

@@ -3,7 +3,6 @@ package io.dynamo.tests.admission;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dynamo.internal.operation.OperationLimit;
 import io.dynamo.api.Context;
 import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
@@ -19,6 +18,7 @@ import io.dynamo.core.wire.ReplicaProtocol.GetReplicaResponse;
 import io.dynamo.core.wire.ReplicaProtocol.PollKeyRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
+import io.dynamo.internal.operation.OperationLimit;
 import io.dynamo.tests.scripted.TestCluster;
 import io.dynamo.tests.scripted.TestNetwork.Sent;
 import java.nio.charset.StandardCharsets;

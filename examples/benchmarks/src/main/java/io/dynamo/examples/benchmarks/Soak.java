@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
@@ -244,7 +245,7 @@ public final class Soak implements AutoCloseable {
             records += one.engine().records();
             Map<String, Long> statistics = one.engine().statistics();
             nativeBytes += Stream.of("cur.size.all.mem.tables", "estimate.table.readers.mem", "block.cache.bytes")
-                    .mapToLong(name -> isInMemory ? 0 : statistics.get(name))
+                    .mapToLong(name -> isInMemory ? 0 : Objects.requireNonNull(statistics.get(name)))
                     .sum();
             for (int product = 0; product < Shop.PRODUCTS; product++) {
                 LocalRecord record = hosts.await(NodeInspector.of(one.node()).record("stock", Shop.product(product)));
