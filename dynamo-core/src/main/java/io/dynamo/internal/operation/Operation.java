@@ -275,27 +275,28 @@ public class Operation<R> {
     }
 
     /** Waits for a permit as long as enough time remains for the work. */
-    protected final CompletableFuture<Boolean> acquire(WriteWindow window) {
+    protected final CompletableFuture<Boolean> acquire(WriteWindow window, int size) {
         long leftNanos = leftNanos();
-        return window.acquire(leftNanos - Math.min(leftNanos / WORK_DIVISOR, WORK_NANOS_MAX));
+        return window.acquire(leftNanos - Math.min(leftNanos / WORK_DIVISOR, WORK_NANOS_MAX), size);
     }
 
     private CompletableFuture<WriteResult> requestInWindow(Write write) {
         // The size of an update is known only now.
-        if (write.value() != null && !reserve(write.value().length)) {
+        int size = write.value() == null ? 0 : write.value().length;
+        if (!reserve(size)) {
             return CompletableFuture.failedFuture(overloaded(OperationLimit.BYTES_REFUSAL));
         }
-        CompletableFuture<Boolean> permit = acquire(environment.writeWindow);
+        CompletableFuture<Boolean> permit = acquire(environment.writeWindow, size);
         return permit.thenComposeAsync(
-                isGranted -> isGranted ? requestWithPermit(write) : refusal(),
+                isGranted -> isGranted ? requestWithPermit(write, size) : refusal(),
                 permit.isDone() ? Runnable::run : environment.runtime.answers());
     }
 
-    private CompletableFuture<WriteResult> requestWithPermit(Write write) {
+    private CompletableFuture<WriteResult> requestWithPermit(Write write, int size) {
         // A pause of the process may have used up the timeout. As a stage, so that any exception releases the permit.
         return CompletableFuture.completedFuture(leftNanos())
                 .thenCompose(leftNanos -> leftNanos > 0 ? request(write, leftNanos) : refusal())
-                .whenComplete((result, failure) -> environment.writeWindow.release());
+                .whenComplete((result, failure) -> environment.writeWindow.release(size));
     }
 
     private CompletableFuture<WriteResult> refusal() {

@@ -26,16 +26,22 @@ public final class WriteWindow {
     public static final String REFUSAL = "the write was not sent, because too many asynchronous writes are queued:"
             + " start fewer at once, raise the timeout, or retry later";
 
+    /** No further write is sent above this, so that a burst of large values fits the queues of the transport. */
+    private static final int RUNNING_BYTES_MAX = 4 << 20;
+
     private static final int RELEASES_PER_NEW_PERMIT = 8;
 
     private final NodeRuntime runtime;
     private final OperationLimit limit;
     private final int initialPermits;
-    /** The queued requests with their arrival times, oldest first. */
-    private final Map<CompletableFuture<Boolean>, Long> queue = new LinkedHashMap<>();
+    /** The queued requests, oldest first. */
+    private final Map<CompletableFuture<Boolean>, Waiting> queue = new LinkedHashMap<>();
 
     private int running;
+    private long runningBytes;
     private long released;
+
+    private record Waiting(CompletableFuture<Boolean> permit, long sinceNanos, int bytes) {}
 
     WriteWindow(NodeRuntime runtime, OperationLimit limit, int initialPermits) {
         this.runtime = runtime;
@@ -44,9 +50,9 @@ public final class WriteWindow {
     }
 
     /** Requests a permit. The future reports whether it was granted in time; if so, {@link #release} must follow. */
-    synchronized CompletableFuture<Boolean> acquire(long waitNanos) {
+    synchronized CompletableFuture<Boolean> acquire(long waitNanos, int bytes) {
         if (queue.isEmpty() && hasPermit()) {
-            running++;
+            count(1, bytes);
             return CompletableFuture.completedFuture(true);
         }
         if (running + queue.size() >= WRITES_MIN
@@ -54,7 +60,7 @@ public final class WriteWindow {
             return CompletableFuture.completedFuture(false);
         }
         CompletableFuture<Boolean> permit = new CompletableFuture<>();
-        queue.put(permit, runtime.nanoTime());
+        queue.put(permit, new Waiting(permit, runtime.nanoTime(), bytes));
         NodeRuntime.Cancellable timer = runtime.schedule(Math.max(0, waitNanos), () -> permit.complete(false));
         var unused = permit.whenComplete((isGranted, failure) -> {
             timer.cancel();
@@ -65,39 +71,42 @@ public final class WriteWindow {
         return permit;
     }
 
-    public void release() {
+    public void release(int bytes) {
         synchronized (this) {
-            running--;
+            count(-1, bytes);
             released++;
         }
-        for (var next = takeNext(); next != null; next = takeNext()) {
-            if (!next.complete(true)) {
+        for (Waiting next = takeNext(); next != null; next = takeNext()) {
+            if (!next.permit.complete(true)) {
                 // Its wait has just ended.
-                synchronized (this) {
-                    running--;
-                }
+                count(-1, next.bytes);
             }
         }
     }
 
-    private synchronized @Nullable CompletableFuture<Boolean> takeNext() {
+    private synchronized @Nullable Waiting takeNext() {
         if (queue.isEmpty() || !hasPermit()) {
             return null;
         }
-        CompletableFuture<Boolean> next = queue.keySet().iterator().next();
-        queue.remove(next);
-        running++;
+        Waiting next = queue.values().iterator().next();
+        queue.remove(next.permit);
+        count(1, next.bytes);
         return next;
     }
 
+    private synchronized void count(int writes, long bytes) {
+        running += writes;
+        runningBytes += writes * bytes;
+    }
+
     private boolean hasPermit() {
-        return running < Math.min(WRITES_MIN, initialPermits + released / RELEASES_PER_NEW_PERMIT);
+        return runningBytes < RUNNING_BYTES_MAX && running < Math.min(WRITES_MIN, initialPermits + released / RELEASES_PER_NEW_PERMIT);
     }
 
     /** Returns how long the oldest request has been queued. */
     private long delayNanos() {
         return queue.isEmpty()
                 ? 0
-                : runtime.nanoTime() - queue.values().iterator().next();
+                : runtime.nanoTime() - queue.values().iterator().next().sinceNanos;
     }
 }

@@ -77,7 +77,7 @@ class QueuedOperation<R> extends Operation<R> {
             isInWindow = true;
             return then.get();
         };
-        CompletableFuture<Boolean> permit = acquire(environment.updateWindow);
+        CompletableFuture<Boolean> permit = acquire(environment.updateWindow, 0);
         return permit.isDone() ? next.apply(permit.getNow(false)) : Step.await(permit, next);
     }
 
@@ -118,7 +118,7 @@ class QueuedOperation<R> extends Operation<R> {
     @Override
     protected void ended(@Nullable Throwable failure) {
         if (isInWindow) {
-            environment.updateWindow.release();
+            environment.updateWindow.release(0);
         }
         if (turn != null) {
             // An interrupt may coincide with an invitation.

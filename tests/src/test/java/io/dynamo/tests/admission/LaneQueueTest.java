@@ -145,6 +145,24 @@ class LaneQueueTest {
     }
 
     @Test
+    void burst_ofLargeValues_isSentInPartsThatFitTheTransportsQueue() {
+        String value = "x".repeat(1_000_000);
+        try (TestCluster cluster = TestCluster.of(2)) {
+            cluster.network.hold(message -> isRequest(message, "a", PutReplicaRequest.class));
+            var puts = send(i -> cluster.text("b").async().put("k" + i, value, Context.none()));
+            cluster.time.run(Duration.ofMillis(5));
+
+            assertThat(cluster.network.sent(PutReplicaRequest.class)).hasSize(5);
+            for (int round = 0; round < 4; round++) {
+                cluster.network.deliverHeld(1);
+                cluster.network.hold(message -> isRequest(message, "a", PutReplicaRequest.class));
+                cluster.time.run(Duration.ofMillis(5));
+            }
+            assertThat(puts).allSatisfy(put -> assertThat(put).isCompleted());
+        }
+    }
+
+    @Test
     void replicaWrites_ofLargeValues_areLimitedInBytes() {
         String value = "x".repeat(1_000_000);
         int fitting = (int) (OperationLimit.BYTES_MAX / value.length());
