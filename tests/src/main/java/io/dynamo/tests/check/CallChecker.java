@@ -54,6 +54,9 @@ public final class CallChecker {
         /** Returns whether a mark had expired by a time, and a longer-lived sibling or a right clock may bring it back. */
         boolean mayBeExtended(long mark, long nanos);
 
+        /** Returns whether a mark was still live on the slowest clock, when a watch read what it reported at a time. */
+        boolean wasLiveOnSomeClock(long mark, long notifiedNanos);
+
         /** Returns whether two coordinators executed the put of a plain value. */
         boolean wasExecutedTwice(long mark);
 
@@ -204,7 +207,23 @@ public final class CallChecker {
                         loss -> loss.isBeyondW && (loss.removed & mark) == 0)
                 && !isExempt(Exemption.ACCEPTED_SNAPSHOT, removal, read, loss -> (loss.restored & mark) != 0)
                 && !exemptions.applies(Exemption.EXECUTED_TWICE, evidence.wasExecutedTwice(mark))
-                && !hasExpired(removal, read, mark);
+                && !hasExpired(removal, read, mark)
+                && !isExtendedBesideDelete(removal, read, mark);
+    }
+
+    /** A delete that finds the key expired has no content to clear from a concurrent update that still found it. */
+    private boolean isExtendedBesideDelete(CallEvent removal, CallEvent read, long mark) {
+        return removal.isDelete()
+                && updatesThatFound(mark, read.shown())
+                        .anyMatch(update ->
+                                update.beganNanos <= removal.endedNanos && !update.isAcknowledgedBefore(removal))
+                && evidence.mayBeExtended(mark, removal.endedNanos);
+    }
+
+    /** Returns the updates that have read a mark, and added one of the {@code added} marks. */
+    private Stream<CallEvent> updatesThatFound(long mark, long added) {
+        return calls.stream()
+                .filter(update -> (update.adds & added) != 0 && (update.shown() & ~update.adds & mark) != 0);
     }
 
     /** A removal is lost with the sibling that carries it, if that expires before a longer-lived one arrives. */
@@ -244,20 +263,24 @@ public final class CallChecker {
 
     private void checkWatch(List<CallEvent> notifications) {
         long previous = 0;
+        long previousNanos = 0;
         long seen = 0;
         for (CallEvent read : notifications) {
+            long news = read.shown() & ~seen;
             for (CallEvent write : calls) {
                 for (long mark : each(write.adds & seen & (previous ^ read.shown()))) {
                     boolean isGone = (previous & mark) != 0;
                     boolean isExplained = isGone
                             ? mayBeRemoved(read, write, mark) || evidence.hadExpired(mark, read.endedNanos)
-                            : mayReturn(read, write, mark, read.shown() & ~seen);
+                            : mayReturn(read, write, mark, news)
+                                    || (previous == 0 && isLiveOnSlowerClock(read, mark, news, previousNanos));
                     if (!isExplained && !isReadAfterDataLoss(write, read)) {
                         violated("BACK", read, isGone ? "no longer shows" : "shows again", mark);
                     }
                 }
             }
             previous = read.shown();
+            previousNanos = read.endedNanos;
             seen |= previous;
         }
     }
@@ -269,6 +292,15 @@ public final class CallChecker {
                 || exemptions.applies(
                         Exemption.EDIT_OF_RECREATED_RECORD,
                         news != 0 && mayEdit(write, lostToDeletes(read) & ~write.adds));
+    }
+
+    /** A watch that saw the key expire may read a concurrent update through a node whose clock is behind. */
+    private boolean isLiveOnSlowerClock(CallEvent read, long mark, long news, long goneNanos) {
+        return exemptions.applies(
+                Exemption.UPDATED_WHILE_EXPIRING,
+                updatesThatFound(mark, news).findAny().isPresent()
+                        && evidence.wasLiveOnSomeClock(mark, read.endedNanos)
+                        && evidence.hadExpired(mark, goneNanos));
     }
 
     private static long[] each(long marks) {

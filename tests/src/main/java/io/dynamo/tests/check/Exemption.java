@@ -27,6 +27,8 @@ public enum Exemption {
     EXECUTED_TWICE,
     /** A watch shows an edit again that had lost to a delete, because a concurrent call has created the record. */
     EDIT_OF_RECREATED_RECORD,
+    /** A watch shows an expired key again, with a concurrent update, before it has expired on the slowest clock. */
+    UPDATED_WHILE_EXPIRING,
     /** A read is older than its session, and reports that the session has expired. */
     SESSION_EXPIRED,
     /** The removal of a sum takes an old add that its read has missed, while the document is being compacted. */

@@ -35,6 +35,7 @@ final class ApplicationKey implements CallChecker.Evidence {
     private final InvariantChecker checker;
     private final boolean isPlain;
     private final Map<Dot, Long> marks = new TreeMap<>();
+    private final Map<Long, Long> slowestMillisByNotification = new TreeMap<>();
     private @Nullable Watcher<Document> watcher;
     private Content watched = Content.NONE;
     private int writes;
@@ -73,6 +74,7 @@ final class ApplicationKey implements CallChecker.Evidence {
     Content notified(String watch, ReadResult<Document> read) {
         observe();
         Content content = content(read.value().orElse(Document.EMPTY));
+        slowestMillisByNotification.put(cluster.scheduler().nowNanos(), checker.time.slowestMillis());
         calls.notified(watch, content, cluster.scheduler().nowNanos());
         if (name.startsWith(Application.RECORDS)) {
             // As JSON, which is how the command line and the dashboard show a record.
@@ -172,6 +174,13 @@ final class ApplicationKey implements CallChecker.Evidence {
                                 Exemption.EXPIRED_VALUE_UNSEEN,
                                 versionsWith(-1).anyMatch(other -> outlives(other, version)))
                         || exemptions.applies(Exemption.NO_MAJORITY_OF_CLOCKS, checker.time.wasInDoubtSince(0)));
+    }
+
+    @Override
+    public boolean wasLiveOnSomeClock(long mark, long notifiedNanos) {
+        long readMillis = Objects.requireNonNull(slowestMillisByNotification.get(notifiedNanos))
+                - ExpiryChecker.REQUEST_NANOS / 1_000_000;
+        return versionsWith(mark).anyMatch(version -> !version.isExpiredAt(readMillis));
     }
 
     private static boolean outlives(Version later, Version earlier) {

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class ExpiryChecker {
 
     // A read may still use the answer of a replica this long after the replica has changed.
-    private static final long REQUEST_NANOS = 1_100_000_000L;
+    static final long REQUEST_NANOS = 1_100_000_000L;
     private static final long SOON_MILLIS = 120_000;
     private static final long DROPPING_MILLIS = 3_000;
 

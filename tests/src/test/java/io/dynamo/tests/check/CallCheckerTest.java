@@ -29,6 +29,8 @@ class CallCheckerTest implements CallChecker.Evidence {
     private final List<DataLoss> losses = new ArrayList<>();
     private long expired;
     private boolean isOutlived;
+    private long expiredNanos;
+    private boolean isLiveOnSomeClock;
     private long nowNanos;
 
     @BeforeEach
@@ -102,6 +104,42 @@ class CallCheckerTest implements CallChecker.Evidence {
         call(MAJORITY, 0).writes(0, CallEvent.ADDS);
         call(MAJORITY, 0).writes(followsDelete ? expired : 0, 0);
         call(CONVERGED, 0).returned(ADDED);
+        assertThat(checker.check()).hasSize(violations);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "true, true, true, 5, 0",
+        "false, true, true, 5, 1",
+        "true, false, true, 5, 1",
+        "true, true, false, 5, 1",
+        "true, true, true, 4, 1"
+    })
+    void addThatHadExpiredAtItsDelete_returnsOnlyInAConcurrentUpdateThatIsExtended(
+            boolean hadExpired, boolean isExtended, boolean isConcurrent, long updated, int violations) {
+        CallEvent update = call(SLOPPY, 0).writes(8, 0).returned(new Content(0, updated, 0));
+        delete();
+        if (isConcurrent) {
+            update.ended(Outcome.OK, nowNanos);
+        }
+        expired = ADD;
+        expiredNanos = hadExpired ? nowNanos : nowNanos + 1;
+        isOutlived = isExtended;
+        call(CONVERGED, 0).returned(new Content(0, 5, 0));
+        assertThat(checker.check()).hasSize(violations);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, true, 5, 0", "false, true, 5, 1", "true, false, 5, 1", "true, true, 1, 1"})
+    void watch_showsAnExpiredAddAgain_onlyWithAnUpdateAndWhileClocksDisagree(
+            boolean hadExpired, boolean isClockBehind, long last, int violations) {
+        call(SLOPPY, 0).writes(8, 0).returned(new Content(0, 5, 0));
+        delete();
+        List.of(ADDED, Content.NONE).forEach(content -> checker.notified("watch", content, ++nowNanos));
+        expired = ADD;
+        expiredNanos = hadExpired ? nowNanos : nowNanos + 1;
+        isLiveOnSomeClock = isClockBehind;
+        checker.notified("watch", new Content(0, last, 0), ++nowNanos);
         assertThat(checker.check()).hasSize(violations);
     }
 
@@ -204,17 +242,22 @@ class CallCheckerTest implements CallChecker.Evidence {
 
     @Override
     public boolean hadExpired(long marks, long nanos) {
-        return (marks & expired) != 0;
+        return (marks & expired) != 0 && nanos >= expiredNanos;
     }
 
     @Override
     public boolean hadExpiredWithout(long marks, long removed, long nanos) {
-        return isOutlived && hadExpired(marks, nanos);
+        return isOutlived && hadExpired(marks & ~removed, nanos);
     }
 
     @Override
     public boolean mayBeExtended(long mark, long nanos) {
         return isOutlived && hadExpired(mark, nanos);
+    }
+
+    @Override
+    public boolean wasLiveOnSomeClock(long mark, long notifiedNanos) {
+        return isLiveOnSomeClock;
     }
 
     @Override
