@@ -29,6 +29,7 @@ final class ClusterPage {
     /** A page makes a second round trip if the first took less than the timeout divided by this. */
     private static final int SECOND_TRIP_DIVISOR = 3;
 
+    private static final int PARTITIONS_AT_ONCE = 16;
     private static final byte[] NONE = {};
 
     final List<PartitionPage.Entry> entries = new ArrayList<>();
@@ -47,7 +48,7 @@ final class ClusterPage {
     private final int last;
     private long bytes;
     private boolean isFirstPart = true;
-    // The first pages of the next partitions, if members are distant.
+    // The first pages of the next partitions.
     private final Map<Integer, CompletableFuture<PartitionPage>> ahead = new TreeMap<>();
 
     /**
@@ -91,7 +92,7 @@ final class ClusterPage {
         long room = Math.min(
                 (LocalPage.RECORDS_MAX - entries.size()) / (partEntries + 1),
                 (LocalPage.BYTES_MAX - bytes) / (partBytes + 1));
-        long end = Math.min(last, partition + Math.min(room, node.routing().windowFactor() - 1));
+        long end = Math.min(last, partition + Math.min(room, PARTITIONS_AT_ONCE - 1));
         for (int following = partition + 1; following <= end; following++) {
             ahead.put(following, scan(following, NONE));
         }
