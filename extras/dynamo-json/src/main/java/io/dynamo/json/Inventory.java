@@ -98,6 +98,9 @@ final class Inventory {
             JavaType actual = type.hasRawClass(value.getClass()) ? type : context.constructType(value.getClass());
             ValueSerializer<?> writer = context.findValueSerializer(actual);
             writer.properties().forEachRemaining(field -> {
+                if (type.isRecordType() && Shapes.isExact(field.getType())) {
+                    return;
+                }
                 // Objects that are written by id may form a cycle.
                 boolean isCustom = writer.usesObjectId()
                         || ((Annotations) context.getAnnotationIntrospector()).hasCustomForm(field.getMember());

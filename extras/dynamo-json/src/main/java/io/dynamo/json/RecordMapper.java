@@ -31,6 +31,8 @@ final class RecordMapper<R extends Record> {
     private final Class<R> type;
     private final Shape shape;
     private final JsonNode initial;
+    // What a missing key is read as.
+    private final JsonNode missing;
     private final LongSupplier clockMillis;
     private final LongSupplier random;
 
@@ -49,7 +51,7 @@ final class RecordMapper<R extends Record> {
         this.shape = Shapes.of(type);
         this.initial = toCheckedJson(initial);
         shape.checkInitial(type.getSimpleName(), this.initial);
-        readBack("(the initial record)", Document.EMPTY);
+        this.missing = toJson(readBack("(the initial record)", Document.EMPTY));
     }
 
     /** Returns a new record, which shares nothing with others. */
@@ -186,16 +188,16 @@ final class RecordMapper<R extends Record> {
         JsonNode after = toCheckedJson(Objects.requireNonNull(record, "record"));
         return new SizedChange<>(Jackson.text(after).length(), stored -> {
             Shape.Edit edit = new Shape.Edit(stored.orElse(Document.EMPTY), true, clockMillis.getAsLong(), random);
-            R old;
+            JsonNode before;
             try {
-                old = read(key, edit.root());
+                before = stored.isEmpty() ? missing : toJson(read(key, edit.root()));
             } catch (IllegalStateException unreadable) {
                 throw new IllegalStateException(
                         "put would erase what another release may have stored; to replace the record, delete it first: "
                                 + unreadable.getMessage(),
                         unreadable);
             }
-            write(key, edit, toJson(old), after);
+            write(key, edit, before, after);
             return Optional.of(edit.changed);
         });
     }

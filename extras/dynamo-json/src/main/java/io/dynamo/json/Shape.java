@@ -201,6 +201,9 @@ sealed interface Shape {
 
         /** Refuses a value that would be read back differently, such as a subclass with more fields. */
         void check(String path, String text) {
+            if (Shapes.isExact(type)) {
+                return;
+            }
             String read;
             try {
                 read = asThisClassWrites(text);

@@ -52,6 +52,9 @@ final class Shapes {
             OptionalLong.class,
             OptionalDouble.class);
 
+    private static final Set<Class<?>> EXACT =
+            Set.of(String.class, boolean.class, Boolean.class, int.class, Integer.class, long.class, Long.class);
+
     /** Says where a type is used: in a part that merges, in an element that is one value, or in a {@link Whole}. */
     private enum Place {
         MERGED,
@@ -74,6 +77,11 @@ final class Shapes {
     static boolean isWhole(Class<?> type) {
         return type.isAnnotationPresent(Whole.class)
                 || Stream.of(type.getInterfaces()).anyMatch(Shapes::isWhole);
+    }
+
+    /** Returns whether every value of a type is read back as it was written, so that it needs no check. */
+    static boolean isExact(JavaType type) {
+        return EXACT.contains(type.getRawClass());
     }
 
     /** Returns the field that holds a component. Java and Kotlin both put annotations there. */
