@@ -145,14 +145,15 @@ public final class Coordinator {
         }
     }
 
-    /** Reads the versions of several keys without their values. A key whose result is empty needs a {@link #get}. */
+    /** Reads several keys, with or without their values. A key whose result is empty needs a {@link #get}. */
     public void readBatch(
             StorePolicy store,
             List<StoredKey> keys,
+            boolean withValues,
             ReadPlan plan,
-            CompletableFuture<List<Optional<VersionSet>>> result) {
+            CompletableFuture<List<Optional<CoordinatedRead>>> result) {
         if (!refuses(store.name(), result)) {
-            new BatchRead(this, store, plan, result).start(keys);
+            new BatchRead(this, store, plan, withValues, result).start(keys);
         }
     }
 

@@ -250,21 +250,21 @@ final class NodeByteStore implements ByteStore {
 
     @Override
     public CompletableFuture<List<Optional<Head>>> readBatch(
-            List<String> keys, RequestOptions options, long leftNanos) {
+            List<String> keys, boolean withValues, RequestOptions options, long leftNanos) {
         List<StoredKey> placed =
                 keys.stream().map(key -> node.place(store, bytes(key))).toList();
         checkMode();
-        String scope = scope(store, node.stores().generation(store));
+        long generation = node.stores().generation(store);
         return node.batches()
-                .read(store, placed, resolver.read(options, leftNanos, SessionGuarantee.NONE))
+                .read(store, placed, withValues, resolver.read(options, leftNanos, SessionGuarantee.NONE))
                 .thenApply(found -> IntStream.range(0, keys.size())
-                        .mapToObj(i -> found.get(i).map(set -> head(scope, placed.get(i), set)))
+                        .mapToObj(i -> found.get(i).map(read -> head(generation, placed.get(i), read, withValues)))
                         .toList());
     }
 
-    private Head head(String scope, StoredKey key, VersionSet found) {
-        Context context = tokens.context(scope, key.key(), found.context(), found.highestTimestamp());
-        return new Head(context, !found.isEmpty(), node.lowWatermark().writersMillis());
+    private Head head(long generation, StoredKey key, CoordinatedRead found, boolean withValues) {
+        Siblings read = siblings(generation, key.key(), found);
+        return new Head(read.context(), !found.set().isEmpty(), read.lowWatermarkMillis(), withValues ? read : null);
     }
 
     @Override

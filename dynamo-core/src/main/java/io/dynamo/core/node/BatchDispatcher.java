@@ -1,12 +1,12 @@
 package io.dynamo.core.node;
 
 import io.dynamo.api.Outcome;
+import io.dynamo.core.coordinator.CoordinatedRead;
 import io.dynamo.core.coordinator.Coordinator;
 import io.dynamo.core.coordinator.ReadPlan;
 import io.dynamo.core.coordinator.WritePlan;
 import io.dynamo.core.peer.Caller;
 import io.dynamo.core.ring.StoredKey;
-import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.versioning.WriteCommand;
 import io.dynamo.core.wire.Envelope;
 import io.dynamo.core.wire.Message;
@@ -39,7 +39,8 @@ public final class BatchDispatcher {
     }
 
     /** See {@link Coordinator#readBatch}. */
-    public CompletableFuture<List<Optional<VersionSet>>> read(String store, List<StoredKey> keys, ReadPlan plan) {
+    public CompletableFuture<List<Optional<CoordinatedRead>>> read(
+            String store, List<StoredKey> keys, boolean withValues, ReadPlan plan) {
         return byLane(
                 keys,
                 key -> key,
@@ -47,7 +48,8 @@ public final class BatchDispatcher {
                         lane,
                         plan.timeoutNanos(),
                         Outcome.NOT_APPLIED,
-                        result -> lane.coordinator().readBatch(lane.services().policy(store), part, plan, result)),
+                        result -> lane.coordinator()
+                                .readBatch(lane.services().policy(store), part, withValues, plan, result)),
                 failure -> Optional.empty());
     }
 
@@ -99,7 +101,7 @@ public final class BatchDispatcher {
 
     private static boolean confirms(Message.Response response, BatchReplicaRequest.Entry entry) {
         return response instanceof GetReplicaResponse get
-                ? entry.set().context().covers(get.set().context())
+                ? entry.set().context().equals(get.set().context())
                 : response instanceof PutReplicaResponse;
     }
 

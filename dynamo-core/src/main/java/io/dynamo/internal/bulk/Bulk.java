@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * halved when an operation has to be retried. When no key has succeeded for a few timeouts, no more operations start,
  * and the call ends unless one of those in flight succeeds.
  *
- * <p>A write first tries a batch, within a window of its own. It becomes a single operation unless the batch stores it.
+ * <p>A key may first try a batch, within a window of its own. It becomes a single operation unless the batch succeeds.
  *
  * <p>One thread at a time advances the call, and any thread may stop it. The source and the codec run outside the lock.
  * Operations report their end through a queue.
@@ -83,7 +83,7 @@ final class Bulk<R> {
     // The latest failure, while the call makes no progress.
     private @Nullable DynamoException stall;
     private @Nullable Throwable fatal;
-    private double window = WINDOW_FIRST;
+    private double window;
     private boolean isExhausted;
     private volatile boolean isStopped;
     private boolean hasProbed;
@@ -96,7 +96,7 @@ final class Bulk<R> {
      * The work for one key.
      *
      * @param single starts the operation of the key
-     * @param joinBatch offers the key to a {@link io.dynamo.internal.update.BatchWriter} instead
+     * @param joinBatch offers the key to a {@link BatchReader} or a {@link io.dynamo.internal.update.BatchWriter} instead
      * @param valueBytes the size of the value in a batch
      */
     record Task<R>(
@@ -129,6 +129,8 @@ final class Bulk<R> {
         this.store = store;
         this.runtime = store.environment().runtime;
         this.verb = verb;
+        // A read that times out is only repeated, whereas a write gets an unknown outcome.
+        this.window = verb == Verb.GET_ALL ? WINDOW_MAX : WINDOW_FIRST;
         this.options = options.clone();
         long timeoutNanos = store.bytes().timeoutNanos(RequestOptions.of(verb, options), verb == Verb.PUT_ALL);
         this.stallNanos = Math.min(timeoutNanos, Long.MAX_VALUE / STALL_TIMEOUTS) * STALL_TIMEOUTS;

@@ -21,7 +21,6 @@ import io.dynamo.internal.operation.TypedReadResult;
 import io.dynamo.internal.update.BatchWriter;
 import io.dynamo.internal.update.StoreWriter;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,11 +30,13 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -48,9 +49,16 @@ public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Re
 
     public static <V> BulkCall<BulkReadResult<V>> getAll(
             StoreHandle<V> store, AsyncStore<V> async, List<String> keys, Option... options) {
-        Map<String, ReadResult<V>> found = new HashMap<>();
-        Stream<Task<ReadResult<V>>> tasks =
-                keys.stream().distinct().map(key -> Task.unbatched(key, given -> async.get(key, given)));
+        Map<String, ReadResult<V>> found = new ConcurrentHashMap<>();
+        List<String> distinct = keys.stream().distinct().toList();
+        BatchReader<V> batches = new BatchReader<>(store, distinct, RequestOptions.of(Verb.GET_ALL, options), found);
+        boolean isLarge = keys.size() > BatchReader.SINGLE_KEYS_MAX;
+        Stream<Task<ReadResult<V>>> tasks = IntStream.range(0, distinct.size())
+                .mapToObj(i -> new Task<ReadResult<V>>(
+                        distinct.get(i),
+                        given -> async.get(distinct.get(i), given),
+                        () -> isLarge ? batches.read(i) : null,
+                        0));
         Bulk<ReadResult<V>> bulk = new Bulk<>(store, Verb.GET_ALL, options, tasks.iterator(), found::put);
         return new BulkCall<>(bulk, report -> read(keys, found, report), BulkCall::reason);
     }

@@ -100,7 +100,8 @@ public final class WriteWindow {
     }
 
     private boolean hasPermit() {
-        return runningBytes < RUNNING_BYTES_MAX && running < Math.min(WRITES_MIN, initialPermits + released / RELEASES_PER_NEW_PERMIT);
+        return runningBytes < RUNNING_BYTES_MAX
+                && running < Math.min(WRITES_MIN, initialPermits + released / RELEASES_PER_NEW_PERMIT);
     }
 
     /** Returns how long the oldest request has been queued. */

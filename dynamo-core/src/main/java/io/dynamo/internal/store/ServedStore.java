@@ -73,8 +73,8 @@ record ServedStore(Environment environment, ByteStore bytes, String name, Execut
 
     @Override
     public CompletableFuture<List<Optional<Head>>> readBatch(
-            List<String> keys, RequestOptions options, long leftNanos) {
-        return read(Verb.GET, keys.get(0), options, () -> bytes.readBatch(keys, options, leftNanos));
+            List<String> keys, boolean withValues, RequestOptions options, long leftNanos) {
+        return read(Verb.GET, keys.get(0), options, () -> bytes.readBatch(keys, withValues, options, leftNanos));
     }
 
     @Override

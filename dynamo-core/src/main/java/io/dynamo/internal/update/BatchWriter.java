@@ -197,7 +197,7 @@ public final class BatchWriter<V> {
 
         Step<Boolean> read() {
             List<String> keys = entries.stream().map(entry -> entry.key).toList();
-            return Step.await(bytes.readBatch(keys, options, timeForRequest(READ_DIVISOR)), this::write);
+            return Step.await(bytes.readBatch(keys, false, options, timeForRequest(READ_DIVISOR)), this::write);
         }
 
         private Step<Boolean> write(List<Optional<Head>> heads) {

@@ -13,6 +13,9 @@ public final class BatchMapper {
 
     public static BatchResponse.Head head(Optional<Head> read) {
         BatchResponse.Head.Builder out = BatchResponse.Head.newBuilder();
+        if (read.isPresent() && read.get().read() != null) {
+            return out.setRead(ApiMapper.siblings(read.get().read(), 0)).build();
+        }
         read.ifPresent(head -> out.setContext(ByteString.copyFrom(head.context().toBytes()))
                 .setHasRecord(head.hasRecord())
                 .setLowWatermarkMillis(head.lowWatermarkMillis()));
@@ -20,10 +23,17 @@ public final class BatchMapper {
     }
 
     public static Optional<Head> head(BatchResponse.Head in) {
+        if (in.hasRead()) {
+            var read = ApiMapper.siblings(in.getRead());
+            return Optional.of(new Head(read.context(), true, read.lowWatermarkMillis(), read));
+        }
         return in.getContext().isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Head(
-                        Context.ofBytes(in.getContext().toByteArray()), in.getHasRecord(), in.getLowWatermarkMillis()));
+                        Context.ofBytes(in.getContext().toByteArray()),
+                        in.getHasRecord(),
+                        in.getLowWatermarkMillis(),
+                        null));
     }
 
     public static BatchResponse.Fate fate(Fate fate) {

@@ -33,7 +33,8 @@ final class BatchesService extends BatchesGrpc.BatchesImplBase {
             RequestOptions options =
                     OptionMapper.options(Verb.GET_ALL, request.getReadOptions()).build();
             var response = BatchResponse.newBuilder().setRing(services.node().ringDigest());
-            return store.readBatch(request.getKeysList(), options, call.leftNanos(store.timeoutNanos(options, false)))
+            long leftNanos = call.leftNanos(store.timeoutNanos(options, false));
+            return store.readBatch(request.getKeysList(), request.getWithValues(), options, leftNanos)
                     .thenApply(heads -> response.addAllHeads(
                                     heads.stream().map(BatchMapper::head).toList())
                             .build());

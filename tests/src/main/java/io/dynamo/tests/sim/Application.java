@@ -277,13 +277,20 @@ final class Application {
                             .thenAccept(result -> failures = result.failures());
                 case DELETE -> orders.delete(only.name, all);
                 case GET_ALL ->
-                    orders.getAll(call.keys(), all)
+                    orders.getAll(keysToGet(), all)
                             .thenAccept(found -> returnedAll(found.entrySet().stream(), Application::checked));
                 case SCAN ->
                     orders.scan("", parts.size(), all)
                             .thenAccept(found -> returnedAll(found.stream(), Application::checked));
                 default -> throw new IllegalArgumentException(call.describe());
             };
+        }
+
+        /** Two calls in three repeat their keys, so that they are large enough to be read in a batch. */
+        private List<String> keysToGet() {
+            return Collections.nCopies(call.number() % 3 == 0 ? 1 : 50, call.keys()).stream()
+                    .flatMap(List::stream)
+                    .toList();
         }
 
         private CompletionStage<?> onCounters(Part only, Option... all) {
@@ -310,7 +317,7 @@ final class Application {
                     values.putAll(parts.stream().map(part -> Map.entry(part.name, "" + part.number)), all)
                             .thenAccept(result -> failures = result.failures());
                 case GET_ALL ->
-                    values.getAll(call.keys(), all).thenAccept(result -> {
+                    values.getAll(keysToGet(), all).thenAccept(result -> {
                         failures = result.failures();
                         returnedAll(result.reads().entrySet().stream(), siblings);
                     });

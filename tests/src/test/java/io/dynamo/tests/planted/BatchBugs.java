@@ -14,7 +14,11 @@ final class BatchBugs {
             named("a batch reads only its coordinator", "importOfRecords_isBatched_andDoublesNoSumWhenItIsRepeated")
                     .in("BatchRead", "store, plan.r()", "store, 1"),
             named("an owner confirms any context of a batch", "putAll_replacesAValueThatItsCoordinatorHasMissed")
-                    .in("BatchDispatcher", "entry.set().context().covers(get.set().context())", "true"),
+                    .in("BatchDispatcher", "entry.set().context().equals(get.set().context())", "true"),
+            named("a batch read accepts a stale replica", "getAll_repairsAStaleReplica_andReadsPastAStaleCoordinator")
+                    .in("BatchDispatcher", "entry.set().context().equals(", "entry.set().context().covers("),
+            named("a batch read drops siblings", "getAll_ofManyKeys_sendsOnlyBatches_andReturnsWhatGetsDo")
+                    .in("BatchRead", "withValues ? own :", "withValues ? own.lastWriteOnly() :"),
             named("a batch creates a record that exists", "importOfRecords_keepsTheFieldsThatItsClassLacks")
                     .in("BatchWriter", "head.hasRecord()", "false"),
             named("a batch is acknowledged by one owner", "batch_withoutAQuorum_leavesTheOutcomeUnknown")

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.api.BulkWriteResult;
 import io.dynamo.api.Codec;
+import io.dynamo.api.Context;
+import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.ReadResult;
@@ -32,6 +34,7 @@ import io.dynamo.spi.ByteStore.Fate;
 import io.dynamo.spi.ByteStore.Head;
 import io.dynamo.spi.ByteStore.Put;
 import io.dynamo.spi.ByteStore.Write;
+import io.dynamo.testkit.SimulatedCluster;
 import io.dynamo.tests.scripted.TestCluster;
 import io.dynamo.tests.scripted.TestEngine;
 import io.dynamo.tests.scripted.TestNetwork.Sent;
@@ -43,6 +46,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -85,7 +89,7 @@ class BatchTest {
 
     /** Reads the key k0 as a batch does, and returns its write. */
     private Write prepare(long sinceMillis) {
-        Head head = await(bytes().readBatch(List.of("k0"), RequestOptions.NONE, LIMIT.toNanos()))
+        Head head = await(bytes().readBatch(List.of("k0"), false, RequestOptions.NONE, LIMIT.toNanos()))
                 .get(0)
                 .orElseThrow();
         WriteId id = new WriteId(cluster.core("a").clock().millis(), 1);
@@ -107,6 +111,81 @@ class BatchTest {
         assertThat(store.scan(""))
                 .hasSize(1_000)
                 .allMatch(entry -> entry.read().siblings().equals(List.of("new")));
+    }
+
+    private static List<String> keys(int count) {
+        return IntStream.range(0, count).mapToObj(i -> "k" + i).toList();
+    }
+
+    @Test
+    void getAll_ofManyKeys_sendsOnlyBatches_andReturnsWhatGetsDo() {
+        store.putAll(entries(900, "v"));
+        store.put("k1", "sibling", Context.none());
+        store.put("k2", "expiring", Option.expiresAfter(Duration.ofHours(1)));
+        cluster.time.run(Duration.ofMillis(50));
+        int singleGets = cluster.network.sent(GetReplicaRequest.class).size();
+        long counted = cluster.node("a").stats().reads();
+
+        var result = store.getAll(keys(1_000));
+
+        assertThat(cluster.network.sent(GetReplicaRequest.class)).hasSize(singleGets);
+        assertThat(cluster.node("a").stats().reads() - counted).isEqualTo(1_000);
+        assertThat(result.reads()).hasSize(1_000).allSatisfy((key, read) -> {
+            var single = store.get(key);
+            assertThat(read.siblings()).isEqualTo(single.siblings());
+            assertThat(read.context().toToken()).isEqualTo(single.context().toToken());
+            assertThat(read.expiresAt()).isEqualTo(single.expiresAt());
+            assertThat(read.answered()).hasSameSizeAs(single.answered());
+        });
+    }
+
+    @Test
+    void scanOfAFewKeys_andSmallGetAll_takeFewRoundTrips() {
+        SimulatedCluster simulated =
+                SimulatedCluster.start(1, 3, DynamoConfig.empty().with("storage.engine", "memory"));
+        Store<String> notes = simulated.open("a").store("notes", Codec.utf8(), Reconciler.lastWriteWins());
+        notes.putAll(entries(100, "v"));
+        ToDoubleFunction<Runnable> nanos = work -> {
+            Duration start = simulated.now();
+            work.run();
+            return simulated.now().minus(start).toNanos();
+        };
+        double get = nanos.applyAsDouble(() -> keys(100).forEach(notes::get)) / 100;
+
+        assertThat(nanos.applyAsDouble(() -> assertThat(notes.scan("")).hasSize(100)))
+                .isLessThan(40 * get);
+        assertThat(nanos.applyAsDouble(() -> notes.getAll(keys(100)))).isLessThan(2.2 * get);
+    }
+
+    @Test
+    void getAll_repairsAStaleReplica_andReadsPastAStaleCoordinator() {
+        cluster.network.lose(sent ->
+                sent.message() instanceof PutReplicaRequest put && sent.to().equals(put.key()[1] == '0' ? "a" : "c"));
+        cluster.text("b").put("k0", "missed by a");
+        cluster.text("b").put("k1", "missed by c");
+        int before = cluster.network.sent(PutReplicaRequest.class).size();
+
+        var result = store.getAll(keys(200), Option.r(3));
+        cluster.time.run(Duration.ofMillis(5));
+
+        assertThat(result.reads().get("k0").siblings()).containsExactly("missed by a");
+        assertThat(cluster.network.sent(PutReplicaRequest.class).stream().skip(before))
+                .as("read repairs")
+                .anyMatch(sent -> sent.from().equals("a") && sent.to().equals("c"));
+    }
+
+    @Test
+    void getAll_whoseBatchIsNotAnswered_fallsBackOnceAfterTheFailoverDelay() {
+        store.putAll(entries(2_000, "v"));
+        cluster.network.lose(sent -> sent.is(BatchReplicaRequest.class));
+
+        var result = store.async().getAll(keys(2_000));
+        cluster.time.run(Duration.ofMillis(400));
+
+        assertThat(result).isCompleted();
+        assertThat(await(result).reads().values())
+                .hasSize(2_000)
+                .allMatch(read -> read.siblings().equals(List.of("v")));
     }
 
     @Test

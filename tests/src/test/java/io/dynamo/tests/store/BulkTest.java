@@ -10,6 +10,7 @@ import io.dynamo.api.BulkWriteResult;
 import io.dynamo.api.Codec;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
+import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.OverloadedException;
 import io.dynamo.api.Reconciler;
@@ -299,7 +300,7 @@ class BulkTest {
         try (TestCluster cluster = TestCluster.of(3)) {
             var result = Records.open(cluster.node("a"), "records", new Note(""))
                     .async()
-                    .getAll(entries(100).map(Map.Entry::getKey).toList())
+                    .getAll(entries(300).map(Map.Entry::getKey).toList(), Option.askAll())
                     .toCompletableFuture();
             cluster.time.runUntil(
                     () -> !cluster.network.sent(GetReplicaRequest.class).isEmpty(), Duration.ofSeconds(5));
@@ -308,7 +309,7 @@ class BulkTest {
             cluster.time.run(Duration.ofSeconds(5));
 
             assertThat(cluster.network.sent(GetReplicaRequest.class))
-                    .noneMatch(sent -> isOf(sent, GetReplicaRequest.class, "k99"));
+                    .noneMatch(sent -> isOf(sent, GetReplicaRequest.class, "k299"));
         }
     }
 

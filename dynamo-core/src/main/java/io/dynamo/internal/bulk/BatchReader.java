@@ -1,0 +1,93 @@
+package io.dynamo.internal.bulk;
+
+import io.dynamo.api.ReadResult;
+import io.dynamo.api.RequestOptions;
+import io.dynamo.api.RequestOptions.Verb;
+import io.dynamo.internal.operation.Failures;
+import io.dynamo.internal.operation.Operation;
+import io.dynamo.internal.operation.Step;
+import io.dynamo.internal.operation.StoreHandle;
+import io.dynamo.internal.operation.TypedReadResult;
+import io.dynamo.internal.runtime.NodeRuntime;
+import io.dynamo.spi.ByteStore.Head;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the keys of a large {@code getAll} in batches (ADR 0060). Used by one thread at a time. */
+final class BatchReader<V> {
+    /** Up to here, one round of single gets is enough, and they avoid a slow replica at once. */
+    static final int SINGLE_KEYS_MAX = 128;
+
+    private static final int KEYS = 512;
+    private static final int BATCHES_SKIPPED_WHEN_SLOW = 7;
+    // A timeout shortens the failover delay to this part of it (ADR 0066).
+    private static final int FAILOVER_DIVISOR = 4;
+
+    private final StoreHandle<V> store;
+    private final List<String> keys;
+    private final RequestOptions options;
+    private final Map<String, ReadResult<V>> found;
+    private @Nullable CompletableFuture<Map<String, ReadResult<V>>> batch;
+    private volatile int skipUntil;
+
+    /** {@code found} gets the results, on any thread. */
+    BatchReader(StoreHandle<V> store, List<String> keys, RequestOptions options, Map<String, ReadResult<V>> found) {
+        this.store = store;
+        this.keys = keys;
+        this.options = options;
+        this.found = found;
+    }
+
+    /** Reports whether its batch has read a key; null if the key has none. Keys must be asked for in their order. */
+    @Nullable
+    CompletableFuture<Boolean> read(int index) {
+        if (index % KEYS == 0) {
+            List<String> part = keys.subList(index, Math.min(keys.size(), index + KEYS));
+            batch = index >= skipUntil && part.stream().allMatch(Operation::isKey) ? start(part, index) : null;
+        }
+        String key = keys.get(index);
+        return batch == null ? null : batch.thenApply(reads -> found.computeIfAbsent(key, reads::get) != null);
+    }
+
+    /** A batch is not hedged, so it gives its keys up after the failover delay. A failure is left to the single gets. */
+    private CompletableFuture<Map<String, ReadResult<V>>> start(List<String> part, int index) {
+        NodeRuntime runtime = store.environment().runtime;
+        var read = new Operation<Map<String, ReadResult<V>>>(
+                store.environment(), store.bytes(), store.name(), Verb.GET, part.get(0), options);
+        var result = new CompletableFuture<Map<String, ReadResult<V>>>();
+        long failoverNanos = Math.min(store.bytes().failoverNanos(), read.timeoutNanos / FAILOVER_DIVISOR);
+        NodeRuntime.Cancellable timer = runtime.schedule(failoverNanos, () -> {
+            skipUntil = index + KEYS * (1 + BATCHES_SKIPPED_WHEN_SLOW);
+            result.complete(Map.of());
+        });
+        var unused = Failures.attempt(() -> read.start(
+                        () -> Step.await(
+                                store.bytes().readBatch(part, true, options, read.timeoutNanos),
+                                heads -> new Step.Done<>(decode(part, heads))),
+                        runtime.callbacks()))
+                .whenComplete((reads, failure) -> {
+                    timer.cancel();
+                    result.complete(failure == null ? reads : Map.of());
+                });
+        return result;
+    }
+
+    private Map<String, ReadResult<V>> decode(List<String> part, List<Optional<Head>> heads) {
+        Map<String, ReadResult<V>> reads = new HashMap<>();
+        for (int i = 0; i < part.size(); i++) {
+            String key = part.get(i);
+            heads.get(i)
+                    .map(Head::read)
+                    .map(read -> new TypedReadResult<>(store, key, read))
+                    // A single get also erases what has lost to a delete.
+                    .filter(result ->
+                            result.siblings().isEmpty() == result.read.values().isEmpty())
+                    .ifPresent(result -> reads.put(key, result));
+        }
+        return reads;
+    }
+}
