@@ -57,6 +57,8 @@ GROUPS += [[peer] for peer in BY_SIZE.values()]
 A = Case("A", 0.5, samples=2)
 C = Case("C", 1, samples=2)
 C_R1 = replace(C, name="C-r1", table="values/r1")
+# With the same callers on more connections, fewer messages would share a send.
+LOAD_BY_SIZE = {nodes: [replace(case, name=f"{case.name}-{nodes}", threads=32 * nodes // 3) for case in (A, C)] for nodes in BY_SIZE}
 PACED = Case("paced", 0.5, threads=128, rate=1000)
 PAUSES = replace(PACED, name="pauses", pauses=True)
 PAUSES_RECORDS = replace(PAUSES, name="pauses-records", table="records", keys=1000, value_bytes=75, rate=500)  # An update is two requests.
@@ -71,7 +73,7 @@ HOT_PACED = replace(HOT, name="hot-paced", threads=128, rate=2000)
 FILL = Case("fill", 0, job="fill")
 PUT_ALL_COLD = Case("putAll-cold", 0, value_bytes=200, job="putAll")
 PUT_ALL = replace(PUT_ALL_COLD, name="putAll", samples=12)  # The compilers are busy for most of them.
-GET_ALL = replace(PUT_ALL_COLD, name="getAll", job="getAll")
+GET_ALL = replace(PUT_ALL_COLD, name="getAll", job="getAll", samples=12)
 LOAD = replace(PUT_ALL_COLD, name="load", keys=200_000)
 BACKUP, RESTORE = (replace(LOAD, name=job, job=job) for job in ("backup", "restore"))
 # Each series gets fresh processes, and no warm-up. A job needs those before it, so they run with it.
@@ -103,7 +105,7 @@ SUITES = {
         ([PACED], [DYNAMO, HAZELCAST, DYNAMO_EMBEDDED, HAZELCAST_EMBEDDED]),
         ([RECORD, COUNTER, *(case for pair in VALUES.values() for case in pair)], [DYNAMO, HAZELCAST]),
         ([PAUSES], [DYNAMO, HAZELCAST, DYNAMO_EMBEDDED, HAZELCAST_EMBEDDED]),
-        ([A, C], list(BY_SIZE.values())),
+        *((LOAD_BY_SIZE[nodes], [peer]) for nodes, peer in BY_SIZE.items()),
         ([RING, ANY], [BY_SIZE[6]]),
     ],
     "gaps": [

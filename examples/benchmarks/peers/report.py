@@ -94,7 +94,7 @@ def print_questions(results):
            for peer in (plan.DYNAMO_EMBEDDED, plan.HAZELCAST_EMBEDDED, *clients)])
 
     table(["nodes, without the optimizing compiler", "A, CPU µs", "C, CPU µs", "A, per second", "C, per second"],
-          [[nodes, results.cpu(peer, A), results.cpu(peer, C), results.per_second(peer, A), results.per_second(peer, C)]
+          [[nodes, *(figure(peer, case) for figure in (results.cpu, results.per_second) for case in plan.LOAD_BY_SIZE[nodes])]
            for nodes, peer in plan.BY_SIZE.items()])
 
     six = plan.BY_SIZE[6]
