@@ -11,7 +11,7 @@ final class BatchBugs {
     }
 
     static final List<PlantedBug> ALL = List.of(
-            named("a batch reads only its coordinator", "importOfRecords_isBatched_andDoublesNoSumWhenItIsRepeated")
+            named("a batch reads only its coordinator", "putAll_replacesAValueThatItsCoordinatorHasMissed")
                     .in("BatchRead", "store, plan.r()", "store, 1"),
             named("an owner confirms any context of a batch", "putAll_replacesAValueThatItsCoordinatorHasMissed")
                     .in("BatchDispatcher", "entry.set().context().equals(get.set().context())", "true"),

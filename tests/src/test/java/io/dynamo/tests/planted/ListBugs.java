@@ -28,6 +28,7 @@ final class ListBugs {
                             "ListEdit",
                             "unmatched.getOrDefault(wanted.get(i), new ArrayDeque<>(0)).poll()",
                             "id == null ? null : unmatched.getOrDefault(wanted.get(i), new ArrayDeque<>(0)).poll()")
+                    .in("ListEdit", "edit.tag()", "edit.millis + \".\"")
                     .failsTest("ConcurrentListsTest", "twoMoves_ofOneValue_leaveItOnce"),
             named("an edit in a list writes the element's position again")
                     .in(
