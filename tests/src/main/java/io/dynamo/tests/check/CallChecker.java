@@ -208,7 +208,19 @@ public final class CallChecker {
                 && !isExempt(Exemption.ACCEPTED_SNAPSHOT, removal, read, loss -> (loss.restored & mark) != 0)
                 && !exemptions.applies(Exemption.EXECUTED_TWICE, evidence.wasExecutedTwice(mark))
                 && !hasExpired(removal, read, mark)
-                && !isExtendedBesideDelete(removal, read, mark);
+                && !isExtendedBesideDelete(removal, read, mark)
+                && !isExtendedByCreation(removal, read, mark);
+    }
+
+    /** A call that creates an expired key again replaces the put that it has stored, and extends an update it lacks. */
+    private boolean isExtendedByCreation(CallEvent put, CallEvent read, long mark) {
+        return calls.stream()
+                .filter(creation -> (creation.adds & read.shown()) != 0 && creation.shown() == creation.adds)
+                .filter(creation -> (put.adds & read.shown()) == 0)
+                .filter(creation -> evidence.hadExpired(put.adds, creation.endedNanos))
+                .anyMatch(creation -> updatesThatFound(mark, read.shown())
+                        .filter(update -> !update.isAcknowledgedBefore(put))
+                        .anyMatch(update -> evidence.mayBeExtended(update.adds, creation.endedNanos)));
     }
 
     /** A delete that finds the key expired has no content to clear from a concurrent update that still found it. */

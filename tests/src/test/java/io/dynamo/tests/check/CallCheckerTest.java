@@ -29,6 +29,7 @@ class CallCheckerTest implements CallChecker.Evidence {
     private final List<DataLoss> losses = new ArrayList<>();
     private long expired;
     private boolean isOutlived;
+    private boolean hasOneLifetime;
     private long expiredNanos;
     private boolean isLiveOnSomeClock;
     private long nowNanos;
@@ -143,6 +144,28 @@ class CallCheckerTest implements CallChecker.Evidence {
         assertThat(checker.check()).hasSize(violations);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "52, true, true, 0",
+        "48, true, true, 1",
+        "4, true, true, 1",
+        "52, false, true, 1",
+        "52, true, false, 1"
+    })
+    void itemThatAPutRemoved_returnsOnlyInAnExpiredUpdateThatACreationExtends(
+            long expiredMarks, boolean isExtended, boolean isCreation, int violations) {
+        createRecord();
+        call(MAJORITY, 0).writes(4, CallEvent.ITEMS);
+        call(SLOPPY, 0).writes(48, 0).returned(record(17));
+        expired = expiredMarks;
+        expiredNanos = nowNanos + 1;
+        isOutlived = isExtended;
+        hasOneLifetime = true;
+        call(SLOPPY, 0).writes(192, 0).returned(record(isCreation ? 64 : 81));
+        call(CONVERGED, 0).returned(record(81));
+        assertThat(checker.check()).filteredOn(text -> text.startsWith("I5")).hasSize(violations);
+    }
+
     @Test
     void putsThatDoubleTheBalanceOrEraseAnUnknownField_areFound() {
         createRecord();
@@ -247,7 +270,7 @@ class CallCheckerTest implements CallChecker.Evidence {
 
     @Override
     public boolean hadExpiredWithout(long marks, long removed, long nanos) {
-        return isOutlived && hadExpired(marks & ~removed, nanos);
+        return isOutlived && !hasOneLifetime && hadExpired(marks & ~removed, nanos);
     }
 
     @Override
