@@ -6,6 +6,7 @@ import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.ContextTokens;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.testkit.internal.Members;
+import io.dynamo.testkit.internal.SimulatedMachine;
 import io.dynamo.testkit.internal.SimulationProfile;
 import io.dynamo.testkit.internal.VirtualCluster;
 import io.dynamo.testkit.internal.VirtualDisk;
@@ -73,19 +74,35 @@ final class DurabilityChecker {
             judgeSynced(write, written, durable, "requested");
         }
         if (checker.profile().bounds().promise().oneOfN()) {
-            cluster.after(ONE_IS_SYNCED, () -> {
-                if (!history.isDestroyedSince(result.coordinator(), write.beganNanos())) {
-                    judgeSynced(write, written, 1, "promised after " + ONE_IS_SYNCED);
-                }
-            });
+            expectOneSynced(write, written, result.coordinator());
         }
     }
 
-    private void judgeSynced(WriteEvent write, CausalContext written, int least, String why) {
+    /** A coordinator syncs in place of a silent replica, so its time begins again after a pause. */
+    void expectOneSynced(WriteEvent write, CausalContext written, String coordinator) {
+        long sinceNanos = cluster.scheduler().nowNanos();
+        cluster.after(ONE_IS_SYNCED, () -> {
+            if (history.isDestroyedSince(coordinator, write.beganNanos())) {
+                return;
+            }
+            SimulatedMachine.Run run = cluster.machine(coordinator).run;
+            if (run != null && run.runtime.pausedUntilNanos() > sinceNanos && syncedCopies(write, written) == 0) {
+                expectOneSynced(write, written, coordinator);
+            } else {
+                judgeSynced(write, written, 1, "promised after " + ONE_IS_SYNCED);
+            }
+        });
+    }
+
+    private int syncedCopies(WriteEvent write, CausalContext written) {
         Set<String> destroyed = disks.hadSynced(write.key(), written);
         List<String> others =
                 cluster.ids().stream().filter(id -> !destroyed.contains(id)).toList();
-        int copies = destroyed.size() + copies(write, written, others, true, true);
+        return destroyed.size() + copies(write, written, others, true, true);
+    }
+
+    private void judgeSynced(WriteEvent write, CausalContext written, int least, String why) {
+        int copies = syncedCopies(write, written);
         if (copies < least) {
             checker.violated("I8 " + write.key() + ": write #" + write.number() + " was acknowledged and " + copies
                     + " disks have it synced; " + least + " " + why);
