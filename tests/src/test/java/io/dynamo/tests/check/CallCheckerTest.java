@@ -145,12 +145,7 @@ class CallCheckerTest implements CallChecker.Evidence {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "52, true, true, 0",
-        "48, true, true, 1",
-        "4, true, true, 1",
-        "52, false, true, 1",
-        "52, true, false, 1"
+    @CsvSource({"52, true, true, 0", "48, true, true, 1", "4, true, true, 1", "52, false, true, 1", "52, true, false, 1"
     })
     void itemThatAPutRemoved_returnsOnlyInAnExpiredUpdateThatACreationExtends(
             long expiredMarks, boolean isExtended, boolean isCreation, int violations) {
