@@ -69,4 +69,11 @@ record Clusters(LocalCluster cluster, int firstPort) implements AutoCloseable {
     public void close() {
         cluster.close();
     }
+
+    /** Closes a client whose calls may never be answered. An interrupt ends the wait for them, as the timeout would. */
+    static void closeWithoutWaiting(DynamoClient client) {
+        Thread.currentThread().interrupt();
+        client.close();
+        var unused = Thread.interrupted();
+    }
 }

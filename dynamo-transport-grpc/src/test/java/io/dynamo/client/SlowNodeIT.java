@@ -52,7 +52,7 @@ class SlowNodeIT {
 
     @AfterEach
     void close() {
-        client.close();
+        Clusters.closeWithoutWaiting(client);
         nodes.forEach(ScriptedNode::close);
     }
 
