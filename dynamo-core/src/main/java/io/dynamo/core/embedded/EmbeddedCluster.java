@@ -5,6 +5,7 @@ import io.dynamo.api.DynamoNode;
 import io.dynamo.api.LocalCluster;
 import io.dynamo.api.admin.Health;
 import io.dynamo.api.admin.MemberChange;
+import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.config.NodeSettings.Member;
 import io.dynamo.core.node.BoundTransport;
@@ -260,13 +261,15 @@ final class EmbeddedCluster implements LocalCluster {
 
     /**
      * Waits until a node is ready. While other nodes are stopped it cannot be ready, so this waits only until it
-     * serves. If no other node runs, it does not wait for a link.
+     * serves. If too few nodes run for a quorum, it does not wait at all.
      */
     private void awaitReady(EmbeddedNode node) {
         int current = members.size() - removed.size();
         int missingMax = running.size() == 1 ? Integer.MAX_VALUE : current - 2;
+        StoreQuorum quorum = node.core().routing().quorum("");
+        boolean cannotServe = running.size() < Math.max(quorum.r(), quorum.w());
         Predicate<Health> enough =
-                health -> health.serving() && health.missing().size() <= missingMax;
+                health -> cannotServe || (health.serving() && health.missing().size() <= missingMax);
         Readiness.await(node, node.runtime(), READY_LIMIT, running.size() == current ? Health::ready : enough);
     }
 

@@ -75,11 +75,15 @@ public final class Readiness {
             throw new UnavailableException("node " + node.id() + " was refused: " + health.problem());
         }
         if (health.ready()) {
-            LOG.info("node {}: open and ready: the next node may be stopped", node.id());
+            LOG.info("node {}: open and {}", node.id(), ready(node));
             return;
         }
         if (enough.test(health)) {
-            LOG.info("node {}: open and serving, but not ready yet: {}", node.id(), health.problem());
+            LOG.info(
+                    "node {}: open{}, but not ready yet: {}",
+                    node.id(),
+                    health.serving() ? " and serving" : "",
+                    health.problem());
         } else {
             LOG.warn("node {}: open, but not ready: {}", node.id(), health.problem());
         }
@@ -101,10 +105,14 @@ public final class Readiness {
         }
     }
 
+    private static String ready(EmbeddedNode node) {
+        return node.members().isEmpty() ? "ready" : "ready: the next node may be stopped";
+    }
+
     /** Logs once that the node is ready. The runtime cancels this when the node is closed. */
     private static void logWhenReady(EmbeddedNode node, NodeRuntime runtime) {
         if (node.health().ready()) {
-            LOG.info("node {}: ready: the next node may be stopped", node.id());
+            LOG.info("node {}: {}", node.id(), ready(node));
         } else {
             runtime.schedule(CHECK_READY_NANOS, () -> logWhenReady(node, runtime));
         }

@@ -2,6 +2,7 @@ package io.dynamo.core.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 import io.dynamo.api.Codec;
 import io.dynamo.api.ConfigException;
@@ -15,6 +16,9 @@ import io.dynamo.api.ReadResult;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.api.WriteResult;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class LocalClusterTest {
@@ -36,6 +40,19 @@ class LocalClusterTest {
             assertThat(b.get("k").value()).contains("two");
             b.delete("k", b.get("k").context());
             assertThat(a.get("k").value()).isEmpty();
+        }
+    }
+
+    @Test
+    @Tag("deep")
+    void restart_ofTooFewNodesForAQuorum_doesNotWaitUntilTheyServe() {
+        try (LocalCluster cluster = DynamoNode.local(3, PATIENT)) {
+            List.of("a", "b", "c").forEach(cluster::kill);
+
+            // A wait would last 10 seconds.
+            DynamoNode first = assertTimeout(Duration.ofSeconds(9), () -> cluster.restart("a"));
+
+            assertThat(first.health().serving()).isFalse();
         }
     }
 
