@@ -12,37 +12,36 @@ import tools.jackson.databind.node.MissingNode;
 
 /** Converts values and documents to JSON. */
 public final class Json {
-    static {
-        Dependency.JACKSON.check(Json.class);
-    }
+    /** A class of its own, so that Jackson is initialized only after its version has been checked. */
+    private static final class Codecs extends ClassValue<Codec<?>> {
+        static final Codecs ALL = new Codecs();
+        private static final JsonMapper ANNOTATED =
+                Jackson.builder().annotationIntrospector(new Annotations()).build();
 
-    private static final JsonMapper ANNOTATED =
-            Jackson.builder().annotationIntrospector(new Annotations()).build();
-
-    private static final ClassValue<Codec<?>> CODECS = new ClassValue<>() {
         @Override
         protected Codec<?> computeValue(Class<?> type) {
             return Codec.<Object>of(value -> encode(type, value), bytes -> ANNOTATED.readValue(bytes, type));
         }
-    };
 
-    private Json() {}
-
-    private static byte[] encode(Class<?> type, Object value) {
-        ObjectWriter writer = type.isSealed() ? ANNOTATED.writerFor(type) : ANNOTATED.writer();
-        try {
-            byte[] bytes = ANNOTATED.writeValueAsBytes(Jackson.tree(writer, value));
-            Object read = ANNOTATED.readValue(bytes, type);
-            String text = new String(bytes, StandardCharsets.UTF_8);
-            String again = new String(ANNOTATED.writeValueAsBytes(Jackson.tree(writer, read)), StandardCharsets.UTF_8);
-            Jackson.checkReadBack(text.equals(again), type.getSimpleName(), text, again);
-            Inventory.check(ANNOTATED, type, value, read);
-            return bytes;
-        } catch (JacksonException e) {
-            throw new IllegalArgumentException(
-                    "this " + type.getSimpleName() + " could not be read back: " + e.getMessage(), e);
+        private static byte[] encode(Class<?> type, Object value) {
+            ObjectWriter writer = type.isSealed() ? ANNOTATED.writerFor(type) : ANNOTATED.writer();
+            try {
+                byte[] bytes = ANNOTATED.writeValueAsBytes(Jackson.tree(writer, value));
+                Object read = ANNOTATED.readValue(bytes, type);
+                String text = new String(bytes, StandardCharsets.UTF_8);
+                String again =
+                        new String(ANNOTATED.writeValueAsBytes(Jackson.tree(writer, read)), StandardCharsets.UTF_8);
+                Jackson.checkReadBack(text.equals(again), type.getSimpleName(), text, again);
+                Inventory.check(ANNOTATED, type, value, read);
+                return bytes;
+            } catch (JacksonException e) {
+                throw new IllegalArgumentException(
+                        "this " + type.getSimpleName() + " could not be read back: " + e.getMessage(), e);
+            }
         }
     }
+
+    private Json() {}
 
     /**
      * Returns a JSON codec for an ordinary store, in which each write replaces the whole value. The codec sorts
@@ -59,7 +58,8 @@ public final class Json {
      */
     @SuppressWarnings("unchecked") // it decodes this type
     public static <V> Codec<V> codec(Class<V> type) {
-        return (Codec<V>) CODECS.get(Objects.requireNonNull(type, "type"));
+        Dependency.JACKSON.check(Json.class);
+        return (Codec<V>) Codecs.ALL.get(Objects.requireNonNull(type, "type"));
     }
 
     /**
@@ -69,6 +69,7 @@ public final class Json {
      * @return one line, with names sorted
      */
     public static String of(Document document) {
+        Dependency.JACKSON.check(Json.class);
         return Jackson.text(StoredForm.read(document.node(""), MissingNode.getInstance()));
     }
 }
