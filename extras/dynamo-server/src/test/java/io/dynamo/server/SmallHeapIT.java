@@ -1,0 +1,52 @@
+package io.dynamo.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dynamo.api.Codec;
+import io.dynamo.api.DynamoConfig;
+import io.dynamo.api.Option;
+import io.dynamo.api.Reconciler;
+import io.dynamo.api.Store;
+import io.dynamo.client.DynamoClient;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests that bulk calls do not exhaust the heap of a server, even if their values together are larger than it. */
+@Tag("deep")
+class SmallHeapIT {
+
+    private static final int VALUE_BYTES = 1_000_000;
+    private static final Option PATIENTLY = Option.timeout(Duration.ofSeconds(10));
+
+    @Test
+    void putAllAndGetAll_of200Megabytes_succeedOnHeapsOf192(@TempDir Path directory) {
+        List<String> keys = IntStream.range(0, 200).mapToObj(i -> "k" + i).toList();
+        // Few partitions make large batches.
+        try (Processes cluster = new Processes(directory, "cluster.partitions=8")) {
+            cluster.found("a", "b", "c");
+            cluster.awaitReady();
+            try (DynamoClient client =
+                    DynamoClient.connect(DynamoConfig.empty().with("client.seeds", cluster.address("a")))) {
+                Store<Integer> sizes = client.store(
+                        "large", Codec.of(size -> new byte[size], bytes -> bytes.length), Reconciler.lastWriteWins());
+
+                var written = sizes.putAll(keys.stream().map(key -> Map.entry(key, VALUE_BYTES)), PATIENTLY);
+                var read = sizes.getAll(keys, PATIENTLY);
+
+                assertThat(written.failures()).isEmpty();
+                assertThat(read.failures()).isEmpty();
+                assertThat(keys)
+                        .allSatisfy(
+                                key -> assertThat(read.reads().get(key).value()).contains(VALUE_BYTES));
+            }
+            cluster.running()
+                    .forEach(id -> assertThat(cluster.process(id).output()).doesNotContain("OutOfMemoryError"));
+        }
+    }
+}
