@@ -214,7 +214,7 @@ public final class ClusterStates {
     }
 
     private void sendTo(PeerLink link, ClusterState state) {
-        link.sendUnlinked(JoinProof.signed(services.settings().cluster(), ClusterStateCodec.encode(state)));
+        link.sendUnlinked(JoinProof.signed(services.settings().cluster(), state, all.addresses()));
     }
 
     /** Handles a message about cluster states; returns false if it is of another kind. */

@@ -1,6 +1,9 @@
 package io.dynamo.core.change;
 
 import io.dynamo.core.config.NodeSettings.Cluster;
+import io.dynamo.core.link.KnownAddresses;
+import io.dynamo.core.ring.ClusterState;
+import io.dynamo.core.ring.ClusterStateCodec;
 import io.dynamo.core.wire.MembershipProtocol.ClusterStateMessage;
 import io.dynamo.spi.Transport;
 import java.nio.charset.StandardCharsets;
@@ -51,8 +54,9 @@ final class JoinProof {
     /**
      * Returns the signed message that carries a cluster state. A joining node trusts only members that know the secret.
      */
-    static ClusterStateMessage signed(Cluster cluster, byte[] state) {
-        return new ClusterStateMessage(cluster.name(), state, "", of(cluster, state));
+    static ClusterStateMessage signed(Cluster cluster, ClusterState state, KnownAddresses sender) {
+        byte[] bytes = ClusterStateCodec.encode(state);
+        return new ClusterStateMessage(cluster.name(), bytes, "", of(cluster, bytes), sender.hasMoved());
     }
 
     private static boolean isSigned(Cluster cluster, ClusterStateMessage message) {

@@ -9,7 +9,6 @@ import io.dynamo.core.link.SharedSettings;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.ClusterState.Member;
 import io.dynamo.core.ring.ClusterState.Standing;
-import io.dynamo.core.ring.ClusterStateCodec;
 import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.storage.CloseShieldStorageEngine;
 import io.dynamo.core.wire.Envelope;
@@ -184,7 +183,7 @@ final class JoinRequestHandler {
     }
 
     private void sendState(Address to, ClusterState state) {
-        send(to, JoinProof.signed(services.settings().cluster(), ClusterStateCodec.encode(state)));
+        send(to, JoinProof.signed(services.settings().cluster(), state, links.addresses()));
     }
 
     /** A node that knows the secret always gets the reason. */
@@ -198,7 +197,7 @@ final class JoinRequestHandler {
             LOG.warn("node {}: {}", services.id(), shown);
         }
         if (isDue || JoinProof.isOf(cluster, from, request.proof())) {
-            send(request.address(), new ClusterStateMessage(cluster.name(), new byte[0], why, new byte[0]));
+            send(request.address(), new ClusterStateMessage(cluster.name(), new byte[0], why, new byte[0], false));
         }
     }
 

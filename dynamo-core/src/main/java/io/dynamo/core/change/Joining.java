@@ -65,6 +65,7 @@ public final class Joining implements Transport.Receiver {
     // The state received from a cluster that lists this node as a member, although no seed does.
     private @Nullable ClusterState called;
     private volatile boolean hasCluster;
+    private volatile boolean hasMetMovedNode;
     private volatile boolean mayFound = true;
     private int roundsToListen = ROUNDS_TO_LISTEN;
 
@@ -110,6 +111,11 @@ public final class Joining implements Transport.Receiver {
         neverFound();
         lane.execute(() -> confirm(own, 0));
         return joined;
+    }
+
+    /** Returns whether a member that has moved sent the cluster state. */
+    public boolean hasMetMovedNode() {
+        return hasMetMovedNode;
     }
 
     private void confirm(ClusterState own, int round) {
@@ -241,6 +247,9 @@ public final class Joining implements Transport.Receiver {
         ClusterState state = ClusterStateCodec.decode(message.state());
         if (!JoinRequestHandler.isIn(state, settings.nodeId())) {
             return;
+        }
+        if (message.hasMoved()) {
+            hasMetMovedNode = true;
         }
         if (isAnswer) {
             joined.complete(state);

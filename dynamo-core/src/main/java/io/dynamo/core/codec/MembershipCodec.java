@@ -104,13 +104,15 @@ final class MembershipCodec {
                             .setCluster(message.cluster())
                             .setState(wrap(message.state()))
                             .setRefusal(message.refusal())
-                            .setProof(wrap(message.proof()))),
+                            .setProof(wrap(message.proof()))
+                            .setHasMoved(message.hasMoved())),
                     Wire.Envelope::getClusterState,
                     in -> new ClusterStateMessage(
                             in.getCluster(),
                             in.getState().toByteArray(),
                             ForeignText.sanitize(in.getRefusal()),
-                            in.getProof().toByteArray())),
+                            in.getProof().toByteArray(),
+                            in.getHasMoved())),
             Row.of(
                     MessageCase.BALLOT,
                     Ballot.class,

@@ -36,6 +36,11 @@ public record KnownAddresses(Address own, boolean hasMoved, Map<String, byte[]> 
                 : CompletableFuture.completedFuture(known);
     }
 
+    /** Makes a new node count as moved, because it got its cluster state from a node that has moved. */
+    public static WriteBatch markMoved(WriteBatch batch) {
+        return MetaKey.FIRST_ADDRESS.put(batch, new byte[0]);
+    }
+
     /** Returns where to call a member first. A stored address counts only at the address from which it was reached. */
     Address of(ClusterState.Member member) {
         String[] parts = new String(linked.getOrDefault(member.id(), new byte[0]), UTF_8).split("\n", -1);

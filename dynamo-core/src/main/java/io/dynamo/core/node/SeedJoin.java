@@ -7,6 +7,7 @@ import io.dynamo.core.datadir.MetaStore;
 import io.dynamo.core.datadir.RecoveryState;
 import io.dynamo.core.datadir.RolledBackStorage;
 import io.dynamo.core.datadir.StoredClusterState;
+import io.dynamo.core.link.KnownAddresses;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.ClusterState.Member;
 import io.dynamo.core.versioning.Incarnation;
@@ -41,7 +42,10 @@ final class SeedJoin {
             }
             endpoint.deliverTo(joining);
             return joining.start()
-                    .thenCompose(state -> meta.sync(admitted(state, settings, directory)))
+                    .thenCompose(state -> {
+                        WriteBatch batch = admitted(state, settings, directory);
+                        return meta.sync(joining.hasMetMovedNode() ? KnownAddresses.markMoved(batch) : batch);
+                    })
                     .thenCompose(stored -> RolledBackStorage.note(engine, settings, directory));
         }
         ClusterState state = StoredClusterState.read(meta);

@@ -207,9 +207,10 @@ public final class MembershipProtocol {
      * @param state the encoded state; empty if the receiver cannot join
      * @param refusal why the receiver cannot join; empty if it is a member
      * @param proof shows that the sender of a state knows the secret of the cluster
+     * @param hasMoved whether the sender has moved, so that the addresses in the state may belong to another cluster
      */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
-    public record ClusterStateMessage(String cluster, byte[] state, String refusal, byte[] proof)
+    public record ClusterStateMessage(String cluster, byte[] state, String refusal, byte[] proof, boolean hasMoved)
             implements Message.Notice {}
 
     /**

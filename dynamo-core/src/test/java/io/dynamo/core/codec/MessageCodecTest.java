@@ -191,8 +191,8 @@ class MessageCodecTest {
 
     private static List<Message> ofClusterStates() {
         return List.of(
-                new ClusterStateMessage("shop", new byte[] {1, 2}, "", new byte[] {3}),
-                new ClusterStateMessage("shop", new byte[0], "no", new byte[0]),
+                new ClusterStateMessage("shop", new byte[] {1, 2}, "", new byte[] {3}, true),
+                new ClusterStateMessage("shop", new byte[0], "no", new byte[0], false),
                 new Ballot(7, 300, new byte[0]),
                 new Ballot(7, 300, new byte[] {1, 2}),
                 new BallotResponse(7, 300, true, 301, 5, new byte[] {1, 2}),

@@ -42,7 +42,7 @@ class FrameReceiverTest {
     @Test
     void frameWithManyFields_isParsedOnlyIfAMemberSentIt() {
         for (String sender : List.of("stranger", "b")) {
-            var state = new ClusterStateMessage("shop", new byte[0], "", new byte[0]);
+            var state = new ClusterStateMessage("shop", new byte[0], "", new byte[0], false);
             ByteArrayOutputStream frame = new ByteArrayOutputStream();
             frame.writeBytes(new MessageFrame(new Envelope(sender, state)).bytes());
             for (int i = 0; i < 2_000; i++) {

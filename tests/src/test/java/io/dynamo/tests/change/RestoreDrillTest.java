@@ -73,6 +73,20 @@ class RestoreDrillTest {
     }
 
     @Test
+    void newNode_doesNotCallAMemberWithoutACopy_evenAfterARestart() {
+        snapshot("a", "b");
+        startCopies("a", "b");
+
+        drill.start("d", 104);
+        drill.run(A_WHILE);
+        drill.stop("d");
+        drill.start("d", 104);
+        drill.run(A_WHILE);
+
+        assertThat(drill.node("d").health().missing()).containsExactly("c");
+    }
+
+    @Test
     void addressesFromALaterSnapshot_areNotCalled() {
         snapshot("a");
         real.stop("c");

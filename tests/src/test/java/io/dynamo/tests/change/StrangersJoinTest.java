@@ -68,7 +68,8 @@ class StrangersJoinTest {
                     new Address("test", TestCluster.FIRST_PORT),
                     new MessageFrame(new Envelope(
                             "x",
-                            new ClusterStateMessage("dynamo", ClusterStateCodec.encode(grown), "", new byte[32]))));
+                            new ClusterStateMessage(
+                                    "dynamo", ClusterStateCodec.encode(grown), "", new byte[32], false))));
             cluster.time.run(Duration.ofSeconds(1));
 
             assertThat(cluster.core("a").membership().state().members()).hasSize(1);
@@ -88,8 +89,8 @@ class StrangersJoinTest {
         byte[] state = ClusterStateCodec.encode(ClusterState.first(List.of(self), 16, 3));
 
         joining.receive(Frame.of(new byte[] {1, 2, 3}));
-        joining.receive(new MessageFrame(
-                new Envelope("stranger", 0, 0, 0, 1, 0, new ClusterStateMessage("dynamo", state, "", new byte[32]))));
+        joining.receive(new MessageFrame(new Envelope(
+                "stranger", 0, 0, 0, 1, 0, new ClusterStateMessage("dynamo", state, "", new byte[32], false))));
 
         assertThat(joined).isNotDone();
     }

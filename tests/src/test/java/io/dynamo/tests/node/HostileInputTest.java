@@ -74,7 +74,7 @@ class HostileInputTest {
         try (TestCluster cluster = cluster()) {
             ClusterState state = cluster.core("a").membership().state();
             byte[] withoutC = ClusterStateCodec.encode(state.remove("c"));
-            samples.add(wire(new Envelope("b", new ClusterStateMessage("dynamo", withoutC, "", new byte[32]))));
+            samples.add(wire(new Envelope("b", new ClusterStateMessage("dynamo", withoutC, "", new byte[32], false))));
 
             for (int i = 0; i < Tier.size(300, 100_000); i++) {
                 Wire.Envelope sample = pick(samples);
@@ -94,7 +94,7 @@ class HostileInputTest {
             byte[] next = ClusterStateCodec.encode(state.remove("c"));
 
             for (int i = 0; i < Tier.size(100, 10_000); i++) {
-                cluster.inject("b", "a", new ClusterStateMessage("dynamo", damaged(next), "", new byte[0]));
+                cluster.inject("b", "a", new ClusterStateMessage("dynamo", damaged(next), "", new byte[0], false));
                 cluster.inject("b", "a", new Ballot(state.number() + 1, 1, damaged(next)));
             }
             // Long enough for a node to finish a vote that its proposer has abandoned.
@@ -102,7 +102,7 @@ class HostileInputTest {
             assertThat(cluster.node("a").health().problem()).isEmpty();
             assertThat(cluster.core("a").membership().state()).isSameAs(state);
 
-            cluster.inject("b", "a", new ClusterStateMessage("dynamo", next, "", new byte[0]));
+            cluster.inject("b", "a", new ClusterStateMessage("dynamo", next, "", new byte[0], false));
             cluster.time.run(TestCluster.SECOND);
             assertThat(cluster.core("a").membership().state().number())
                     .as("undamaged")

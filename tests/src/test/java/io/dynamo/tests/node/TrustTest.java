@@ -51,7 +51,7 @@ class TrustTest {
         Member again = new Member("c", removed.member("c").address(), 1, "", Standing.JOINED, 7);
 
         for (ClusterState forged : List.of(removed.remove("a"), removed.join(again))) {
-            sendToA("c", new ClusterStateMessage("dynamo", ClusterStateCodec.encode(forged), "", new byte[32]));
+            sendToA("c", new ClusterStateMessage("dynamo", ClusterStateCodec.encode(forged), "", new byte[32], false));
         }
 
         assertThat(a().state()).isSameAs(removed);
@@ -190,7 +190,7 @@ class TrustTest {
         sendToA(name, new HandshakeResponse(Verdict.fatal("stop"), ofC, a().incarnationId(), Long.MAX_VALUE, Map.of()));
         sendToA("b", new GossipMessage(0, 0, Map.of(name, address)));
         byte[] forged = ClusterStateCodec.encode(before.moved(name, address).overruling());
-        sendToA(name, new ClusterStateMessage("dynamo", forged, "", new byte[32]));
+        sendToA(name, new ClusterStateMessage("dynamo", forged, "", new byte[32], false));
         cluster.time.run(TestCluster.SECOND);
 
         assertThat(a().state()).isSameAs(before);
