@@ -123,6 +123,23 @@ final class Application {
                 checker.violated("HEAL " + name + ": cannot be read after the faults");
             }
         });
+        Stream.of(RECORDS, VALUES).forEach(store -> readInBatch(open.get(open.size() - 1), store));
+    }
+
+    /** The replicas agree by now, so the batch itself answers for the keys, and must return every sibling. */
+    private void readInBatch(DynamoNode node, String store) {
+        List<String> names = keys.keySet().stream()
+                .filter(name -> Disks.storeOf(name).equals(store))
+                .map(Disks::keyOf)
+                .toList();
+        if (!names.isEmpty()) {
+            Invocation read =
+                    new Invocation(new Call(1, Method.GET_ALL, store, names, 0, 0), node, Consistency.CONVERGED);
+            read.attempt(1);
+            if (!cluster.runUntil(() -> read.content != null, READ_LIMIT)) {
+                checker.violated("HEAL " + store + ": getAll fails after the faults");
+            }
+        }
     }
 
     /** Compacts the record that has had the most writes. */
