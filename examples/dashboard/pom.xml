@@ -75,6 +75,20 @@
 
   <build>
     <finalName>dashboard</finalName>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <!-- The tour ends with links to these. -->
+      <resource>
+        <directory>../..</directory>
+        <targetPath>io/dynamo/examples/dashboard/page</targetPath>
+        <includes>
+          <include>docs/guide.md</include>
+          <include>examples/shopping-cart/README.md</include>
+        </includes>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>

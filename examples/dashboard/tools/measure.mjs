@@ -10,7 +10,7 @@ const [url = "http://localhost:8001", minutes = "10", keys = "10000"] = process.
 const write = (number) => fetch(`${url}/api/data/key_${number}`, { method: "PUT", body: JSON.stringify({ value: number }) }).then((answer) => answer.text());
 for (let first = 0; first < keys; first += 20) await Promise.all(Array.from({ length: 20 }, (_, i) => write(first + i)));
 
-const page = await openPage(url);
+const page = await openPage(`${url}/#story=failure`);
 const click = (selector) => page.evaluate(`document.querySelector("${selector}")?.click()`);
 
 /** Returns the milliseconds of each task of the page's main thread while something runs, longest last. */

@@ -1,4 +1,4 @@
-// Records the second story from the page of a running dashboard as an animated WebP, for the README:
+// Records the story about conflicts from the page of a running dashboard as an animated WebP, for the README:
 //   node examples/dashboard/tools/record.mjs http://localhost:8001 docs/dashboard.webp
 // Needs Node, chromium and img2webp (the Debian packages nodejs, chromium and webp), and some minutes.
 import { execFileSync } from "node:child_process";
@@ -12,7 +12,7 @@ const STORY = "versions";
 const SLOWER = 5;
 const READ_MILLIS = 2200; // how long each caption stands
 const folder = mkdtempSync(join(tmpdir(), "recording-"));
-const page = await openPage(url, { width: 1280, height: 800, slower: SLOWER });
+const page = await openPage(`${url}/#story=${STORY}`, { width: 1280, height: 720, slower: SLOWER });
 
 const frames = [];
 let isOver = false;
@@ -27,7 +27,8 @@ async function record() {
   frames.push({ at: Date.now() });
 }
 
-await page.evaluate(`{ const tour = document.getElementById("tour"); tour.value = "${STORY}"; tour.dispatchEvent(new Event("change")); }`);
+await page.evaluate("document.getElementById('reset').click()");
+await page.until("document.getElementById('caption').ariaBusy === 'false'");
 const recording = record();
 await pause(READ_MILLIS * SLOWER);
 const steps = await page.evaluate("document.querySelectorAll('#dots li').length");

@@ -31,6 +31,12 @@ final class DashboardServer implements AutoCloseable {
         page.parts()
                 .routes()
                 .add("GET", "/api/openapi.json", call -> call.send("application/json", FILES.read("openapi.json")));
+        // The tour ends with links to these.
+        for (String document : List.of("docs/guide.md", "examples/shopping-cart/README.md")) {
+            page.parts()
+                    .routes()
+                    .add("GET", "/" + document, call -> call.send("text/plain; charset=utf-8", FILES.read(document)));
+        }
         this.http = new WebServer(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), port), this::serve, NodeIds::format);
     }

@@ -14,8 +14,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 
 /**
- * Writes other keys into the partition of a key, so that its Merkle trees have something to compare (Dynamo §4.7). The
- * names differ in their final number: {@code order_137} is a neighbour of {@code order_9}.
+ * Writes other keys into the partition of a key, so that its Merkle trees have something to compare (Dynamo §4.7). They
+ * have names such as {@code order_137}.
  */
 record Neighbours(DynamoNode node) {
 
@@ -28,9 +28,8 @@ record Neighbours(DynamoNode node) {
     CompletionStage<Integer> write(String key, int count) {
         AsyncStore<String> store = new EmbeddedAccess(node).store().async();
         PlacedKey place = place(key);
-        String stem = key.replaceFirst("\\d+$", "");
         Iterator<String> names = IntStream.iterate(1, number -> number + 1)
-                .mapToObj(number -> stem + number)
+                .mapToObj(number -> "order_" + number)
                 .filter(name -> !name.equals(key) && place(name).partition() == place.partition())
                 .iterator();
         List<CompletableFuture<Integer>> writers =

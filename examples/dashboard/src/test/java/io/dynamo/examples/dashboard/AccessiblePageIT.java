@@ -34,11 +34,11 @@ class AccessiblePageIT extends PageFixture {
         try (BrowserContext context = browser.context(1280, 800, scheme, ReducedMotion.REDUCE)) {
             Page page = open(context);
             assertThat(Accessibility.seriousFaults(page)).as("start").isEmpty();
-            page.selectOption("#tour", "split");
+            TestBrowser.chooseStory(page, "split");
             for (int step = 0; step < 3; step++) {
                 next(page);
             }
-            for (String tab : List.of("versions", "hints", "trees", "gossip", "quorum", "log")) {
+            for (String tab : List.of("tour", "versions", "hints", "trees", "gossip", "quorum", "log")) {
                 page.click("#tab-" + tab);
                 assertThat(Accessibility.seriousFaults(page)).as(tab).isEmpty();
             }
@@ -120,7 +120,7 @@ class AccessiblePageIT extends PageFixture {
             tabTo(page, "Kill A");
             page.keyboard().press("Enter");
             assertThat(page.locator("#health")).containsText("A is down");
-            tabTo(page, "Revive A");
+            tabTo(page, "Restart A");
             page.keyboard().press("Enter");
             assertThat(page.locator("#health")).hasText("All 5 nodes are up");
             tabTo(page, "tab-versions");
@@ -163,7 +163,7 @@ class AccessiblePageIT extends PageFixture {
                 assertThat(page.locator("#dots li.done")).hasCount(done);
             }
             page.keyboard().press("Enter");
-            assertThat(page.locator("#tour option:checked")).hasText("Two versions");
+            assertThat(page.locator("#tour option:checked")).hasText("4. Conflicts and vector clocks");
         }
         assertThat(faults).isEmpty();
     }

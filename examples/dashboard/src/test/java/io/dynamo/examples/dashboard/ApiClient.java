@@ -55,8 +55,9 @@ final class ApiClient {
         return await().atMost(Duration.ofSeconds(90)).pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(25));
     }
 
-    /** Repairs all faults, restores N, R and W, and waits until no node suspects another, so that the next test starts afresh. */
+    /** Stops background writes, repairs all faults, restores N, R and W, and waits until no node suspects another, so that the next test starts afresh. */
     void reset() {
+        assertThat(delete("/api/workload").status()).isEqualTo(200);
         assertThat(post("/api/heal", "").status()).isEqualTo(200);
         eventually()
                 .untilAsserted(() -> assertThat(get("/api/cluster").at("/nodes").findValuesAsString("state"))

@@ -351,7 +351,6 @@ class ApiTest {
                 "PUT | /api/data/%20 | 1 | 400 | key",
                 "GET | /api/data/never | | 404 |",
                 "GET | /api/versions/never | | 404 |",
-                "DELETE | /api/versions/never | | 404 |",
                 "GET | /api/traces/999999 | | 404 |",
                 "GET | /api/nothing | | 404 |",
                 "POST | /api/nodes/Z/kill | | 404 |",

@@ -38,9 +38,9 @@ class DashboardPageIT extends PageFixture {
                         DashboardServer.start(InProcessCluster.open(5, "memory", DynamoConfig.empty()), 0);
                 BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
             Page page = open(context, growing);
-            assertThat(page.locator("#said h2")).hasText("E, A and B will keep cart_42");
+            assertThat(page.locator("#said h2")).hasText("E, A and B will store cart_42");
             page.evaluate("fetch('api/nodes', { method: 'POST' }).then(answer => answer.status)");
-            assertThat(page.locator("#said h2")).hasText("F, A and B will keep cart_42");
+            assertThat(page.locator("#said h2")).hasText("F, A and B will store cart_42");
         }
         assertThat(faults).isEmpty();
     }
@@ -56,10 +56,10 @@ class DashboardPageIT extends PageFixture {
             assertThat(page.locator(".band .taken")).hasCount(1);
             page.hover("#health");
             assertThat(page.locator(".band .taken")).hasCount(0);
-            page.selectOption("#tour", "join");
-            assertThat(page.locator("#tour option:checked")).hasText("A node joins");
+            TestBrowser.chooseStory(page, "join");
+            assertThat(page.locator("#tour option:checked")).hasText("9. Scaling out");
             next(page);
-            assertThat(page.locator("#panel")).containsText("None yet.");
+            assertThat(page.locator("#panel")).containsText("No changes yet");
             assertThat(page.locator("#caption h2")).hasText(Pattern.compile("4\\d of 256 partitions would move"));
             screenshot(page, "story-5", "0");
             page.click("#next");
@@ -69,8 +69,8 @@ class DashboardPageIT extends PageFixture {
             assertThat(page.locator("#caption h2")).hasText("F has joined");
             assertThat(page.locator("#health")).hasText("All 6 nodes are up");
             assertThat(page.locator(".band .taken")).hasCount(0);
-            assertThat(page.locator("#panel")).containsText("Last news: F has joined");
-            assertThat(page.locator("#panel")).containsText("All know after");
+            assertThat(page.locator("#panel")).containsText("Last change: F has joined");
+            assertThat(page.locator("#panel")).containsText("All nodes know after");
             screenshot(page, "story-5", "1");
             next(page);
             assertThat(page.locator("#caption h2")).hasText("F works like any other node");
@@ -91,14 +91,14 @@ class DashboardPageIT extends PageFixture {
             Page page = open(context);
             page.click("#tab-gossip");
             api.post("/api/network", "{\"from\": \"E\", \"to\": [\"A\", \"B\", \"C\", \"D\"], \"cut\": true}");
-            assertThat(page.locator("#panel")).containsText("Last news: E is out of reach");
+            assertThat(page.locator("#panel")).containsText("Last change: E is unreachable");
             assertThat(page.locator("#panel .told")).hasCount(0);
-            page.click("[aria-label='Fewer answers a read waits for']");
-            assertThat(page.locator("#panel")).containsText("Last news: N = 3, R = 1, W = 2");
+            page.click("[aria-label='Fewer responses a read waits for']");
+            assertThat(page.locator("#panel")).containsText("Last change: N = 3, R = 1, W = 2");
             assertThat(page.locator("#panel")).containsText("4 of 5 know.");
             assertThat(page.locator("#panel .told")).hasCount(3);
             api.post("/api/heal", "");
-            assertThat(page.locator("#panel")).containsText("All know after");
+            assertThat(page.locator("#panel")).containsText("All nodes know after");
             assertThat(page.locator("#panel .told")).hasCount(4);
             screenshot(page, "gossip", "told");
         }
@@ -133,15 +133,15 @@ class DashboardPageIT extends PageFixture {
         try (DashboardServer own = DashboardServer.start(InProcessCluster.open(5, "memory", DynamoConfig.empty()), 0);
                 BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
             Page page = open(context, own);
-            page.click("[aria-label='Fewer answers a read waits for']");
+            page.click("[aria-label='Fewer responses a read waits for']");
             assertThat(page.locator("[data-name=r] output")).hasText("1");
-            assertThat(page.locator("#consequence")).not().containsText("A read always finds the last write.");
-            page.click("[aria-label='More copies a write waits for']");
+            assertThat(page.locator("#consequence")).not().containsText("Reads always see the last write.");
+            page.click("[aria-label='More acknowledgements a write waits for']");
             assertThat(page.locator("[data-name=w] output")).hasText("3");
-            assertThat(page.locator("#consequence")).containsText("A read always finds the last write.");
-            page.click("[aria-label='More copies of each key']");
+            assertThat(page.locator("#consequence")).containsText("Reads always see the last write.");
+            page.click("[aria-label='More replicas of each key']");
             assertThat(page.locator("[data-name=n] output")).hasText("4");
-            assertThat(page.locator("#consequence")).not().containsText("A read always finds the last write.");
+            assertThat(page.locator("#consequence")).not().containsText("Reads always see the last write.");
         }
         assertThat(faults).isEmpty();
     }
@@ -152,8 +152,8 @@ class DashboardPageIT extends PageFixture {
             Page page = open(context);
             page.click(".disc >> text=A");
             screenshot(page, "menu", "open");
-            page.selectOption("#menu select", "B: 100 ms slower");
-            assertThat(page.locator("#health")).containsText("Some links are bad");
+            page.selectOption("#menu select", "B: 100 ms latency");
+            assertThat(page.locator("#health")).containsText("Some links are slow or lossy");
             page.click(".disc >> text=A");
             page.click("#menu >> text=Restore its links");
             assertThat(page.locator("#health")).hasText("All 5 nodes are up");
@@ -204,17 +204,17 @@ class DashboardPageIT extends PageFixture {
         DashboardServer first = DashboardServer.start(InProcessCluster.open(3, "memory", DynamoConfig.empty()), 0);
         try (BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
             Page page = open(context, first);
-            page.selectOption("#tour", "split");
-            assertThat(page.locator("#caption p")).hasText("Needs at least 4 nodes.");
-            page.selectOption("#tour", "repair");
-            assertThat(page.locator("#next")).hasText("Next: Who is up?");
+            TestBrowser.chooseStory(page, "split");
+            assertThat(page.locator("#caption p")).hasText("This story needs at least 4 nodes.");
+            TestBrowser.chooseStory(page, "repair");
+            assertThat(page.locator("#next")).hasText("Next: Failure detection");
             page.click("#put");
             assertThat(page.locator("#panel .version.live")).hasText("v1");
             int port = first.port();
             first.close();
             try (DashboardServer second =
                     DashboardServer.start(InProcessCluster.open(3, "memory", DynamoConfig.empty()), port)) {
-                assertThat(page.locator("#panel")).containsText("No versions yet");
+                assertThat(page.locator("#panel")).containsText("no versions yet");
                 assertThat(second.port()).isEqualTo(port);
             }
         }
@@ -251,10 +251,10 @@ class DashboardPageIT extends PageFixture {
             cluster.kill("c");
             page.click("#tab-hints");
             assertThat(page.locator("#panel"))
-                    .containsText("No write waits at the nodes that answer. The dashboard cannot ask C");
+                    .containsText("No writes await handoff on the reachable nodes. The dashboard cannot reach C");
             atB.put("bob", "tea", Context.none());
-            assertThat(page.locator("#health")).hasText("C is down. 1 write waits for C");
-            assertThat(page.locator("#panel")).containsText("still has to send 1 write to");
+            assertThat(page.locator("#health")).hasText("C is down. 1 write awaits handoff to C");
+            assertThat(page.locator("#panel")).containsText("still has to deliver 1 write to");
             assertThat(page.locator(".node .chip")).hasText(new String[] {"v1", "v1", "not seen"});
             screenshot(page, "console", "hints");
             page.click("#tab-gossip");
@@ -311,7 +311,7 @@ class DashboardPageIT extends PageFixture {
             while (System.nanoTime() < end) {
                 assertThat(api.get("/api/data/busy").status()).isEqualTo(200);
             }
-            assertThat(page.locator("#said h2")).hasText(Pattern.compile(".* answered"));
+            assertThat(page.locator("#said h2")).hasText(Pattern.compile(".* responded"));
             assertThat(page.evaluate("window.replays")).isEqualTo(2);
         }
         assertThat(faults).isEmpty();
@@ -349,14 +349,14 @@ class DashboardPageIT extends PageFixture {
         try (BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
             Page page = open(context);
             page.click("#writing");
-            assertThat(page.locator("#counts")).hasText(Pattern.compile("[\\d,]+ written.*, 0 lost"));
+            assertThat(page.locator("#counts")).hasText(Pattern.compile("[\\d,]+ accepted.*, 0 lost"));
             page.click(".disc >> text=B");
             page.click("#menu >> text=Pause");
             assertThat(page.locator("#health")).containsText("B is paused");
             page.click("[aria-label='Resume B']");
             assertThat(page.locator("#health")).not().containsText("paused");
             page.click("#tab-quorum");
-            assertThat(page.locator("#panel")).containsText("Measured: of the reads right after a write, 0 of");
+            assertThat(page.locator("#panel")).containsText("Measured right after a write, 0 of");
             screenshot(page, "workload", "quorum");
             page.click("#writing");
             assertThat(page.locator("#writing")).not().isChecked();

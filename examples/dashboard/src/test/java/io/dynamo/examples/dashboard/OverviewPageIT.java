@@ -55,10 +55,10 @@ class OverviewPageIT extends PageFixture {
 
                 assertThat(page.locator("#waiting")).containsText("cb" + KEYS);
                 assertWaitingAsTheNodesSay(page, cluster);
-                assertThat(page.locator("#waiting")).containsText("What waits at c is unknown.");
+                assertThat(page.locator("#waiting")).containsText("The hints on c are unknown.");
                 assertThat(page.locator("#answering .figure")).hasText("3 of 4");
                 assertThat(page.locator("#short .figure")).hasText(String.valueOf(partitionsOf("c", a)));
-                assertThat(page.locator("#nodes tbody tr").nth(2)).containsText("unknown: it does not answer");
+                assertThat(page.locator("#nodes tbody tr").nth(2)).containsText("unknown: it does not respond");
                 assertThat(page.locator("#stores a")).hasAttribute("href", "stores/notes/");
                 Accessibility.assertSuitsASmallDarkScreen(page);
                 assertThat(faults).isEmpty();

@@ -45,6 +45,7 @@ abstract class PageFixture {
     }
 
     Page open(BrowserContext context, DashboardServer server) {
-        return TestBrowser.open(context, server.port(), faults);
+        // Unlike the first screen, a link to a story starts no background writes.
+        return TestBrowser.open(context, server.port(), "/#story=failure", faults);
     }
 }

@@ -77,11 +77,11 @@ class ProcessModeIT {
         try (TestBrowser browser = TestBrowser.launch();
                 BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE);
                 DashboardProcess dashboard = new DashboardProcess(3, temporary)) {
-            Page page = TestBrowser.open(context, dashboard.port(), faults);
+            Page page = TestBrowser.open(context, dashboard.port(), "/#story=failure", faults);
             killsAndRevives(page, dashboard);
             pausesAndCuts_untilHealed(page, dashboard);
             playsTheJoinStory(page);
-            assertThat(page.locator("#counts")).hasText(Pattern.compile("[\\d,]+ written.*, 0 lost"));
+            assertThat(page.locator("#counts")).hasText(Pattern.compile("[\\d,]+ accepted.*, 0 lost"));
             // Before the dashboard is killed, which breaks the page's stream.
             assertThat(faults).isEmpty();
         }
@@ -96,7 +96,7 @@ class ProcessModeIT {
         assertThat(dashboard.descendants()).hasSize(2);
         page.click("#put");
         assertThat(page.locator("#said h2")).hasText(Pattern.compile("v2 is stored on [AC] and [AC]"));
-        page.click("[aria-label='Revive B']");
+        page.click("[aria-label='Restart B']");
         assertThat(page.locator("[aria-label='Node B, up, holds v2']")).isVisible();
         page.click("#writing");
         assertThat(page.locator("#health")).hasText("All 3 nodes are up");
@@ -119,8 +119,8 @@ class ProcessModeIT {
     private static void playsTheJoinStory(Page page) {
         Page other = page.context().newPage();
         other.navigate(page.url());
-        page.selectOption("#tour", "join");
-        assertThat(page.locator("#tour option:checked")).hasText("A node joins");
+        TestBrowser.chooseStory(page, "join");
+        assertThat(page.locator("#tour option:checked")).hasText("9. Scaling out");
         TestBrowser.next(page);
         assertThat(page.locator("#caption h2")).hasText(Pattern.compile(".* of 256 partitions would move"));
         assertThat(other.locator(".band .taken")).hasCount(0);

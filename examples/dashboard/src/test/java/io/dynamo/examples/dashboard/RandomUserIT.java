@@ -62,7 +62,7 @@ class RandomUserIT extends PageFixture {
     @Timeout(1_800)
     void randomActions_leaveThePageWorkingAndTrue() throws URISyntaxException {
         try (BrowserContext context = browser.context(1440, 1000, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
-            for (String script : List.of("random-user.js", "explanations.js", "claims.js")) {
+            for (String script : List.of("random-user.js", "claims.js")) {
                 context.addInitScript(Path.of(getClass().getResource(script).toURI()));
             }
             Page page = open(context);

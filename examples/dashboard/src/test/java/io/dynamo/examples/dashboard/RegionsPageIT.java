@@ -44,16 +44,16 @@ class RegionsPageIT extends PageFixture {
     void story_writesOnBothSidesOfTheCut_andLosesNothing() {
         DemoCluster cluster = InProcessCluster.open(Regions.NODES, "memory", CONFIG);
         try (DashboardServer own = DashboardServer.start(cluster, 0);
-                Page page = open(context, own)) {
+                Page page = TestBrowser.open(context, own.port(), "/#story=regions", faults)) {
             assertThat(zones(cluster)).containsExactly("eu", "eu", "eu", "us", "us", "us");
             assertThat(page.locator(".tunable output")).hasText(new String[] {"6", "2", "2"});
-            step(page, "Ada has her answer", "v1", "v1");
-            step(page, "No message crosses the ocean", "v1", "v1");
+            step(page, "Ada’s write succeeded", "v1", "v1");
+            step(page, "The regions are disconnected", "v1", "v1");
             assertThat(page.locator("#health")).containsText("The regions are disconnected");
-            step(page, "Europe goes on", "v2", "v1");
-            step(page, "America goes on too", "v2", "v3");
-            step(page, "Both regions hold v2 and v3", "v2v3", "v2v3");
-            step(page, "One cart, with the book, the lamp and the pen", "v4", "v4");
+            step(page, "Europe is available", "v2", "v1");
+            step(page, "America is available too", "v2", "v3");
+            step(page, "Both regions have v2 and v3", "v2v3", "v2v3");
+            step(page, "The cart has the book, the lamp and the pen", "v4", "v4");
         }
     }
 
@@ -82,13 +82,13 @@ class RegionsPageIT extends PageFixture {
             assertThat(inEurope).isEqualTo(List.of("A", "B", "C", "G"));
 
             page.click("#ocean");
-            assertThat(page.locator("#ocean")).hasText("Join regions");
+            assertThat(page.locator("#ocean")).hasText("Reconnect");
             assertThat(cluster.ids()).filteredOn(id -> cluster.reaches("g", id)).containsExactly("a", "b", "c", "g");
             Screenshots.inBothSchemes(page, "regions-seven");
             Accessibility.assertSuitsASmallDarkScreen(page);
             Screenshots.inBothSchemes(page, "regions-seven-390");
             page.click("#ocean");
-            assertThat(page.locator("#ocean")).hasText("Cut regions");
+            assertThat(page.locator("#ocean")).hasText("Disconnect");
             assertThat(cluster.links()).isEmpty();
         }
     }
@@ -98,21 +98,21 @@ class RegionsPageIT extends PageFixture {
         try (DashboardServer own = DashboardServer.start(InProcessCluster.open(Regions.NODES, "memory", CONFIG), 0);
                 Page page = open(context, own)) {
             for (String story : List.of("split", "stale", "repair")) {
-                page.selectOption("#tour", story);
+                TestBrowser.chooseStory(page, story);
                 assertThat(page.locator("#caption p")).containsText("start the dashboard without --regions");
             }
-            play(page, "failure", "has missed nothing");
+            play(page, "failure", "missed nothing");
             play(page, "versions", "v5 replaces v3 and v4");
-            play(page, "detection", "They have found each other again");
-            play(page, "rumour", "F heard it from");
-            play(page, "ring", "places on the ring");
+            play(page, "detection", "The nodes can reach each other again");
+            play(page, "rumour", "F learned of the change from");
+            play(page, "ring", "virtual nodes");
             play(page, "join", "G has left");
             assertThat(page.locator(".tunable output")).hasText(new String[] {"6", "2", "2"});
         }
     }
 
     private static void play(Page page, String story, String end) {
-        page.selectOption("#tour", story);
+        TestBrowser.chooseStory(page, story);
         for (int steps = page.locator("#dots li").count(); steps > 0; steps--) {
             next(page);
             assertThat(page.locator("body")).not().containsText(Pattern.compile("was refused|undefined"));
@@ -124,7 +124,7 @@ class RegionsPageIT extends PageFixture {
     void withoutTheFlag_theStorySaysHowToStartIt() {
         Page page = TestBrowser.open(context, server.port(), "/#story=regions&step=3", faults);
         assertThat(page.locator("#caption p")).containsText("start the dashboard with --regions");
-        assertThat(page.locator("#next")).hasText("Start again");
+        assertThat(page.locator("#next")).hasText("Next: Summary");
         assertThat(page.locator("#ocean")).hasCount(0);
     }
 
@@ -140,13 +140,13 @@ class RegionsPageIT extends PageFixture {
             cluster.kill("b");
             Page page = TestBrowser.open(context, console.port(), faults);
             assertThat(page.locator("#nodes tbody th"))
-                    .hasText(new String[] {"Zone eu 2 of 2 answer", "a", "c", "Zone us 1 of 2 answers", "b", "d"});
+                    .hasText(new String[] {"Zone eu 2 of 2 respond", "a", "c", "Zone us 1 of 2 responds", "b", "d"});
             assertThat(page.locator("#health")).containsText("problem");
 
             cluster.kill("d");
             assertThat(page.locator("#health")).hasText("Zone us is unreachable");
             assertThat(page.locator("#nodes .zone"))
-                    .hasText(new String[] {"Zone eu 2 of 2 answer", "Zone us unreachable"});
+                    .hasText(new String[] {"Zone eu 2 of 2 respond", "Zone us unreachable"});
             Screenshots.inBothSchemes(page, "console-zone-1280");
             Accessibility.assertSuitsASmallDarkScreen(page);
             Screenshots.inBothSchemes(page, "console-zone-390");

@@ -103,7 +103,7 @@ class ReplayPageIT extends PageFixture {
         assertThat(page.locator("#said h2")).containsText("An earlier get");
         assertThat(page.locator("#key")).hasValue("recalled");
         page.locator(".sent[aria-label*='holds this']").first().press("Enter");
-        assertThat(page.locator("#message .carried")).hasText(Pattern.compile("^v1\"old\"[A-E]:1$"));
+        assertThat(page.locator("#message .carried")).hasText(Pattern.compile("^v1\"old\"\\[\\([A-E],1\\)]$"));
         Accessibility.assertSuitsASmallDarkScreen(page);
     }
 
@@ -131,8 +131,8 @@ class ReplayPageIT extends PageFixture {
         put("it's", "2", "v2");
         page.click("#get");
         page.click("[aria-label='Kill A']");
-        page.click("[aria-label='Revive A']");
-        page.click("[aria-label='Fewer answers a read waits for']");
+        page.click("[aria-label='Restart A']");
+        page.click("[aria-label='Fewer responses a read waits for']");
         assertThat(code("Java")).hasCount(6);
 
         Path source = Files.writeString(

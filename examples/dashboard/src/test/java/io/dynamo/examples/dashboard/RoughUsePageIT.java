@@ -47,8 +47,8 @@ class RoughUsePageIT extends PageFixture {
         try (BrowserContext context = window(1280, 800)) {
             Page page = context.newPage();
             page.route("**/api/cluster", Route::abort);
-            page.navigate("http://127.0.0.1:" + server.port() + "/");
-            assertThat(page.locator("#health")).hasText("The dashboard does not answer.");
+            page.navigate("http://127.0.0.1:" + server.port() + "/#story=failure");
+            assertThat(page.locator("#health")).hasText("The dashboard does not respond.");
             page.fill("#value", "tea");
             page.fill("#key", "early");
             // The page tries again.
@@ -67,7 +67,7 @@ class RoughUsePageIT extends PageFixture {
                 BrowserContext context = window(1280, 800)) {
             new ApiClient(own.port())
                     .post("/api/network", "{\"from\": \"C\", \"to\": [\"A\", \"D\", \"E\"], \"delayMillis\": 10000}");
-            assertThat(open(context, own).locator("#health")).containsText("Some links are bad");
+            assertThat(open(context, own).locator("#health")).containsText("Some links are slow or lossy");
             faults.removeIf(fault -> fault.contains("status of 404"));
         }
     }
@@ -117,14 +117,14 @@ class RoughUsePageIT extends PageFixture {
         try (BrowserContext context = window(1280, 800)) {
             Page page = open(context);
             List<Route> held = new ArrayList<>();
-            page.route("**/api/data/essay", route -> {
+            page.route("**/api/data/cart_*", route -> {
                 if (held.isEmpty() && route.request().method().equals("PUT")) {
                     held.add(route);
                 } else {
                     route.resume();
                 }
             });
-            page.selectOption("#tour", "versions");
+            TestBrowser.chooseStory(page, "versions");
             page.click("#next");
             page.waitForCondition(() -> !held.isEmpty());
             page.fill("#key", "mine");
@@ -132,7 +132,7 @@ class RoughUsePageIT extends PageFixture {
             assertThat(page.locator(".flag text")).hasText("mine");
             held.get(0).resume();
 
-            assertThat(page.locator("#next")).hasText("First person writes");
+            assertThat(page.locator("#next")).hasText("Ada adds a pen");
             assertThat(new ApiClient(server.port()).get("/api/data/mine").status())
                     .isEqualTo(404);
             assertThat(page.locator("#caption h2")).hasText("v2 replaces v1");
@@ -151,7 +151,7 @@ class RoughUsePageIT extends PageFixture {
             assertThat(page.locator("#said h2")).hasText("F is joining, and waits for B");
             assertThat(page.locator("#health")).containsText("F is joining, and waits for B");
 
-            page.click("[aria-label='Revive B']");
+            page.click("[aria-label='Restart B']");
             assertThat(page.locator("#health")).hasText("All 6 nodes are up");
         }
     }
@@ -217,9 +217,9 @@ class RoughUsePageIT extends PageFixture {
             page.fill("#key", "slow");
             page.click("#put");
 
-            assertThat(page.locator("#said h2")).containsText(fallback + " keeps it for " + owner);
-            assertThat(page.locator("#trace .outcome.hint")).hasText("keeps it for " + owner);
-            assertThat(page.locator("#so-far")).containsText(fallback + " (for " + owner + ") stored it");
+            assertThat(page.locator("#said h2")).containsText(fallback + " has a hint for " + owner);
+            assertThat(page.locator("#trace .outcome.hint")).hasText("hint for " + owner);
+            assertThat(page.locator("#so-far")).containsText(fallback + " (hint for " + owner + ") stored it");
         }
     }
 

@@ -48,20 +48,20 @@ class StoriesPageIT extends PageFixture {
             Page page = open(context);
             screenshot(page, width + "-start", scheme);
             next(page);
-            assertThat(page.locator("#caption h2")).hasText("E, A and B keep cart_42");
+            assertThat(page.locator("#caption h2")).hasText(Pattern.compile("E, A and B store cart_\\d+"));
             next(page);
-            assertThat(page.locator("#health")).containsText("E is down");
+            assertThat(page.locator("#health")).containsText("A and E are down");
             next(page);
-            assertThat(page.locator("#caption h2")).hasText("C stands in for E");
+            assertThat(page.locator("#caption h2")).hasText("C and D store the write on behalf of E and A");
             assertThat(page.locator("#said h2"))
-                    .hasText(Pattern.compile("v\\d+ is stored on A and B; C keeps it for E"));
-            assertThat(page.locator(".chip.hint")).hasText(Pattern.compile("v\\d+ for E"));
-            assertThat(page.locator("#health")).hasText("E is down. 1 write waits for E");
-            assertThat(page.locator("#consequence")).containsText("A read can miss what waits for E.");
+                    .hasText(Pattern.compile("v2 is stored on B; C and D have hints for E and A"));
+            assertThat(page.locator(".chip.hint")).hasCount(2);
+            assertThat(page.locator("#health")).hasText("A and E are down. 1 write awaits handoff to A and E");
+            assertThat(page.locator("#consequence")).containsText("Reads may be stale until all hints are delivered.");
             assertThat(page.locator("#tab-hints")).hasClass("news");
             inBothSchemes(page, width + "-hint");
             next(page);
-            assertThat(page.locator("#caption h2")).hasText("E has missed nothing");
+            assertThat(page.locator("#caption h2")).hasText("E and A have missed nothing");
             assertThat(page.locator(".chip.hint")).hasCount(0);
             assertThat(page.locator("#health")).hasText("All 5 nodes are up");
             Accessibility.assertFits(page);
@@ -74,14 +74,14 @@ class StoriesPageIT extends PageFixture {
             delimiter = '|',
             value = {
                 "versions | v5 replaces v3 and v4 | versions",
-                "split | One cart, with the lamp and the pen | versions",
-                "repair | All copies are the same again | trees",
-                "detection | They have found each other again | gossip",
+                "split | The cart has the lamp and the pen | versions",
+                "repair | The replicas agree again | trees",
+                "detection | The nodes can reach each other again | gossip",
             })
     void otherStories_endWell(String story, String end, String panel) {
         try (BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
             Page page = open(context);
-            page.selectOption("#tour", story);
+            TestBrowser.chooseStory(page, story);
             int steps = page.locator("#dots li").count();
             for (int i = 0; i < steps; i++) {
                 next(page);
@@ -117,7 +117,7 @@ class StoriesPageIT extends PageFixture {
                 next(page);
             }
             assertThat(page.locator("#caption p"))
-                    .hasText(Pattern.compile("It has the newest version\\.|No node has handed it over yet\\."));
+                    .hasText(Pattern.compile("The last write has arrived\\.|It has not been delivered yet\\."));
         }
         assertThat(faults).isEmpty();
     }
@@ -131,7 +131,7 @@ class StoriesPageIT extends PageFixture {
             next(page);
             new ApiClient(small.port()).post("/api/cluster/config", "{\"w\": 3}");
             next(page);
-            assertThat(page.locator("#caption p")).hasText("Too few nodes are left for W = 3.");
+            assertThat(page.locator("#caption p")).containsText("Too few nodes are left for W = 3.");
         }
         assertThat(faults).isEmpty();
     }
@@ -142,17 +142,18 @@ class StoriesPageIT extends PageFixture {
         ApiClient api = new ApiClient(server.port());
         try (BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
             Page page = open(context);
-            page.selectOption("#tour", "versions");
+            TestBrowser.chooseStory(page, "versions");
             next(page);
             String first = page.locator("#panel .version.live").textContent();
+            String data = "/api/data/" + page.inputValue("#key");
             context.route("**/api/traces/*", route -> {
-                String seen = api.get("/api/data/essay").text("/context");
-                api.put("/api/data/essay", "{\"value\": 1, \"context\": \"" + seen + "\"}");
+                String seen = api.get(data).text("/context");
+                api.put(data, "{\"value\": 1, \"context\": \"" + seen + "\"}");
                 route.resume();
             });
             next(page);
             String own = "v" + (Integer.parseInt(first.substring(1)) + 1);
-            assertThat(page.locator("#caption h2")).hasText(own + " continues from " + first);
+            assertThat(page.locator("#caption h2")).hasText(own + " descends from " + first);
         }
         assertThat(faults).isEmpty();
     }
@@ -167,9 +168,11 @@ class StoriesPageIT extends PageFixture {
             play(page, "stale", 3);
             assertThat(page.locator("#caption h2")).hasText(Pattern.compile("The read found v\\d+, and missed v\\d+"));
             next(page);
-            assertThat(page.locator("#caption p")).containsText("got it by read repair");
+            assertThat(page.locator("#caption p")).containsText("is called read repair");
             next(page);
-            assertThat(page.locator("#caption p")).containsText("quorums of owners overlap");
+            assertThat(page.locator("#caption p"))
+                    .containsText(
+                            Pattern.compile("waited for . and ., and the read waited for . and .\\. With R \\+ W > N"));
         }
         assertThat(faults).isEmpty();
     }
@@ -182,18 +185,76 @@ class StoriesPageIT extends PageFixture {
             page.click("#back");
             assertAt(page, 1, "All 5 nodes are up");
             page.goBack();
-            assertAt(page, 2, "E is down");
+            assertAt(page, 2, "A and E are down");
             new ApiClient(server.port()).reset();
             page.reload();
-            assertAt(page, 2, "E is down");
+            assertAt(page, 2, "A and E are down");
             page.click("#reset");
             assertAt(page, 0, "All 5 nodes are up");
-            assertThat(page.locator("#panel .about .value")).hasText(new String[] {"deleted"});
-            assertThat(page.locator("#panel .version.live")).hasText("v0");
+            assertThat(page.locator("#panel")).containsText("no versions yet");
             next(page);
             assertThat(page.locator("#panel .version.live")).hasText("v1");
         }
         assertThat(faults).isEmpty();
+    }
+
+    @Test
+    @Tag("deep")
+    void stepBack_showsTheSameVectorClocks_andTheMergeControls() {
+        try (BrowserContext context = browser.context(1280, 720, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
+            Page page = open(context);
+            play(page, "versions", 4);
+            List<String> clocks = page.locator("#panel .clock").allTextContents();
+            assertThat(String.join(" ", clocks)).matches("\\[\\((.),1\\)] \\[\\(\\1,2\\)].*");
+
+            page.click("#back");
+
+            assertAt(page, 3, "All 5 nodes are up");
+            assertThat(page.locator("#panel .clock")).hasText(clocks.toArray(String[]::new));
+            assertThat(page.locator("#merge")).isInViewport(new IsInViewportOptions().setRatio(0.99));
+        }
+        assertThat(faults).isEmpty();
+    }
+
+    @Test
+    @Tag("deep")
+    void firstScreen_writesAndCounts_untilTheTourStartsOnAHealthyCluster() {
+        try (BrowserContext context = browser.context(1280, 720, ColorScheme.LIGHT, ReducedMotion.NO_PREFERENCE)) {
+            Page page = TestBrowser.open(context, server.port(), faults);
+            assertThat(page.locator("#caption h2")).containsText("Five real Dynamo nodes are running");
+            assertThat(page.locator("#score")).hasText(Pattern.compile("[1-9][\\d,]* writes accepted 0 lost"));
+            assertThat(page.locator(".whisper.write").first()).isAttached();
+            assertThat(page.locator(".whisper:not(.write)").first()).isAttached();
+            page.emulateMedia(new Page.EmulateMediaOptions().setReducedMotion(ReducedMotion.REDUCE));
+            assertThat(page.locator(".whisper")).hasCount(0);
+            assertThat(Accessibility.seriousFaults(page)).isEmpty();
+
+            page.getByLabel("Kill B").click();
+            assertThat(page.locator("#score")).containsText("heal to check");
+            page.click("#next");
+
+            assertThat(page.locator("#caption h2")).hasText("Where does a key live?");
+            assertAt(page, 0, "All 5 nodes are up");
+            assertThat(page.locator("#score")).isHidden();
+            new ApiClient(server.port()).awaitAllWritesFound();
+        }
+        assertThat(faults).isEmpty();
+    }
+
+    @Test
+    void summary_linksToDocumentsThatTheDashboardServes() {
+        try (BrowserContext context = browser.context(1280, 720, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
+            Page page = TestBrowser.open(context, server.port(), "/#story=summary", faults);
+            for (String link : List.of("the guide", "the shopping cart")) {
+                String path =
+                        page.locator("#caption a:has-text('" + link + "')").getAttribute("href");
+                assertThat(new ApiClient(server.port())
+                                .get("/" + path)
+                                .response()
+                                .body())
+                        .startsWith("# ");
+            }
+        }
     }
 
     @Test
@@ -237,14 +298,14 @@ class StoriesPageIT extends PageFixture {
         try (BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
             Page page = open(context);
             play(page, "versions", 4);
-            assertThat(page.locator("#caption h2")).hasText("Last write wins would lose the frame");
-            assertThat(page.locator("#merged")).hasValue("[\"photo\",\"title\",\"filter\"]");
+            assertThat(page.locator("#caption h2")).hasText("Last-write-wins would lose the pen");
+            assertThat(page.locator("#merged")).hasValue("[\"book\",\"mug\"]");
             next(page);
             assertThat(new ApiClient(server.port())
-                            .get("/api/data/essay")
+                            .get("/api/data/" + page.inputValue("#key"))
                             .at("/siblings/0/value")
                             .toString())
-                    .contains("frame", "filter");
+                    .contains("pen", "mug");
         }
         assertThat(faults).isEmpty();
     }
@@ -267,21 +328,21 @@ class StoriesPageIT extends PageFixture {
     @CsvSource(
             delimiter = '|',
             value = {
-                "failure | E has missed nothing",
+                "failure | E and A have missed nothing",
                 "versions | v5 replaces v3 and v4",
-                "split | One cart, with the lamp and the pen",
-                "stale | The read found v4: . took part in both",
-                "repair | All copies are the same again",
-                "detection | They have found each other again",
-                "rumour | E heard it from [BCD]",
-                "ring | A stands at \\d+ places on the ring",
+                "split | The cart has the lamp and the pen",
+                "stale | The read found v4: . took part in both quorums",
+                "repair | The replicas agree again",
+                "detection | The nodes can reach each other again",
+                "rumour | E learned of the change from [BCD]",
+                "ring | A has \\d+ virtual nodes",
                 "join | F has left",
             })
     void everyStory_fromADisturbedStart_endsWell(String story, String end) {
         try (DashboardServer own = fiveNodes();
                 BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
             ApiClient api = new ApiClient(own.port());
-            for (String key : List.of("cart_42", "essay", "cart_7", "price", "order_9")) {
+            for (String key : List.of("cart_42", "cart_1", "cart_3", "cart_7", "cart_9")) {
                 api.put("/api/data/" + key, "1");
                 api.delete("/api/data/" + key);
                 api.put("/api/data/" + key, "2");
@@ -294,7 +355,7 @@ class StoriesPageIT extends PageFixture {
             api.post("/api/workload", "{\"chaos\": true}");
             Page page = open(context, own);
             faults.clear(); // the browser reports that the first read of the page was refused
-            page.selectOption("#tour", story);
+            TestBrowser.chooseStory(page, story);
             for (int steps = page.locator("#dots li").count(); steps > 0; steps--) {
                 next(page);
                 assertThat(page.locator("#caption")).not().containsText(Pattern.compile("was refused|undefined"));
@@ -317,7 +378,8 @@ class StoriesPageIT extends PageFixture {
             next(page);
             new ApiClient(own.port()).post("/api/cluster/config", "{\"n\": 1}");
             next(page);
-            assertThat(page.locator("#caption h2")).hasText("E is down. No other owner has a copy");
+            assertThat(page.locator("#caption h2")).hasText("E and A are down");
+            assertThat(page.locator("#caption p")).containsText("No running replica has the cart.");
         }
         assertThat(faults).isEmpty();
     }
@@ -336,7 +398,7 @@ class StoriesPageIT extends PageFixture {
             ApiClient.eventually()
                     .until(() -> api.get("/api/merkle").at("/equal").asLong() > enough);
             next(page);
-            assertThat(page.locator("#caption p")).containsText("They followed the hashes that differ");
+            assertThat(page.locator("#caption p")).containsText("They followed the differing hashes");
         }
         assertThat(faults).isEmpty();
     }
@@ -358,7 +420,7 @@ class StoriesPageIT extends PageFixture {
     }
 
     private static void play(Page page, String story, int steps) {
-        page.selectOption("#tour", story);
+        TestBrowser.chooseStory(page, story);
         for (int step = 0; step < steps; step++) {
             next(page);
         }

@@ -102,6 +102,12 @@ final class TestBrowser implements AutoCloseable {
         return page;
     }
 
+    /** Chooses a story, and waits until the cluster is prepared for it. */
+    static void chooseStory(Page page, String story) {
+        page.selectOption("#tour", story);
+        assertThat(page.locator("#caption")).hasAttribute("aria-busy", "false");
+    }
+
     /** Clicks the story's button, and waits until the step is done. */
     static void next(Page page) {
         Locator done = page.locator("#dots li.done");

@@ -27,9 +27,9 @@ class TruthfulPageIT extends PageFixture {
             put(page, "{\"laptop\":2,\"mouse\":1}", "v2");
             page.click(".version >> text=v1");
             put(page, "{\"laptop\":1,\"pen\":3}", "v3");
-            assertThat(page.locator(".about.live .clock"))
-                    .hasText(
-                            new Pattern[] {Pattern.compile("^(.):2 saw \\1:1$"), Pattern.compile("^(.):3 saw \\1:1$")});
+            assertThat(page.locator(".about.live .clock")).hasText(new Pattern[] {
+                Pattern.compile("^\\[\\(.,2\\)]$"), Pattern.compile("^\\[\\((.),1\\)] \\+ \\(\\1,3\\)$")
+            });
 
             page.click("#get");
             assertThat(page.locator("#said .found"))
@@ -53,7 +53,7 @@ class TruthfulPageIT extends PageFixture {
             page.click("#get");
             assertThat(page.locator("#said h2")).hasText("The read found nothing: the key is deleted");
             put(page, "1", "v6");
-            assertThat(page.locator("#panel")).containsText("v6 has seen all the others");
+            assertThat(page.locator("#panel")).containsText("The vector clock of v6 includes all the others");
         }
         assertThat(faults).allMatch(fault -> fault.contains("404"));
     }
@@ -67,17 +67,18 @@ class TruthfulPageIT extends PageFixture {
             put(page, "1", "v1");
             List.of("E", "A", "B").forEach(id -> api.post("/api/nodes/" + id + "/kill", ""));
             assertThat(page.locator("#consequence"))
-                    .hasText("No running node has v1. 3 of the key’s 3 owners are down.");
+                    .hasText("No running node has v1. 3 of the key’s 3 replicas are down.");
             page.click("#tab-quorum");
-            assertThat(page.locator("#panel .setting[aria-pressed=true]")).hasText("new once healed");
+            assertThat(page.locator("#panel .setting[aria-pressed=true]")).hasText("may be stale during faults");
 
             page.click("#get");
             assertThat(page.locator("#said h2")).hasText("The read found nothing, and missed v1");
-            assertThat(page.locator("#said p")).containsText("answered, only stand-ins.");
+            assertThat(page.locator("#said p")).containsText("responded, as fallback nodes.");
 
             page.click("#put");
-            assertThat(page.locator("#said h2")).hasText("v2 has reached no owner; C and D keep it for E, A and B");
-            assertThat(page.locator("#health")).hasText("A, B and E are down. 1 write waits for A, B and E");
+            assertThat(page.locator("#said h2"))
+                    .hasText("v2 has reached no primary replica; C and D have hints for E, A and B");
+            assertThat(page.locator("#health")).hasText("A, B and E are down. 1 write awaits handoff to A, B and E");
         }
         assertThat(faults).allMatch(fault -> fault.contains("404"));
     }
@@ -105,7 +106,7 @@ class TruthfulPageIT extends PageFixture {
             api.awaitNodes("A", "B", "C", "D", "E", "F");
             assertThat(api.get("/api/events").json().toString())
                     .containsPattern("F copied \\d+ keys? of partition")
-                    .doesNotContain("after 0 hashes");
+                    .doesNotContain("with 0 hashes");
         }
         assertThat(faults).isEmpty();
     }

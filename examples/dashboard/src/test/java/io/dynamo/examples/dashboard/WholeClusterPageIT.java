@@ -29,15 +29,15 @@ class WholeClusterPageIT extends PageFixture {
     @Test
     void rumour_overACutLink_arrivesThroughAnotherNode() {
         onPage(page -> {
-            page.selectOption("#tour", "rumour");
+            TestBrowser.chooseStory(page, "rumour");
             next(page);
-            assertThat(page.locator("#caption h2")).hasText("A itself told 4 of the 4 others");
+            assertThat(page.locator("#caption h2")).hasText("A notified 4 of the 4 others directly");
             next(page);
-            assertThat(page.locator("#caption h2")).containsText("All 5 nodes heard the news within");
+            assertThat(page.locator("#caption h2")).containsText("All 5 nodes learned of the change within");
             next(page);
             String source = api.get("/api/cluster").text("/members/told/4/by");
             assertThat(source).isIn("B", "C", "D");
-            assertThat(page.locator("#caption h2")).hasText("E heard it from " + source);
+            assertThat(page.locator("#caption h2")).hasText("E learned of the change from " + source);
             assertThat(page.locator("#panel .told")).hasCount(4);
             page.click("#tab-code");
             assertThat(page.locator("#panel")).containsText("changeByGossip(new StoreQuorum(\"data\", 3, 2, 2))");
@@ -63,7 +63,9 @@ class WholeClusterPageIT extends PageFixture {
     @Tag("deep")
     void whyARing_sixthNode_movesFiveSixthsOrOneSixth() {
         onPage(page -> {
-            page.selectOption("#tour", "ring");
+            TestBrowser.chooseStory(page, "ring");
+            next(page);
+            assertThat(page.locator("#caption h2")).containsText("E, A and B are responsible for");
             next(page);
             assertThat(page.locator("#caption h2"))
                     .hasText(Pattern.compile("Hash mod 6 would move 2\\d\\d of 256 partitions \\(8\\d %\\)"));

@@ -1,5 +1,5 @@
 // Checks what the page says against the REST API, for RandomUserIT. It shares no code with the page.
-// Every sentence is either a claim with a check here, or one of explanations.js. Any other sentence fails the test.
+// Every sentence is either a claim with a check here, or an explanation in an element of the class "lesson". Any other sentence fails the test.
 (() => {
   const { user } = window;
   const PARTS = { nodes: "([A-Z](?:, [A-Z])*(?: and [A-Z])?)", node: "([A-Z])", versions: "(v\\d+(?:,? v\\d+)*(?: and v\\d+)?|nothing|no version)", n: "([\\d,.]+)", key: "(.+)" };
@@ -82,7 +82,7 @@
   const beliefsAbout = (s, id) => s.all.filter((other) => other !== id).flatMap((other) => [s.node(id).beliefs[other]?.state, s.node(other).beliefs[id]?.state]);
   const isInForce = (s, wanted) => Object.entries(wanted).every(([name, value]) => s[name] === value);
   const text = (s, name) => JSON.stringify(s.versions.find((version) => version.name === name).value ?? "");
-  const additions = (value) => ["frame", "filter"].filter((thing) => value.includes(thing));
+  const additions = (value) => ["pen", "mug"].filter((thing) => value.includes(thing));
   const latest = (s) => s.versions.filter(({ name }) => s.live(s.heads).includes(name)).reduce((a, b) => (b.at >= a.at ? b : a)).name;
   const dropped = (s) => additions(s.live(s.heads).map((name) => text(s, name)).join()).filter((thing) => !text(s, latest(s)).includes(thing));
   const entries = (s) => s.versions.flatMap(({ dot, seen }) => [dot, ...seen]);
@@ -92,7 +92,7 @@
   const isShare = (text, share) => (text === "<0.1" ? share < 0.001 : Math.abs(share * 100 - text) <= 0.5);
   /** For each node and each belief about it, how many others have that belief. */
   const agreeing = (s) => s.all.flatMap((id) => Object.values(BELIEFS).map((state) => s.nodes.filter(({ beliefs }) => beliefs[id]?.state === state).length));
-  const BELIEFS = { up: "up", silent: "suspected", "out of reach": "unreachable", "being asked": "probing" };
+  const BELIEFS = { up: "up", suspected: "suspected", unreachable: "unreachable", "being probed": "probing" };
 
   /** Each claim with its check, which gets the state and the parts in braces. */
   const CLAIMS = {
@@ -101,26 +101,28 @@
     "{nodes} (?:is|are) down": (s, ids) => ids.every((id) => s.node(id) && !s.node(id).up),
     "{nodes} (?:is|are) paused": (s, ids) => same(ids, s.ids(({ paused }) => paused)),
     "{n} links? (?:is|are) cut": (s, n) => n === sum(s.all.map((a) => s.all.filter((b) => a < b && s.isCut(a, b)).length)),
-    "Some links are bad": (s) => s.links.some(({ cut }) => !cut),
+    "Some links are slow or lossy": (s) => s.links.some(({ cut }) => !cut),
     "{nodes} (?:has a slow disk|have slow disks)": (s, ids) => same(ids, s.ids(({ diskDelayMillis }) => diskDelayMillis)),
-    "At least {n} writes? waits? for {nodes}": (s, n, ids) => same(ids, s.waiting),
-    "{n} writes? waits? for {nodes}": (s, n, ids) => same(ids, s.waiting) && (s.workload.running || n >= new Set(s.hints.map(({ key }) => key)).size),
-    "(?:{node} is (?:joining|leaving)|The ring is changing)(?:, and waits for {nodes})?(?:, [\\d,]+ cop(?:y|ies) to check)?": (s, id, awaited = []) =>
+    "At least {n} writes? awaits? handoff to {nodes}": (s, n, ids) => same(ids, s.waiting),
+    "{n} writes? awaits? handoff to {nodes}": (s, n, ids) => same(ids, s.waiting) && (s.workload.running || n >= new Set(s.hints.map(({ key }) => key)).size),
+    "(?:{node} is (?:joining|leaving)|The ring is changing)(?:, and waits for {nodes})?(?:, [\\d,]+ replicas? to check)?": (s, id, awaited = []) =>
       s.members.change.startsWith(id ?? "The ring") && awaited.every((one) => !s.up.includes(one) || s.all.some((other) => s.isCut(one, other))),
-    "A read always finds the last write|Now a read finds the last write": (s) => isSure(s, s.r, s.w),
-    "A read can miss the last write": (s) => s.r + s.w <= s.n,
-    "A read can miss what waits for {node}": (s, id) => s.waiting.includes(id),
-    "A read can miss {versions}": (s, [name]) => lacking(s, name) >= s.r,
+    "Reads (?:always|now) see the last write": (s) => isSure(s, s.r, s.w),
+    "Reads may be stale, because R . W ≤ N": (s) => s.r + s.w <= s.n,
+    "Reads may be stale until all hints are delivered": (s) => s.waiting.length,
+    "Reads may miss {versions}": (s, [name]) => lacking(s, name) >= s.r,
     "No running node has {versions}": (s, [name]) => !s.up.some((id) => s.holding(id).versions.includes(name)),
-    "A read can miss what waits": (s) => new Set(s.waiting).size > 1,
-    "Fallbacks can miss the last write": (s) => !isWhole(s) && s.all.length > s.n,
-    "All owners of this key are up": (s) => s.owners.every((id) => s.up.includes(id)),
-    "The key’s only owner is down": (s) => s.n === 1 && !s.up.includes(s.owners[0]),
-    "{n} of the key’s {n} owners (?:is|are) down": (s, down, n) => n === s.n && down === s.owners.filter((id) => !s.up.includes(id)).length,
-    "Too few nodes run to .+": (s) => s.up.length < Math.max(s.r, s.w),
-    "{n} of {n} reads old, {n} ms each": (s, stale, reads, millis) =>
-      measured(s, (one) => isInForce(s, { n: one.n, r: one.r, w: one.w }) && one.stale === stale && one.reads === reads && Math.abs(one.readMicros.median / 1000 - millis) <= 0.5),
-    "{n} written(?:, {n} refused)?, (?:{n} found, {n} lost|checked after healing)": (s, n, _refused, _found, lost) =>
+    "Reads may be stale while a node is down": (s) => !same(s.up, s.all) && s.all.length > s.n,
+    "Reads may be stale while a link is faulty": (s) => s.links.length && s.all.length > s.n,
+    "All replicas of this key are up": (s) => s.owners.every((id) => s.up.includes(id)),
+    "The key’s only replica is down": (s) => s.n === 1 && !s.up.includes(s.owners[0]),
+    "{n} of the key’s {n} replicas (?:is|are) down": (s, down, n) => n === s.n && down === s.owners.filter((id) => !s.up.includes(id)).length,
+    "Too few nodes are up to .+": (s) => s.up.length < Math.max(s.r, s.w),
+    "{n} of {n} reads were stale": (s, stale, reads) => measured(s, (one) => isInForce(s, { n: one.n, r: one.r, w: one.w }) && one.stale === stale && one.reads === reads),
+    "Median latency: {n} ms": (s, millis) => measured(s, (one) => isInForce(s, { n: one.n, r: one.r, w: one.w }) && Math.abs(one.readMicros.median / 1000 - millis) <= 0.5),
+    "{n} writes accepted (?:{n} lost|\\? lost: heal to check)": (s, n, lost) => s.workload.running && n <= s.workload.acknowledged
+      && (lost === undefined ? !isWhole(s) || s.nodes.some(({ diskDelayMillis }) => diskDelayMillis) : lost === s.workload.lost),
+    "{n} accepted(?:, {n} rejected)?, (?:{n} found, {n} lost|checked after healing)": (s, n, _refused, _found, lost) =>
       (s.workload.running ? n <= s.workload.acknowledged : n === s.workload.acknowledged) && (!lost || user.mayHaveLost()),
     "Setting {n} {n} {n}": (s, n, r, w) => n === s.n && r === s.r && w === s.w,
     "Node {node}, (?:up|down)(?:, holds (?:{versions}|\\d+ versions|.+ for .+))?": (s, id, names) => !names || same(names, s.holding(id).versions),
@@ -130,178 +132,181 @@
     "The read found one version": () => read((found) => found.length === 1),
     "There is nothing to delete": () => answered(({ status }) => status === 404),
     "The key has changed meanwhile|Nothing was written: .+": () => justAnswered(({ siblings }) => siblings.length),
-    "Enough nodes have it|The (?:write|tombstone) is stored(?: as well)?": () => answered(({ replicas }) => replicas.length >= 0),
-    "The (?:write|tombstone) has reached no owner": () => answered((answer) => !copies(answer, false).length),
+    "Enough nodes have acknowledged it|The (?:write|tombstone) is stored": () => answered(({ replicas }) => replicas.length >= 0),
+    "The (?:write|tombstone) has reached no primary replica": () => answered((answer) => !copies(answer, false).length),
     "A request was refused": wasRefused,
-    "{nodes} (?:will keep|keeps?) {key}": (s, ids, key) => s.key.startsWith(key) && ids.every((id) => s.owners.includes(id)),
+    "{nodes} (?:will store|stores?|(?:is|are) responsible for) {key}": (s, ids, key) => s.key.startsWith(key) && ids.every((id) => s.owners.includes(id)),
     "(?:The tombstone )?{versions} is stored on {nodes}": (s, [name], ids) => written(name, (answer) => same(ids, copies(answer, false))) || s.haveNewest(ids),
-    "(?:The tombstone )?{versions} has reached no owner": (s, [name]) => written(name, (answer) => !copies(answer, false).length),
-    "(?:The tombstone )?{versions} is stored(?: as well)?": (s, [name]) => written(name, () => true),
+    "(?:The tombstone )?{versions} has reached no primary replica": (s, [name]) => written(name, (answer) => !copies(answer, false).length),
+    "(?:The tombstone )?{versions} is stored": (s, [name]) => written(name, () => true),
     "The (?:write|tombstone) is stored on {nodes}": (s, ids) => answered((answer) => same(ids, copies(answer, false))),
     "The read found {n} versions": (s, n) => read((found) => found.length === n),
     "{nodes} stored it": (s, ids) => logged(/stored it/, ids),
-    "{nodes} keeps? it for {nodes}": (s, holders, targets) => answered((answer) => same(holders, copies(answer, true))
+    "{nodes} (?:has a hint|have hints) for {nodes}": (s, holders, targets) => answered((answer) => same(holders, copies(answer, true))
       && targets.every((id) => answer.replicas.some(({ hintFor }) => hintFor?.includes(id)))),
-    "Answered after {n} ms, when {nodes} had it": (s, millis, ids) => traced((trace) => took(trace, millis) && replied(trace, ids) && ids.length >= trace.required),
-    "In slow motion: it really took {n} ms": (s, millis) => traced((trace) => took(trace, millis)),
-    "The read found {versions}(?:, which have not seen each other|: the key is deleted)?": (s, names) => read((found) => same(found, names)),
+    "It succeeded after {n} ms, once {nodes} had acknowledged it": (s, millis, ids) => traced((trace) => took(trace, millis) && replied(trace, ids) && ids.length >= trace.required),
+    "This is slow motion: the request took {n} ms": (s, millis) => traced((trace) => took(trace, millis)),
+    "The read found {versions}(?:, which are concurrent|: the key is deleted)?": (s, names) => read((found) => same(found, names)),
     "The read found {versions}, and missed {versions}": (s, names, missed) => read((found) => same(found, names) && !missed.some((name) => found.includes(name))),
     "Value {versions} {key}": (s, [name], value) => read((_, { siblings }) => siblings.some((one) => one.version === name && JSON.stringify(one.value) === value)),
     "An earlier {key}, at [\\d:]+": (s, kind) => traced(({ operation }) => operation === kind),
-    "{nodes} answered(?:, .+ stand-ins?)?": (s, ids) => traced((trace) => trace.operation === "get" && replied(trace, ids)),
-    "Read repair sends {nodes} what was missing": (s, ids) => read((_, { repaired }) => same(ids, repaired)),
+    "{nodes} responded(?:, .+ fallback nodes?)?": (s, ids) => traced((trace) => trace.operation === "get" && replied(trace, ids)),
+    "Read repair updates {nodes}": (s, ids) => read((_, { repaired }) => same(ids, repaired)),
 
     // Faults and repairs.
-    "{node} (?:is back|still runs)": (s, id) => s.up.includes(id),
-    "{node} is not back": (s, id) => !s.up.includes(id),
-    "It was one of the {n} that keep {key}": (s, n, key) => n === s.n && s.key.startsWith(key),
-    "It was the only owner of {key}": (s, key) => s.n === 1 && s.key.startsWith(key) && !s.up.includes(s.owners[0]),
-    "It is no owner of {key}": (s, key) => s.key.startsWith(key) && s.all.some((id) => !s.up.includes(id) && !s.owners.includes(id)),
-    "A hint was handed over to it": () => justAnswered(({ hintsDelivered }) => hintsDelivered === 1),
-    "Nothing was waiting for it": () => justAnswered(({ hintsDelivered }) => hintsDelivered === 0),
-    "What waits for it is not handed over yet|Missed writes are being handed over": (s) => s.waiting.length,
-    "Missed writes were handed over|Nothing had to be handed over": (s) => !s.waiting.length,
-    "The network is split": (s) => sides().some((side) => isSplit(s, side)),
-    "The network is not split|Some link between the two sides still works": (s) => !isSplit(s, sides().at(-1)),
-    "The new setting is not in force yet": (s) => !isInForce(s, asked("cluster/config").at(-1)) || s.isConfiguring,
-    "The new setting is in force": (s) => asked("cluster/config").slice(-3).some((wanted) => isInForce(s, wanted)),
-    "The owners compare their trees": (s) => asked("merkle/compare").length,
+    "{nodes} (?:is back|(?:is|are) still running)": (s, ids) => ids.every((id) => s.up.includes(id)),
+    "Restarting nodes…": (s) => asked("heal").length && !same(s.up, s.all),
+    "It was one of the {n} replicas of {key}": (s, n, key) => n === s.n && s.key.startsWith(key),
+    "It was the only replica of {key}": (s, key) => s.n === 1 && s.key.startsWith(key) && !s.up.includes(s.owners[0]),
+    "It is not a primary replica of {key}": (s, key) => s.key.startsWith(key) && s.all.some((id) => !s.up.includes(id) && !s.owners.includes(id)),
+    "A hint was delivered to it": () => justAnswered(({ hintsDelivered }) => hintsDelivered === 1),
+    "No hint was waiting for it": () => justAnswered(({ hintsDelivered }) => hintsDelivered === 0),
+    "Its missed writes have not been delivered yet|Missed writes are being delivered": (s) => s.waiting.length,
+    "Missed writes were delivered|No missed write is waiting": (s) => !s.waiting.length,
+    "The network is partitioned": (s) => sides().some((side) => isSplit(s, side)),
+    "The network is not partitioned|Some link between the two sides still works": (s) => !isSplit(s, sides().at(-1)),
+    "The new setting is not in effect yet": (s) => !isInForce(s, asked("cluster/config").at(-1)) || s.isConfiguring,
+    "The new setting is in effect": (s) => asked("cluster/config").slice(-3).some((wanted) => isInForce(s, wanted)),
+    "The replicas are comparing their Merkle trees": (s) => asked("merkle/compare").length,
     "Nothing was repaired": () => justAnswered(({ keysRepaired }) => keysRepaired === 0),
-    "They followed the hashes that differ down to the key": () => justAnswered(({ keysRepaired }) => keysRepaired > 0),
-    "The owners hold the same versions|All copies are the same again|Nothing was left to repair": isAlike,
-    "The copies still differ": (s) => !isAlike(s),
-    "They compared their hash trees to find the keys that differ": () => logged(/compared/, [""]),
-    "It lacked the partition, so it took all of it|No trees were compared": () => logged(/copied/, [""]),
-    "More keys join {key}": (s, key) => asked("merkle/fill").at(-1).key === key,
-    "It was keeping {key} for {nodes}": (s, key, ids) => s.all.some((id) => same(ids, s.holding(id).hintFor)),
-    "{n} hints were handed over to it": (s, n) => answered(({ hintsDelivered }) => hintsDelivered === n),
-    "A write for it is at {nodes}, which cannot be reached": (s, ids) => ids.every((id) => s.hints.some(({ holder }) => holder === id)),
+    "They followed the differing hashes from the root down to the key, and sent only that key": () => justAnswered(({ keysRepaired }) => keysRepaired > 0),
+    "The replicas have the same versions|The replicas agree again|Nothing was left to repair": isAlike,
+    "The replicas still differ": (s) => !isAlike(s),
+    "It did not have the partition, so it copied all of it without comparing Merkle trees": () => logged(/copied/, [""]),
+    "Writing more keys beside {key}": (s, key) => asked("merkle/fill").at(-1).key === key,
+    "It held a hint of {key} for {nodes}": (s, key, ids) => s.all.some((id) => same(ids, s.holding(id).hintFor)),
+    "{n} hints were delivered to it": (s, n) => answered(({ hintsDelivered }) => hintsDelivered === n),
+    "A hint for it is on {nodes}, which cannot be reached": (s, ids) => ids.every((id) => s.hints.some(({ holder }) => holder === id)),
     "The link between {node} and {node} is cut": (s, a, b) => s.isCut(a, b),
     "The link between {node} and {node} works again": (s, a, b) => !s.isCut(a, b),
     "{nodes} cannot reach the others": (s, ids) => ids.every((a) => s.all.every((b) => ids.includes(b) || s.isCut(a, b))),
     "Everything works again": isWhole,
-    "{nodes} handed (?:a write|\\d+ writes) over|(?:It was|They were) kept until {nodes} could be reached again": (s, from, to) => logged(/hand/, from ?? to),
+    "{nodes} delivered (?:a write|\\d+ writes) to {nodes}": (s, from, to) => logged(/delivered/, [...from, ...to]),
     "{nodes} found \\d+ keys? that differed, and repaired (?:it|them)": (s, ids) => logged(/differ|repair/, ids),
     "{node} copied \\d+ keys? from {node}": (s, to, from) => logged(/cop/, [to, from]),
 
     // Members and news.
-    "{node} (?:has joined|is still there|could not leave)": (s, id) => s.all.includes(id),
+    "{node} (?:has joined|is still a member|could not leave)": (s, id) => s.all.includes(id),
     "{node} (?:has left|could not join)": (s, id) => !s.all.includes(id),
     "It (?:takes|has taken) {n} of 256 partitions(?: from {nodes})?": (s, n, ids) => moves(n) && (!ids || answered(({ moves }) => same(ids, moves.map(({ from }) => from)))),
-    "It handed its partitions over first": (s) => answered(({ node, down }) => down === false && !s.all.includes(node)),
-    "It was down, so it handed nothing over: .+": (s) => answered(({ node, down }) => down && !s.all.includes(node)),
+    "Its partitions were copied to the other nodes first": (s) => answered(({ node, down }) => down === false && !s.all.includes(node)),
+    "It was down, so nothing was copied from it: .+": (s) => answered(({ node, down }) => down && !s.all.includes(node)),
     "No node can join now": (s) => s.members.change || wasRefused(),
     "No node (?:has|had) joined": () => answered(({ status }) => status === 409 || status === 503),
-    "No more nodes can be added|Needs room for one more node": (s) => !s.members.next,
-    "No other node has heard it": (s) => s.members.told.filter(({ node }) => s.all.includes(node)).length <= 1,
-    "None yet": (s) => !s.members.told.some(({ node }) => s.all.includes(node)),
-    "Its {n} of 256 partitions go to {nodes}": (s, n, ids) => moves(n) && answered(({ moves }) => same(ids, moves.map(({ to }) => to))),
-    "{node} has changed R to {n}, and announced it to no one": (s, id, r) => s.r === r || s.members.news.includes(String(r)),
-    "(?:All|{n} of) {n} nodes heard the news within {n} s": (s, some, all) => all === s.all.length && s.members.told.length >= (some ?? all),
-    "{n} knew after {n} s(?:, \\d+ after [\\d.]+ s)*": (s, n, seconds) => s.members.told.filter(({ at }) => at - Math.min(...s.members.told.map((one) => one.at)) <= seconds * 1000).length === n,
-    "{node} itself told {n} of the {n} others": (s, id, n, others) => tellers(s, id).length === n && others === s.all.length - 1,
-    "{node} heard it from {node}": (s, id, by) => tellers(s, by).includes(id),
-    "{node} has not heard it yet": (s, id) => !s.members.told.some(({ node }) => node === id),
-    "{node} told (?:{nodes}|no one)": (s, id, ids = []) => same(ids, tellers(s, id)),
+    "No more nodes can be added": (s) => !s.members.next,
+    "No other node has learned of it": (s) => s.members.told.filter(({ node }) => s.all.includes(node)).length <= 1,
+    "No changes yet": (s) => !s.members.told.some(({ node }) => s.all.includes(node)),
+    "Its {n} of 256 partitions move to {nodes}": (s, n, ids) => moves(n) && answered(({ moves }) => same(ids, moves.map(({ to }) => to))),
+    "{node} has changed R to {n}, without a broadcast": (s, id, r) => s.r === r || s.members.news.includes(String(r)),
+    "(?:All|{n} of) {n} nodes learned of the change within {n} s": (s, some, all) => all === s.all.length && s.members.told.length >= (some ?? all),
+    "{n} nodes knew after {n} s(?:, \\d+ after [\\d.]+ s)*": (s, n, seconds) => s.members.told.filter(({ at }) => at - Math.min(...s.members.told.map((one) => one.at)) <= seconds * 1000).length === n,
+    "{node} notified {n} of the {n} others directly": (s, id, n, others) => tellers(s, id).length === n && others === s.all.length - 1,
+    "{node} learned of the change from {node}": (s, id, by) => tellers(s, by).includes(id),
+    "{node} has not learned of the change yet": (s, id) => !s.members.told.some(({ node }) => node === id),
+    "{node} passed it to (?:{nodes}|no other node)": (s, id, ids = []) => same(ids, tellers(s, id)),
 
     // Stories.
-    "No node (?:keeps cart_42|has the new version)|No other owner has a copy|.+ on no running owner": (s) =>
+    "No node (?:stores cart_\\d+|has the new version)|No running replica has the cart|.+ on no running replica": (s) =>
       !s.owners.some((id) => s.up.includes(id) && s.live(s.heads).length && s.live(s.heads).every((name) => own(s, id).includes(name))),
-    "No node stands in for another": (s) => justAnswered(({ replicas }) =>
+    "No fallback node was involved": (s) => justAnswered(({ replicas }) =>
       replicas.every(({ node, hintFor, ok, late }) => !hintFor || !(ok || late) || hintFor.split(", ").every((id) => reaches(s, node, id)))),
-    "No node has handed it over yet|It has not been handed over yet|The owners’ Merkle trees differ": isBehind,
-    "the story has asked them not to compare yet": (s) => asked("merkle/hold").at(-1).key === s.key,
-    "It has the newest version": (s) => !s.live(s.heads).length || s.owners.some((id) => s.haveNewest([id])),
-    "The halves have told each other|Every owner holds the same now": (s) => s.owners.every((id) => s.live(s.heads).every((name) => own(s, id).includes(name))),
-    "It adds a filter": (s) => s.versions.some(({ name }) => text(s, name).includes("filter")),
-    "Last write wins would lose the {key}": (s, things) => same(additions(things), dropped(s)),
-    "Last write wins would lose neither addition": (s) => !s.live(s.heads).length || !dropped(s).length,
-    "The merge keeps {key}": (s, things) => s.versions.some(({ name }) => same(additions(things), additions(text(s, name)))),
-    "One cart, with the lamp and the pen": (s) => s.versions.some(({ name }) => /lamp/.test(text(s, name)) && /pen/.test(text(s, name))),
+    "It has not been delivered yet|Its Merkle tree differs from the others at the root": isBehind,
+    "The last write has arrived": (s) => !s.live(s.heads).length || s.owners.some((id) => s.haveNewest([id])),
+    "The network has healed, and the replicas have converged": (s) => s.owners.every((id) => s.live(s.heads).every((name) => own(s, id).includes(name))),
+    "The vector clock of {versions} is {key}": (s, [name], shown) => {
+      const { clock } = s.versions.find((version) => version.name === name);
+      const pairs = [...shown.matchAll(/\((.)[₀-₉]*,(?:\d+–)?(\d+)\)/g)].map(([, node, counter]) => `${node}${counter}`);
+      const expected = clock.map(({ node, counter }) => `${node || "↻"}${counter}`);
+      return shown.includes("+") ? expected.every((pair) => pairs.includes(pair)) : same(pairs, expected);
+    },
+    "The trace of a request is missing": () => justAnswered(({ context, traceId }) => context && !traceId),
+    "Last-write-wins would lose the {key}": (s, things) => same(additions(things), dropped(s)),
+    "Last-write-wins would lose neither addition": (s) => !s.live(s.heads).length || !dropped(s).length,
+    "The merged cart has {key}": (s, things) => s.versions.some(({ name }) => same(additions(things), additions(text(s, name)))),
+    "The cart has the lamp and the pen": (s) => s.versions.some(({ name }) => /lamp/.test(text(s, name)) && /pen/.test(text(s, name))),
     "Both writes succeed": () => justAnswered(({ replicas }) => replicas) >= 2,
-    "Each half believes that the other one is down": (s) =>
+    "Each side believes that the other one is down": (s) =>
       sides().at(-1).every((a) => s.all.every((b) => sides().at(-1).includes(b) || ![s.node(a).beliefs[b]?.state, s.node(b).beliefs[a]?.state].includes("up"))),
-    "Some nodes still believe that the other half is up": (s) => sides().at(-1).some((id) => beliefsAbout(s, id).includes("up")),
-    "Not all links of {node} seem dead": (s, id) => beliefsAbout(s, id).includes("up"),
-    "Not all links of {node} seem to work": (s, id) => beliefsAbout(s, id).some((state) => state !== "up"),
-    "They have found each other again": (s) => beliefsAbout(s, sides().at(-1)[0]).every((state) => state === "up"),
-    "This time the write arrived first": () => justAnswered(({ siblings }) => siblings.some(({ value }) => value.euros === 12)),
-    "It is a stale read": (s) => justAnswered(({ siblings = [], traceId, replicas }) => traceId && !replicas && !same(siblings.map(({ version }) => version), s.heads)),
-    "With R . W > N, quorums of owners overlap": (s) => s.r + s.w > s.n,
-    "{node}, the coordinator, answered when {n} had the write": (s, id, w) => traced(({ coordinator, required }) => coordinator === id && required === w),
-    "{nodes} (?:still ha(?:s|ve) a copy|ha(?:s|ve) the new version)": (s, ids) => s.haveNewest(ids),
+    "Some nodes still believe that the other side is up": (s) => sides().at(-1).some((id) => beliefsAbout(s, id).includes("up")),
+    "Some links of {node} still appear to work": (s, id) => beliefsAbout(s, id).includes("up"),
+    "Some links of {node} still appear to be down": (s, id) => beliefsAbout(s, id).some((state) => state !== "up"),
+    "The nodes can reach each other again": (s) => beliefsAbout(s, sides().at(-1)[0]).every((state) => state === "up"),
+    "This time the write arrived first": () => justAnswered(({ siblings }) => siblings.some(({ value }) => value.books === 2)),
+    "This is a stale read": (s) => justAnswered(({ siblings = [], traceId, replicas }) => traceId && !replicas && !same(siblings.map(({ version }) => version), s.heads)),
+    "With R . W > N, the two quorums always share a replica": (s) => s.r + s.w > s.n,
+    "{node} coordinated the write, and reported success once W = {n} replicas had acknowledged it": (s, id, w) => traced(({ coordinator, required }) => coordinator === id && required === w),
+    "{nodes} (?:still ha(?:s|ve) the cart|ha(?:s|ve) the new version)": (s, ids) => s.haveNewest(ids),
     "The (?:cart|write) is on {nodes}|By now it is on {nodes}": (s, ids, others) => s.haveNewest(ids ?? others),
-    "A write waits for W = {n}": (s, w) => w === s.w,
+    "The next write needs W = {n} acknowledgements": (s, w) => w === s.w,
     "Too few nodes are left for W = {n}": (s, w) => w === s.w && s.up.length < w,
     "{nodes} lacks? a write": (s, ids) => ids.every((id) => !same(s.heads, s.holding(id).versions)),
     "Only {versions} is left": (s, names) => same(names, s.live(s.heads)),
-    "A running node keeps a write for {node}": (s, id) => s.waiting.includes(id),
+    "A running node has a hint for {node}": (s, id) => s.waiting.includes(id),
     "No link to {node} is slow": (s, id) => !s.links.some(({ to, delayMillis }) => to === id && delayMillis > 100),
-    "{node} stands in for {nodes}": (s, holder, ids) => ids.every((id) => holdsHint(s, holder, id)),
-    "{node} keeps {versions} for {nodes}": (s, holder, [name], [target]) => holdsHint(s, holder, target) && s.holding(holder).versions.includes(name),
-    "Its note “for {nodes}” is the hint": (s, ids) => ids.every((id) => s.waiting.includes(id)),
-    "Needs (?:at least {n}|three) nodes": (s, n = 3) => s.all.length < n,
-    "{nodes} stands? in for owners that are out of reach: .+": (s, ids) => ids.every((id) => s.holding(id).hintFor.length),
-    "{node} has missed nothing|{node} is back, and up to date": (s, id, other) => s.haveNewest([id ?? other]),
-    "{node} is back, (?:with an old version|and lacks the last write)": (s, id) => s.up.includes(id) && !same(s.heads, s.holding(id).versions),
-    "Hinted handoff: {node} handed the write over when it reached {node} again, .+": (s, holder, id) => s.haveNewest([id]) && !holdsHint(s, holder, id),
-    "{versions} (?:replaces|continues from) {versions}(?: as well)?": (s, [name], parents) => follows(s, name, parents),
-    "It adds a frame, through {node}": (s, id) => s.versions.some(({ coordinator, name }) => coordinator === id && text(s, name).includes("frame")),
-    "The second person still looks at {versions}": (s, names) => s.versions.some(({ name }) => follows(s, name, names)),
-    "{versions} have not seen each other, .+": (s, names) => names.length > 1 && same(names, s.live(s.heads)),
-    "Every owner holds {versions} now": (s, names) => s.owners.every((id) => names.every((name) => s.holding(id).versions.includes(name))),
-    "It holds {versions}(?: of .+)?": (s, names) => s.owners.some((id) => same(names, s.holding(id).versions)),
-    "No (?:running )?node keeps (?:a write|it) for {node}": (s, id) => !s.hints.some(({ holder, target }) => target === id && s.up.includes(holder)),
+    "{nodes} stores? the write on behalf of {nodes}": (s, holders, targets) => holders.every((holder) => targets.some((id) => holdsHint(s, holder, id)))
+      && targets.every((id) => holders.some((holder) => holdsHint(s, holder, id))),
+    "{node} has a hint of {versions} for {nodes}": (s, holder, [name], [target]) => holdsHint(s, holder, target) && s.holding(holder).versions.includes(name),
+    "This story needs at least {n} nodes": (s, n) => s.all.length < n,
+    "This story needs two regions: .+": () => answered(({ roundTripMillis }) => roundTripMillis === 0),
+    "{nodes} holds? hints for unreachable replicas": (s, ids) => ids.every((id) => s.holding(id).hintFor.length),
+    "{nodes} (?:ha(?:s|ve) missed nothing|is back, and up to date)": (s, ids) => s.haveNewest(ids),
+    "{node} is back, but stale": (s, id) => s.up.includes(id) && !same(s.heads, s.holding(id).versions),
+    "The write was delivered from {nodes}, and its hints were dropped": (s, ids) => logged(/delivered/, ids) && ids.every((id) => !s.holding(id).hintFor.length),
+    "{versions} (?:replaces|descends from) {versions}": (s, [name], parents) => follows(s, name, parents),
+    "(?:Ada|Ben) added a {key} through {node}": (s, thing, id) => s.versions.some(({ coordinator, name }) => coordinator === id && text(s, name).includes(thing)),
+    "Every replica now has {versions}": (s, names) => s.owners.every((id) => names.every((name) => s.holding(id).versions.includes(name))),
+    "It has {versions} of .+": (s, names) => s.owners.some((id) => same(names, s.holding(id).versions)),
+    "No running node has a hint for {node}": (s, id) => !s.hints.some(({ holder, target }) => target === id && s.up.includes(holder)),
     "The others believe that {node} is down": (s, id) => s.up.every((other) => other === id || s.node(other).beliefs[id].state !== "up"),
     "{node} believes the same of them": (s, id) => Object.values(s.node(id).beliefs).every(({ state }) => state !== "up"),
-    "The write waited for {nodes}(?: only|, the read for {nodes})|It was luck: the write waited for {nodes} only": (s, ...lists) =>
+    "The write waited for {nodes}(?: only|, and the read waited for {nodes})|Finding the write was luck, because it had waited for {nodes} only": (s, ...lists) =>
       lists.filter(Boolean).every((ids) => traced((trace) => trace.required === ids.length && replied(trace, ids))),
     "Messages from (?:{nodes}|\\d+ nodes) to {node} take {n} s": (s, ids = [], id, seconds) =>
       ids.every((one) => s.links.some(({ from, to, delayMillis }) => from === one && to === id && delayMillis === seconds * 1000)),
-    "From {node}, the way to (?:{nodes}|\\d+ nodes) is a little slow too": (s, id, ids = []) => ids.every((one) => s.links.some(({ from, to }) => from === id && to === one)),
-    "The writer uses {node}, the reader {node}": (s, a, b) => s.owners.includes(a) && s.owners.includes(b),
+    "Messages from (?:{nodes}|\\d+ nodes) to {node} are slightly delayed too": (s, ids = [], id) => ids.every((one) => s.links.some(({ from, to }) => from === one && to === id)),
+    "Ada will change her cart through {node}, and read it through {node}": (s, a, b) => s.owners.includes(a) && s.owners.includes(b),
     "The read asked {nodes}, and found {versions}": (s, ids, names) => traced((trace) => replied(trace, ids)) && read((found) => same(found, names)),
-    "The read found {versions}: {nodes} took part in both": (s, names, ids) => read((found) => same(found, names)) && s.haveNewest(ids),
-    "{node} was behind, and got it by read repair": (s, id) => read((_, { repaired }) => repaired.includes(id)) && s.haveNewest([id]),
+    "The read found {versions}: {nodes} took part in both quorums": (s, names, ids) => read((found) => same(found, names)) && s.haveNewest(ids),
+    "{node} was stale, so the coordinator updated it, which is called read repair": (s, id) => read((_, { repaired }) => repaired.includes(id)) && s.haveNewest([id]),
     "{n} of 256 partitions would move|The ring would move {n} of 256 partitions \\(\\d+ %\\)": (s, n, other) => moves(n ?? other),
-    "They come from {nodes}: .+": (s, ids) => answered(({ moves }) => same(ids, moves.map(({ from }) => from))),
-    "(?:All|{n}) of them go to {node}": (s, n, id) =>
+    "They come from {nodes}": (s, ids) => answered(({ moves }) => same(ids, moves.map(({ from }) => from))),
+    "(?:All|{n}) of them go to the new node, {node}": (s, n, id) =>
       answered(({ moves }) => moves.every(({ to }) => to === id) || n === sum(moves.filter(({ to }) => to === id).map(({ partitions }) => partitions))),
     "Hash mod {n} would move {n} of 256 partitions \\(\\d+ %\\)": (s, count, n) => count === s.all.length + 1
       && answered(({ owners }) => owners.filter((id, partition) => id !== s.all[partition % count]).length === n),
-    "{n} of them would only go from one old node to another": (s, n) =>
+    "{n} of them would only move from one existing node to another": (s, n) =>
       answered(({ owners }) => owners.filter((id, partition) => (s.all[partition % (s.all.length + 1)] ?? id) !== id).length === n),
-    "{node} stands at {n} places on the ring": (s, id, n) => s.node(id).partitions === n,
-    "That is why {node} can take a little from {n} nodes, .+": (s, id, n) => answered(({ node, moves }) => node === id && moves.length === n),
+    "{node} has {n} virtual nodes": (s, id, n) => s.node(id).partitions === n,
+    "That is why {node} can take a little load from {n} nodes, .+": (s, id, n) => answered(({ node, moves }) => node === id && moves.length === n),
     "{node} works like any other node": (s, id) => traced(({ entry }) => entry === id),
-    "Its partitions belong to {nodes}": (s, ids) => same(ids, s.all),
+    "All partitions belong to {nodes}": (s, ids) => same(ids, s.all),
 
     // The panels.
-    "No versions yet": (s) => !s.versions.length,
+    "This key has no versions yet": (s) => !s.versions.length,
     "The key is deleted": (s) => s.heads.length && !s.live(s.heads).length,
     "{node}[₀-₉]+ is . with a new counter, .+": (s, id) => entries(s).some(({ node, incarnation }) => node === id && incarnation),
-    "↻[₀-₉]* is a write that was retried at another node": (s) => entries(s).some(({ node }) => !node),
+    "↻[₀-₉]* is a write that was retried at another node, .+": (s) => entries(s).some(({ node }) => !node),
     "No node is known to hold any of these versions now": (s) => !s.heads.length,
     "The tombstone {versions} stays for a while, .+": (s, [name]) => s.heads.includes(name) && !s.live(s.heads).length,
-    "The next put (?:continues from {versions}, and has|replaces nothing: it has) not seen {versions}": (s, _, names) => same(names, s.heads),
+    "The next put (?:descends from {versions}, and has|is a blind write: it has) not seen {versions}": (s, _, names) => same(names, s.heads),
     "{versions} is write {n} of .+": (s, [name], n) => s.versions.some((version) => version.name === name && version.dot.counter === n),
-    "{versions} (?:has seen all the others, so it replaces them|is the only version that is left|have not seen each other)": (s, names) => same(names, s.heads),
-    "A delete removes only what it had seen, so {versions} stays?": (s, names) => same(names, s.live(s.heads)),
+    "(?:The vector clock of )?{versions} (?:includes all the others, so it replaces them|is the only version that is left|are concurrent)": (s, names) => same(names, s.heads),
+    "A delete removes only the versions that it has seen, so {versions} stays?": (s, names) => same(names, s.live(s.heads)),
     "{versions} has the latest timestamp": (s, [name]) => {
       const at = (one) => s.versions.find((version) => version.name === one).at;
       return s.live(s.heads).every((other) => at(other) <= at(name));
     },
     "{versions} (?:is|are) dropped": (s, names) => s.live(s.heads).filter((name) => !names.includes(name)).length === 1,
 
-    "Nothing waits": (s) => !s.waiting.length,
-    "{node} keeps {key} for {node} {key} · waiting for .+": (s, holder, key, target, why) =>
+    "No writes await handoff": (s) => !s.waiting.length,
+    "{node} holds {key} for {node} {key} · waiting for .+": (s, holder, key, target, why) =>
       s.hints.some((hint) => hint.holder === holder && hint.target === target && hint.key === key) && (why === "down") === !s.up.includes(target),
-    "{node} keeps {n} writes? for {node}": (s, holder, n, target) => counts(s, s.node(holder).hints[target], n),
-    "{node} still has to send {n} writes? to {node}": (s, holder, n, target) => counts(s, s.node(holder).missedWrites[target], n),
+    "{node} holds {n} writes? for {node}": (s, holder, n, target) => counts(s, s.node(holder).hints[target], n),
+    "{node} still has to deliver {n} writes? to {node}": (s, holder, n, target) => counts(s, s.node(holder).missedWrites[target], n),
 
-    "Whole ring: replicas (?:agree in all|differ in {n} of) {n} partitions.*": (s, differing = 0, n) => ring().differing.length === differing && ring().compared === n,
+    "Whole ring: (?:running )?replicas (?:agree in all|differ in {n} of) {n} partitions.*": (s, differing = 0, n) => ring().differing.length === differing && ring().compared === n,
     "Whole ring: no two replicas can be compared": () => !ring().compared,
-    "{nodes} cannot be asked": (s, ids) => same(ids, s.ids(({ up }) => !up)),
+    "{nodes} cannot be reached": (s, ids) => same(ids, s.ids(({ up }) => !up)),
     "They cannot reach each other now": (s) => s.owners.some((a) => s.owners.some((b) => a !== b && !reaches(s, a, b))),
     "{node} has {versions} of {key}, {node} has {versions}": (s, a, ofA, key, b, ofB) => key === s.key && same(ofA, own(s, a)) && same(ofB, own(s, b)),
     "Both have {versions} of {key}": (s, names) => s.owners.filter((id) => same(names, own(s, id))).length >= 2,
@@ -313,61 +318,61 @@
     "With N = 1 there is no other replica to compare with": (s) => s.n === 1,
 
     "{node} believes that {node} is {key}": (s, id, other, words) => s.node(id).beliefs[other].state === BELIEFS[words],
-    "Last news: {node} is {key}": (s, id, words) => s.nodes.some(({ beliefs }) => beliefs[id] && beliefs[id].state === BELIEFS[words]),
-    "Last news: {key}": (s, news) => news === (s.members.news || "The cluster has changed"),
-    "All know (?:after .+ s|at once)": (s) => s.all.every((id) => s.members.told.some(({ node }) => node === id)),
+    "Last change: {node} is {key}": (s, id, words) => s.nodes.some(({ beliefs }) => beliefs[id] && beliefs[id].state === BELIEFS[words]),
+    "Last change: {key}": (s, news) => news === (s.members.news || "The cluster has changed"),
+    "All nodes know (?:after .+ s|at once)": (s) => s.all.every((id) => s.members.told.some(({ node }) => node === id)),
     "All others know (?:after .+ s|at once)": (s) => agreeing(s).includes(s.all.length - 1),
     "{n} of {n} knows?": (s, n, of) => (of === s.all.length ? s.members.told.filter(({ node }) => s.all.includes(node)).length === n : agreeing(s).includes(n)),
-    "{node} told (?:each of them itself|{n} of them, and they told the rest)": (s, id, n) =>
+    "{node} notified (?:each of them directly|{n} of them, and gossip reached the rest)": (s, id, n) =>
       tellers(s, id).filter((one) => s.all.includes(one)).length === (n ?? s.members.told.filter(({ node }) => s.all.includes(node)).length - 1),
 
-    "R {n}, W {n}: (?:always new|new now)": isSure,
-    "R {n}, W {n}: new once healed": (s, r, w) => r + w > s.n,
-    "R {n}, W {n}: can be old": (s, r, w) => r + w <= s.n,
-    "R {n}, W {n}: {key} % were old": (s, r, w, share) => measured(s, (one) => isInForce({ n: s.n, r, w }, { n: one.n, r: one.r, w: one.w }) && isShare(share, one.stale / one.reads)),
-    "R . W = {n} is more than N = {n}: whichever nodes answer a read now, .+": (s, total, n) => n === s.n && total > n && isSure(s, n, n),
-    "R . W = {n} is (?:not more than N = {n}: |more than N = {n}, but )a read can miss .+": (s, total, n, other) => (n ? n === s.n && total <= n : other === s.n && total > other),
-    "Measured: of the reads right after a write, {n} of {n} were old": (s, stale, reads) => measured(s, (one) => one.stale === stale && one.reads === reads),
-    "A read took {n} ms, one in a hundred more than {n} ms": (s, usual, rare) => measured(s, ({ readMicros }) => lasts(readMicros, usual, rare)),
-    "a write {n} ms, one in a hundred more than {n} ms": (s, usual, rare) => measured(s, ({ writeMicros }) => lasts(writeMicros, usual, rare)),
+    "R {n}, W {n}: up to date(?: now)?": isSure,
+    "R {n}, W {n}: may be stale during faults": (s, r, w) => r + w > s.n,
+    "R {n}, W {n}: may be stale": (s, r, w) => r + w <= s.n,
+    "R {n}, W {n}: {key} % were stale": (s, r, w, share) => measured(s, (one) => isInForce({ n: s.n, r, w }, { n: one.n, r: one.r, w: one.w }) && isShare(share, one.stale / one.reads)),
+    "R . W = {n} is greater than N = {n}, so every read quorum includes .+": (s, total, n) => n === s.n && total > n && isSure(s, n, n),
+    "R . W = {n} is (?:not greater than N = {n}, so the quorums need not overlap, and|greater than N = {n}, but) reads may be stale.*": (s, total, n, other) => (n ? n === s.n && total <= n : other === s.n && total > other),
+    "Measured right after a write, {n} of {n} reads were stale": (s, stale, reads) => measured(s, (one) => one.stale === stale && one.reads === reads),
+    "Read latency: median {n} ms, p99 {n} ms": (s, usual, rare) => measured(s, ({ readMicros }) => lasts(readMicros, usual, rare)),
+    "Write latency: median {n} ms, p99 {n} ms": (s, usual, rare) => measured(s, ({ writeMicros }) => lasts(writeMicros, usual, rare)),
 
     // The menu of a node.
     "Menu {node}: . is {key}": (s, id, state) => state === (s.node(id).up ? "up" : s.node(id).paused ? "paused" : "down"),
     "Menu {node}: Owns {n} of 256 partitions": (s, id, n) => s.node(id).partitions === n,
-    "Menu {node}: Keeps {n} writes? for others": (s, id, n) => counts(s, sum(Object.values(s.node(id).hints)), n),
+    "Menu {node}: Holds {n} hints? for other nodes": (s, id, n) => counts(s, sum(Object.values(s.node(id).hints)), n),
     "Menu {node}: Its disk needs {n} ms more for each write": (s, id, millis) => s.node(id).diskDelayMillis === millis,
 
     // The sequence of a request, and the card of a message.
     "{node}: (?:coordinates, )?stored(?: after {n} ms)?": (s, id) => sent(id, "", "ack"),
-    "{node}: answered(?: after {n} ms)?|{node}: no answer in time": (s, id, _, late) => sent(id ?? late, "", "answer"),
-    "{node}: keeps it for {nodes}": (s, id, targets) => traced(({ messages }) => messages.some(({ from, what, hintFor }) => from === id && what === "ack" && same(hintFor, targets))),
-    "{node}: passed it on": (s, id) => sent(id, "", "forward"),
-    "{node}: no answer": (s, id) => traced(({ messages }) => messages.some(({ to, lost }) => to === id && lost)),
-    "{node}: (?:waits for its disk|had not answered yet)": (s, id) =>
+    "{node}: responded(?: after {n} ms)?|{node}: responded too late": (s, id, _, late) => sent(id ?? late, "", "answer"),
+    "{node}: hint for {nodes}": (s, id, targets) => traced(({ messages }) => messages.some(({ from, what, hintFor }) => from === id && what === "ack" && same(hintFor, targets))),
+    "{node}: forwarded it": (s, id) => sent(id, "", "forward"),
+    "{node}: no response": (s, id) => traced(({ messages }) => messages.some(({ to, lost }) => to === id && lost)),
+    "{node}: (?:waiting for its disk|no response yet)": (s, id) =>
       traced((trace) => trace.messages.some(({ to, what }) => to === id && what === "write") && !replied(trace, [id])),
     "{node}: refused|{node} refuses": (s, id, other) => sent(id ?? other, "", "refused"),
-    "{node}: out of reach": (s, id) => traced(({ messages }) => messages.some(({ hintFor }) => hintFor.includes(id))),
-    "{node}: was behind, repaired|Read repair: {node} had answered with stale data": (s, id, other) => sent("", id ?? other, "repair"),
-    "{node}: the same again": (s, id) => logged(/compared/, [id]),
+    "{node}: unreachable": (s, id) => traced(({ messages }) => messages.some(({ hintFor }) => hintFor.includes(id))),
+    "{node}: stale, repaired|Read repair: {node} had returned stale data": (s, id, other) => sent("", id ?? other, "repair"),
+    "{node}: in sync again": (s, id) => logged(/compared/, [id]),
     "{node}: (?:copied {n} keys?|sent the partition)": (s, id) => logged(/copied/, [id]),
-    "you: answer after {n} ms": (s, millis) => traced((trace) => took(trace, millis)),
+    "you: response after {n} ms": (s, millis) => traced((trace) => took(trace, millis)),
     "you: refused|The request has failed|Refused": () => traced(({ ok }) => !ok) || answered(({ status }) => status >= 400),
-    "you: answered|The result of the read|The write has succeeded": () => traced(({ ok }) => ok) || answered(({ status }) => status === 404),
-    "Your {key} request|A {key} of another client": (s, own, other) => (own ? user.calls.some(({ url }) => url.startsWith("api/data/")) : traced(({ operation }) => operation === other)),
-    "{node} passes the request on, for {node} to coordinate": (s, from, to) => sent(from, to, "forward"),
+    "you: succeeded|The result of the read|The write has succeeded": () => traced(({ ok }) => ok) || answered(({ status }) => status === 404),
+    "Your {key} request|This was another client’s {key}": (s, own, other) => (own ? user.calls.some(({ url }) => url.startsWith("api/data/")) : traced(({ operation }) => operation === other)),
+    "{node} forwards the request to its coordinator, {node}": (s, from, to) => sent(from, to, "forward"),
     "{node} asks for the versions that {node} holds": (s, from, to) => sent(from, to, "read"),
-    "{node} is asked to (?:store this|keep this for {nodes})": (s, id, targets = []) =>
+    "{node} is asked to store this(?: as a hint for {nodes})?": (s, id, targets = []) =>
       traced(({ messages }) => messages.some(({ to, what, hintFor }) => to === id && what === "write" && same(hintFor, targets))),
-    "{node} (?:has answered|holds this)": (s, id) => sent(id, "", "answer"),
+    "{node} (?:has responded|holds this)": (s, id) => sent(id, "", "answer"),
     "{node} holds nothing of this key": (s, id) => traced(({ messages }) => messages.some(({ from, what, versions }) => from === id && what === "answer" && !versions.length)),
-    "{node} confirms the write": (s, id) => sent(id, "", "ack"),
-    "{node} hands over {key}, which it kept for {node}": (s, holder, key, target) => handed(holder, target, key),
+    "{node} acknowledges the write": (s, id) => sent(id, "", "ack"),
+    "{node} delivers its hint of {key} to {node}": (s, holder, key, target) => handed(holder, target, key),
     "{node} has stored {key}, so {node} can drop its hint": (s, target, key, holder) => handed(holder, target, key),
-    "They compared their hash trees: {n} keys? differed": (s, n) => answered(({ keysDiffering, copied }) => keysDiffering === n && !copied),
+    "They compared their Merkle trees: {n} keys? differed": (s, n) => answered(({ keysDiffering, copied }) => keysDiffering === n && !copied),
     "{node} sends the whole partition, {n} keys?, which {node} lacked": (s, from, n, to) => answered(({ a, b, keysDiffering, copied }) => copied && a === to && b === from && keysDiffering === n),
     "Sent after {n} ms": (s, millis) => traced(({ messages }) => messages.some(({ at }) => Math.abs(at / 1000 - millis) <= 0.5)),
     "It took {n} ms": (s, millis) => traced(({ messages }) => messages.some((one) => Math.abs(one.took / 1000 - millis) <= 0.5)),
-    "Nobody waited for it any more|It was lost, or too slow": () => traced(({ messages }) => messages.some(({ lost }) => lost)),
+    "The coordinator was no longer waiting for it|It was lost, or too slow": () => traced(({ messages }) => messages.some(({ lost }) => lost)),
     "The page does not know {n} of its versions": (s, n) => traced(({ messages }) => messages.some(({ versions }) => versions.length >= n)),
     "Carries {versions} {key}": (s, [name], value) =>
       answered(({ versions }) => versions.some((one) => one.name === name && ("value" in one ? JSON.stringify(one.value) : "a tombstone") === value)),
@@ -384,7 +389,6 @@
 
   /** Returns what is wrong with a sentence, which must hold in one of the states; nothing if it does. */
   function judge(sentence, states) {
-    if (user.isExplanation(sentence)) return [];
     const fitting = checks.filter(({ pattern }) => pattern.test(sentence));
     if (!fitting.length) return [`no check: ${sentence}`];
     const holds = ({ pattern, parts, check }, s) => passes(check, s, ...sentence.match(pattern).slice(1).map((part, i) => part && parts[i](part)));
@@ -393,7 +397,8 @@
   }
 
   const all = (selector, read) => [...document.querySelectorAll(selector)].map(read);
-  const texts = (selector) => all(selector, ({ textContent }) => textContent);
+  const claimed = (node) => (node.matches?.(".lesson, .found") ? "" : node.nodeValue ?? [...node.childNodes].map(claimed).join(""));
+  const texts = (selector) => all(selector, claimed);
   const sentences = (list) => list.flatMap((words) => words.split(/[.;?](?: |$)/)).map((sentence) => sentence.trim()).filter(Boolean);
   const isEarlier = () => texts("#said > h2")[0].startsWith("An earlier");
   /** The server's own words, which the page passes on: a refusal, or the line in the log of an earlier request. */
@@ -415,7 +420,7 @@
     const isPast = document.body.classList.contains("replaying") || isEarlier();
     const menu = sentences(texts("#menu:popover-open > :is(h3, p)"));
     return [
-      ...sentences(texts("#health, #consequence:not(.preview) span, #counts, #strategy-words, #panel h3, #panel p")),
+      ...sentences(texts("#health, #consequence:not(.preview) span, #counts, #score:not([hidden]), #strategy-words, #panel h3, #panel p")),
       `Setting ${texts(".tunable output").join(" ")}`,
       ...all(isPast ? "#panel .setting" : "#panel .setting, .disc", ({ ariaLabel }) => ariaLabel),
       ...all("#panel .hints li", ({ children }) => [...children].map(({ textContent }) => textContent).join(" ")),
@@ -426,10 +431,9 @@
 
   /** Returns what the page says has happened. */
   function readReports() {
-    const said = document.querySelector("#said > p");
     return [
       ...all("#said code", (code) => `Value ${code.parentElement.textContent.trim()}`),
-      ...sentences([...texts("#said > h2, #caption > *, #message:popover-open > p"), said.lastChild?.nodeValue ?? ""]),
+      ...sentences(texts("#said > *, #caption > *, #message:popover-open > p")),
       ...all("#trace > svg", ({ ariaLabel }) => ariaLabel.split("; ").filter((row) => !row.endsWith(": "))).flat(),
       ...all("#message:popover-open .carried", ({ firstChild, lastChild }) => `Carries ${firstChild.textContent} ${lastChild.firstChild.textContent}`),
       ...all(".log li:has(time)", ({ lastChild }) => `Log: ${lastChild.textContent}`),

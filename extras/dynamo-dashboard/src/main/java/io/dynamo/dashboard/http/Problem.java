@@ -48,7 +48,7 @@ public record Problem(
     }
 
     static Problem of(QuorumException e) {
-        String detail = "Only " + e.acknowledged() + " of the " + e.required() + " required replicas answered.";
+        String detail = "Only " + e.acknowledged() + " of the " + e.required() + " required replicas responded.";
         if (e.writeId().isPresent()) {
             detail += e.outcome() == Outcome.NOT_APPLIED
                     ? " Nothing was written."
@@ -58,7 +58,7 @@ public record Problem(
                 .map(answer -> new Replica(answer.node(), answer.status(), answer.detail()))
                 .toList();
         return new Problem(
-                "Too few replicas answered",
+                "Too few replicas responded",
                 503,
                 detail,
                 null,

@@ -103,7 +103,10 @@ public final class EventReceiver implements Consumer<NodeEvent> {
         if (!isPassing && keys.isWatched(stored.key())) {
             String holder = NodeIds.format(stored.node());
             String target = NodeIds.format(stored.target());
-            log.add(Kind.REPAIR, holder + " keeps " + stored.key() + " for " + target, List.of(holder, target));
+            log.add(
+                    Kind.REPAIR,
+                    holder + " stores a hint of " + stored.key() + " for " + target,
+                    List.of(holder, target));
         }
     }
 
@@ -121,7 +124,10 @@ public final class EventReceiver implements Consumer<NodeEvent> {
                     "handoff",
                     new Delivered(
                             holder, target, delivered.key(), delivered.at().toEpochMilli()));
-            log.add(Kind.REPAIR, holder + " handed " + delivered.key() + " over to " + target, List.of(holder, target));
+            log.add(
+                    Kind.REPAIR,
+                    holder + " delivered its hint of " + delivered.key() + " to " + target,
+                    List.of(holder, target));
         }
     }
 
@@ -137,29 +143,23 @@ public final class EventReceiver implements Consumer<NodeEvent> {
         if (share >= USUAL_SHARE) {
             slowed.remove(node);
         } else if (slowed.add(node)) {
-            log.add(Kind.NODE, node + " slows its background work down, to make way for requests", List.of(node));
+            log.add(Kind.NODE, node + " throttles its background work, to keep requests fast", List.of(node));
         }
     }
 
     private void other(NodeEvent event) {
         String node = NodeIds.format(event.node());
-        if (event instanceof NodeEvent.RecoveryChanged recovery) {
-            int left = recovery.partitionsLeft();
-            log.add(
-                    Kind.REPAIR,
-                    left == 0
-                            ? node + " has copied all its partitions"
-                            : node + " copies partitions from the others: " + left + " left",
-                    List.of(node));
+        if (event instanceof NodeEvent.RecoveryChanged recovery && recovery.partitionsLeft() == 0) {
+            log.add(Kind.REPAIR, node + " has copied all its partitions", List.of(node));
         } else if (event instanceof NodeEvent.TombstoneRemoved removed && keys.isWatched(removed.key())) {
-            log.add(Kind.REPAIR, node + " has removed the tombstone of " + removed.key(), List.of(node));
+            log.add(Kind.REPAIR, node + " has purged the tombstone of " + removed.key(), List.of(node));
         } else if (event instanceof NodeEvent.HintRefused refused
                 && store.equals(refused.store())
                 && keys.isWatched(refused.key())) {
             String target = NodeIds.format(refused.target());
             log.add(
                     Kind.REPAIR,
-                    node + " could not hand " + refused.key() + " over to " + target + ", and tries again later: "
+                    node + " could not deliver its hint of " + refused.key() + " to " + target + ", and will retry: "
                             + refused.reason(),
                     List.of(node, target));
         } else if (event instanceof NodeEvent.ThrottleChanged throttle) {

@@ -135,18 +135,6 @@ public final class KeyHistories {
                 .map(history -> new View(key, history.versions(), history.heads(), history.holdings()));
     }
 
-    /** Forgets the versions of a key that no node stores. Publishes and returns what is left; empty if none was known. */
-    public synchronized Optional<View> forgetReplaced(String key) {
-        KeyHistory history = keys.get(key);
-        if (history == null || history.versions().isEmpty()) {
-            return Optional.empty();
-        }
-        history.forgetReplaced();
-        View left = new View(key, history.versions(), history.heads(), history.holdings());
-        journal.append("history", left);
-        return Optional.of(left);
-    }
-
     synchronized boolean isWatched(String key) {
         return keys.containsKey(key);
     }

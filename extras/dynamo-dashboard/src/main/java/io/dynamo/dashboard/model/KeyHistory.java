@@ -283,18 +283,6 @@ public final class KeyHistory {
         return record != null && dots.stream().allMatch(dot -> dots(record).contains(dot) || hasReplaced(record, dot));
     }
 
-    /** Forgets the versions that no node stores. If at most a tombstone is left, it becomes v0, and the next version v1. */
-    void forgetReplaced() {
-        versions.keySet()
-                .retainAll(records.values().stream()
-                        .flatMap(record -> dots(record).stream())
-                        .toList());
-        if (versions.size() <= 1 && versions.values().stream().allMatch(version -> version.value() == null)) {
-            count = 0;
-            versions.replaceAll((dot, tombstone) -> tombstone.named("v0"));
-        }
-    }
-
     List<Version> versions() {
         return List.copyOf(versions.values());
     }

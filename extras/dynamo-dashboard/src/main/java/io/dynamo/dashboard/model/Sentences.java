@@ -18,18 +18,18 @@ public final class Sentences {
                 .filter(replica -> replica.ok() || replica.late())
                 .map(replica -> replica.hintFor() == null
                         ? replica.node()
-                        : replica.node() + " (for " + replica.hintFor() + ")")
+                        : replica.node() + " (hint for " + replica.hintFor() + ")")
                 .distinct()
                 .toList();
-        return what + and(answered) + (trace.operation().equals("get") ? " answered" : " stored it");
+        return what + and(answered) + (trace.operation().equals("get") ? " responded" : " stored it");
     }
 
     static String comparison(Comparisons.Result result) {
         String keys = result.keysDiffering() + (result.keysDiffering() == 1 ? " key" : " keys");
         return result.copied()
                 ? result.a() + " copied " + keys + " of partition " + result.partition() + " from " + result.b()
-                : result.a() + " and " + result.b() + " compared partition " + result.partition() + ": " + keys
-                        + " differed after " + result.hashesCompared() + " hashes";
+                : result.a() + " and " + result.b() + " compared the Merkle trees of partition " + result.partition()
+                        + ": " + keys + " differed, found with " + result.hashesCompared() + " hashes";
     }
 
     /** Joins words as in {@code A, B and C}. */

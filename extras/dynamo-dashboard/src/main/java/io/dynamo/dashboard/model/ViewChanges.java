@@ -85,7 +85,7 @@ final class ViewChanges {
     private static String sentence(List<Change> group) {
         List<String> nodes = names(group, Change::node);
         String members = Sentences.and(names(group, Change::member));
-        String have = Sentences.and(nodes) + (nodes.size() == 1 ? " has " : " have ");
-        return have + (group.get(0).isUp() ? "an answer from " + members + " again" : "no answer from " + members);
+        return Sentences.and(nodes)
+                + (group.get(0).isUp() ? " can reach " + members + " again" : " cannot reach " + members);
     }
 }

@@ -30,8 +30,11 @@ import tools.jackson.databind.JsonNode;
 /** Reads keys. Each response also reports what the replicas did. */
 public final class DataApi {
 
-    /** How long a response waits for the replicas beyond the quorum, to include their results. */
-    private static final long LATE_MILLIS_MAX = 1_000;
+    /**
+     * How long a response waits for its trace. The coordinator waits up to 500 ms for the replicas beyond the quorum, and
+     * {@link Traces} another 600 ms for their reports.
+     */
+    private static final long LATE_MILLIS_MAX = 2_000;
 
     private static final int KEYS_MAX = 10_000;
     /**

@@ -3,7 +3,6 @@ package io.dynamo.dashboard.page;
 import io.dynamo.dashboard.http.HttpCall;
 import io.dynamo.dashboard.http.Input;
 import io.dynamo.dashboard.http.Problem;
-import io.dynamo.dashboard.http.ProblemException;
 import io.dynamo.dashboard.model.ClusterOverview;
 import io.dynamo.dashboard.model.ClusterWatch;
 import io.dynamo.dashboard.model.EventLog;
@@ -17,7 +16,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** Serves the state that was collected from the nodes' events. */
-public final class InsightApi {
+final class InsightApi {
 
     private static final int LINES_MAX = 10_000;
     private static final int TALKS_MAX = 200;
@@ -46,11 +45,9 @@ public final class InsightApi {
     /** {@code GET /api/versions/{key}}. */
     Object versions(HttpCall call) {
         String key = Input.key(call);
-        return histories.view(key).orElseThrow(() -> unknown(key));
-    }
-
-    public static ProblemException unknown(String key) {
-        return Problem.notFound("no version is known of the key " + Problem.sanitize(key));
+        return histories
+                .view(key)
+                .orElseThrow(() -> Problem.notFound("no version is known of the key " + Problem.sanitize(key)));
     }
 
     /** {@code GET /api/gossip}. */

@@ -6,6 +6,7 @@ const KEYS_MAX = 60; // keys that are kept in detail, and as many that others wr
 const LINES_MAX = 400;
 const RETRY = 1000; // milliseconds, before a stream that was refused is asked for again
 const POLL = 150; // milliseconds, before a stream that the server cannot keep open is asked for again
+const GRACE = 1000; // milliseconds for which a healthy replica may be late with background writes
 const SPOTS = 1000; // of the ring; keys at the same one could not be told apart
 
 /** @typedef {{node: string, from?: number, counter: number, incarnation?: number}} Entry */
@@ -14,7 +15,7 @@ const SPOTS = 1000; // of the ring; keys at the same one could not be told apart
 /** A refusal of the server, with what it says about it. */
 export class Refused extends Error {
   constructor(problem) {
-    super(problem.detail ?? "The dashboard does not answer.");
+    super(problem.detail ?? "The dashboard does not respond.");
     this.problem = problem;
   }
 }
@@ -28,10 +29,10 @@ async function ask(method, path, body) {
   try {
     response = await fetch(`api/${path}`, { method, body: body === undefined ? undefined : JSON.stringify(body), headers: body === undefined ? {} : { "Content-Type": "application/json" } });
   } catch {
-    throw new Refused({ status: 0, detail: "The dashboard does not answer." });
+    throw new Refused({ status: 0, detail: "The dashboard does not respond." });
   }
   // A proxy, or the server for a malformed path, does not answer in JSON.
-  const answer = await response.json().catch(() => { throw new Refused({ status: 0, detail: `The answer, with status ${response.status}, cannot be read.` }); });
+  const answer = await response.json().catch(() => { throw new Refused({ status: 0, detail: `The response, with status ${response.status}, cannot be read.` }); });
   if (!response.ok) throw new Refused(answer);
   return answer;
 }
@@ -124,6 +125,7 @@ export class Cluster {
     for (const key of deleted) this.keys.delete(key);
     if (deleted.length) this.spotted = undefined;
     this.written = written.map(({ position }) => position);
+    this.emit({ type: "written" });
   }
 
   /** One key for each spot of the ring that has any: the one with the shortest name, as people type. */
@@ -165,7 +167,6 @@ export class Cluster {
   receive({ number, type, data }) {
     if (type === "cluster") this.take(data, number);
     if (type === "key") this.takeKey(data);
-    if (type === "history") this.takeHistory(data);
     if (type === "log") { this.events.unshift(data); this.events.length = Math.min(this.events.length, LINES_MAX); }
     if (type === "workload") this.workload = data;
     if (type === "keys") this.takeWritten(data);
@@ -185,6 +186,8 @@ export class Cluster {
     this.isDemo = state.demo;
     this.faults = state.links;
     this.waiting = state.hints;
+    const targets = state.nodes.flatMap(({ hints, missedWrites }) => Object.keys({ ...hints, ...missedWrites }));
+    this.lateSince = new Map(targets.map((id) => [id, this.lateSince?.get(id) ?? performance.now()]));
     this.partitions = state.partitions;
     this.mode = state.mode;
     this.showsValues = state.showsValues;
@@ -248,12 +251,6 @@ export class Cluster {
     if (!this.keys.has(key) && this.places.has(key)) this.keys.set(key, this.places.get(key).turn);
     if (!this.isDemo && !this.heads(key).length) this.keys.delete(key);
     this.tidy();
-  }
-
-  /** Replaces all that is known of a key's versions. */
-  takeHistory(history) {
-    this.versions.delete(history.key);
-    if (history.versions.length) this.takeKey(history);
   }
 
   turnOf(key) { return this.places.get(key)?.turn ?? this.keys.get(key) ?? 0; }
@@ -328,15 +325,8 @@ export class Cluster {
     return this.finish("delete", key, this.own(ask("DELETE", `data/${path(key)}?${new URLSearchParams(query)}`)), via);
   }
 
-  /** Deletes a key without a picture. */
-  async clear(key) {
-    if (!this.heads(key).length) return;
-    const { context } = await this.own(ask("GET", `data/${path(key)}`)).catch(unlessAbsent);
-    await this.arrived(key, await this.own(ask("DELETE", `data/${path(key)}?context=${context}`)));
-  }
-
-  /** Forgets the versions of a key that no node holds. The stream tells all pages what is left. */
-  forget(key) { return ask("DELETE", `versions/${path(key)}`).catch(unlessAbsent); }
+  /** This key if it has never been written; otherwise such a key in the same partition. */
+  async unused(key) { return (await ask("GET", `unused/${path(key)}`)).key; }
 
   get(key, via) {
     const call = { method: "GET", path: `data/${path(key)}${via ? `?node=${via}` : ""}` };
@@ -405,7 +395,8 @@ export class Cluster {
   /** Writes that wait, by the node that they are for; also what nodes keep that are down, if it is wanted. */
   waitingFor({ atDown = false } = {}) {
     const total = {};
-    const add = (target, count) => { total[target] = (total[target] ?? 0) + count; };
+    const isPassing = (target) => this.workload?.running && !this.isBroken && performance.now() - this.lateSince.get(target) < GRACE;
+    const add = (target, count) => { if (!isPassing(target)) total[target] = (total[target] ?? 0) + count; };
     for (const { hints, missedWrites } of this.nodes.values()) for (const [target, count] of [...Object.entries(hints), ...Object.entries(missedWrites)]) add(target, count);
     if (atDown) for (const { holder, target } of this.waiting) if (!this.isUp(holder)) add(target, 1);
     return total;
@@ -473,7 +464,7 @@ export class Cluster {
     return { differs: dots(a) !== dots(b) };
   }
 
-  /** The hash trees of two nodes as they were last read; they are read again when the nodes hold something else. */
+  /** The Merkle trees of two nodes as they were last read; they are read again when the nodes hold something else. */
   trees(key, a, b) {
     const holdings = this.details.get(key)?.holdings ?? {};
     const state = JSON.stringify([key, a, b, holdings[a]?.versions, holdings[b]?.versions, this.isUp(a), this.isUp(b)]);

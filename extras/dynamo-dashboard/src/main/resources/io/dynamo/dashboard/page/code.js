@@ -1,7 +1,7 @@
 // @ts-check
 // What the page has asked for, as Java and as curl. Both are made from the request that was really sent.
 import { fromPath } from "./cluster.js";
-import { h } from "./draw.js";
+import { h, lesson } from "./draw.js";
 
 const KEPT_MAX = 20;
 
@@ -70,7 +70,7 @@ export function drawCode(root, { cluster }) {
   const code = (text) => h("code", {}, text);
   root.replaceChildren(h("div", { class: "code" },
     actions.length ? h("ol", {}, actions.map((action) => h("li", {}, line("Java", action.java), line("curl", action.curl))))
-      : h("p", { class: "empty" }, "Each of your actions appears here, as code that does the same."),
-    cluster.isDemo && h("p", { class: "finding" }, code("cluster"), " is a ", code("LocalCluster"), ", ", code("node"), " one of its nodes, and ", code("store"), " is ",
-      code('node.store("data", Codec.utf8(), Reconciler.siblings())'), ". Actions without Java are the dashboard’s own.")));
+      : h("p", { class: "empty" }, lesson("Each of your actions appears here as equivalent code.")),
+    cluster.isDemo && h("p", { class: "finding lesson" }, code("cluster"), " is a ", code("LocalCluster"), ", ", code("node"), " one of its nodes, and ", code("store"), " is ",
+      code('node.store("data", Codec.utf8(), Reconciler.siblings())'), ". Actions without a line of Java exist only in the dashboard.")));
 }

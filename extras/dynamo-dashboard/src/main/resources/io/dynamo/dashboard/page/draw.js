@@ -17,6 +17,13 @@ const fill = (element, attributes, children) => {
 export const h = (tag, attributes = {}, ...children) => fill(document.createElement(tag), attributes, children);
 export const s = (tag, attributes = {}, ...children) => fill(document.createElementNS(SVG, tag), attributes, children);
 
+/** Text in which the terms that are being defined stand between *stars*. */
+export const terms = (text) => text.split("*").map((part, i) => (i % 2 ? h("dfn", {}, part) : part));
+/** Text that explains or advises, and is true in every state of the cluster. Tests check all other text against the nodes. */
+export const lesson = (text) => h("span", { class: "lesson" }, terms(text));
+/** Puts spaces between sentences, and leaves out the empty ones. */
+export const sentences = (all) => all.filter(Boolean).map((sentence, i) => [i ? " " : "", sentence]);
+
 /** A node's colour, by its place in the alphabet; the letter always stands beside it. */
 const hue = (id) => "abcdefgh"[(id.codePointAt(id.length === 1 ? 0 : id.length - 1) + 7) % 8];
 export const colour = (id) => `var(--node-${hue(id)})`;

@@ -1,10 +1,10 @@
 // @ts-check
 // What each node believes of the others, and how the last news got around.
-import { colour, h, initials, onColour, s, token } from "./draw.js";
+import { colour, h, initials, lesson, onColour, s, token } from "./draw.js";
 import { and } from "./requests.js";
 
 const ROUND = 1000; // milliseconds
-const STATES = { up: ["✓", "up"], suspected: ["✕", "silent"], unreachable: ["✕", "out of reach"], probing: ["?", "being asked"] };
+const STATES = { up: ["✓", "up"], suspected: ["✕", "suspected"], unreachable: ["✕", "unreachable"], probing: ["?", "being probed"] };
 
 /** @param {HTMLElement} root */
 export function drawGossip(root, { cluster, rumour }) {
@@ -20,14 +20,14 @@ export function drawGossip(root, { cluster, rumour }) {
       h("span", { class: "visually-hidden" }, words), h("span", { "aria-hidden": "true" }, mark, belief.state === "up" ? "" : h("small", {}, ` ${age} s`)));
   };
   const rows = ids.map((id) => h("tr", { class: cluster.isUp(id) ? "" : "silent" }, h("th", { scope: "row" }, token(id)),
-    cluster.isUnseen(id) ? h("td", { class: "belief", colspan: ids.length, title: `What ${id} believes is unknown: the dashboard cannot ask it` }, "not seen") : ids.map((other) => cell(id, other))));
+    cluster.isUnseen(id) ? h("td", { class: "belief", colspan: ids.length, title: `What ${id} believes is unknown: the dashboard cannot reach it` }, "not seen") : ids.map((other) => cell(id, other))));
   const matrix = h("table", { class: ids.length > 8 ? "beliefs dense" : "beliefs" }, h("thead", {}, h("tr", {}, h("td", {}, ""), ids.map((id) => h("th", { scope: "col" }, token(id))))), h("tbody", {}, rows));
   root.replaceChildren(h("div", { class: "gossip" },
     h("div", {}, spread(cluster, rumour && h("button", { type: "button", id: "rumour", "aria-disabled": String(rumour.isOff), onclick: () => rumour.isOff || rumour.run() }, rumour.text))),
-    h("div", {}, h("h3", {}, "What each node (row) believes of the others"), matrix)));
+    h("div", {}, h("h3", {}, lesson("Failure detection: each node’s view (row)")), matrix)));
 }
 
-/** @typedef {{title: string, at: number, of: string[], how: string, knows: {id: string, after: number, by?: string}[]}} News `after`: milliseconds since the first node knew */
+/** @typedef {{title: string, at: number, of: string[], how: string | Node, knows: {id: string, after: number, by?: string}[]}} News `after`: milliseconds since the first node knew */
 
 export const seconds = (millis) => `${(millis / 1000).toFixed(1)} s`;
 
@@ -55,7 +55,7 @@ function noticed({ ids, nodes }) {
   // For some it may be no news.
   const knew = beliefs.filter((one) => one.about === about && one.state === state && !most.includes(one));
   const knows = [...knew.map(({ id }) => ({ id, after: 0 })), ...most.map(({ id, since }) => ({ id, after: since - first }))];
-  return { title: `${about} is ${(STATES[state] ?? ["", state])[1]}`, at: newest, of: ids.filter((id) => id !== about), how: "Each second, each node hears from every other one, and notices by itself who is silent.", knows };
+  return { title: `${about} is ${(STATES[state] ?? ["", state])[1]}`, at: newest, of: ids.filter((id) => id !== about), how: lesson("Each node detects this on its own, from heartbeats."), knows };
 }
 
 /** Who was told of the last change of the cluster, by whom, and when. @returns {News} */
@@ -65,7 +65,7 @@ export function told({ ids, members }) {
     .map(({ node, by, at }) => ({ id: node, by, after: Math.max(by ? 1 : 0, at - first) }));
   const leader = knows.find(({ after }) => !after)?.id;
   const direct = knows.filter(({ by }) => by === leader).length;
-  const how = leader && knows.length > 1 ? `${leader} told ${direct === knows.length - 1 ? "each of them itself" : `${direct} of them, and they told the rest`}.` : "";
+  const how = leader && knows.length > 1 ? `${leader} notified ${direct === knows.length - 1 ? "each of them directly" : `${direct} of them, and gossip reached the rest`}.` : "";
   return { title: members.news || "The cluster has changed", at: Math.max(...members.told.map(({ at }) => at)), of: ids, how, knows };
 }
 
@@ -74,13 +74,13 @@ function spread(cluster, button) {
   const [own, heard] = [noticed(cluster), told(cluster)];
   /** @type {News} */
   const { title, of, how, knows } = heard.at > own.at - 2 * ROUND ? heard : own;
-  if (!knows.length) return [h("h3", {}, "News"), button, h("p", { class: "muted" }, "None yet. Each second, each node compares what it knows with one other, chosen at random.")];
+  if (!knows.length) return [h("h3", {}, "No changes yet"), button, h("p", { class: "muted" }, lesson("Every second, each node exchanges its state with a random other node."))];
   // A node that is not seen is known to know only if it told others.
   const seen = of.filter((id) => !cluster.isUnseen(id) || knows.some((one) => one.id === id));
-  const all = seen.length < of.length ? `${and(seen)} ${seen.length === 1 ? "knows" : "know"}` : `${of.length === cluster.ids.length ? "All" : "All others"} know`;
+  const all = seen.length < of.length ? `${and(seen)} ${seen.length === 1 ? "knows" : "know"}` : `${of.length === cluster.ids.length ? "All nodes" : "All others"} know`;
   const last = Math.max(...doublings(knows).map(({ after }) => after));
   const count = knows.length < seen.length ? `${knows.length} of ${seen.length} ${knows.length === 1 ? "knows" : "know"}.` : `${all} ${last ? `after ${seconds(last)}` : "at once"}.`;
-  return [h("h3", {}, `Last news: ${title}`), button, picture(cluster, knows, `${title}. ${count}`), h("p", { class: "muted" }, `${count} ${how}`)];
+  return [h("h3", {}, `Last change: ${title}`), button, picture(cluster, knows, `${title}. ${count}`), h("p", { class: "muted" }, `${count} `, how)];
 }
 
 /** A row for each doubling, with lines from teller to told, and how many know. */

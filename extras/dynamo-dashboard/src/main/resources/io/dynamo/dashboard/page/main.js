@@ -19,15 +19,16 @@ import { earlier } from "./earlier.js";
 import { drawCode, note } from "./code.js";
 import * as address from "./address.js";
 import { changeWords, createMembers } from "./members.js";
-import { h, isStill, whenReleased } from "./draw.js";
+import { h, isStill, lesson, sentences, whenReleased } from "./draw.js";
 import { millis } from "./requests.js";
 
 const $ = (/** @type {string} */ id) => /** @type {any} */ (document.getElementById(id));
 const EXAMPLES = ["laptop", "mouse", "phone", "screen", "cable", "lamp"];
-const TABS = { versions: "Versions", hints: "Hints", trees: "Trees", gossip: "Gossip", quorum: "Quorum", log: "Log", code: "Code" };
+let TABS = { versions: "Versions", hints: "Hints", trees: "Trees", gossip: "Gossip", quorum: "Quorum", log: "Log", code: "Code" };
 /** What the paper calls it. */
 const TERMS = { versions: "Vector clocks, §4.4", hints: "Hinted handoff, §4.6", trees: "Merkle trees, §4.7", gossip: "Gossip, §4.8", quorum: "N, R and W, §4.5", log: "" };
 const SILENCE = 5; // seconds without a word from the server, after which the page says so
+const RESTARTING = "Restarting nodes…";
 const KEYS_MAX = 200; // that are offered while a person types
 const PAUSE = 5000; // milliseconds without a request of others, after which the next one is replayed
 
@@ -67,8 +68,9 @@ const openKey = (key) => (page.opening = attempt(async () => {
 
 /** Said again if the owners change before anything else is said. */
 function sayOwners() {
-  say(`${and(cluster.primaries(page.key))} ${!cluster.keys.has(page.key) ? "will keep" : cluster.config.n === 1 ? "keeps" : "keep"} ${page.key}`, cluster.showsValues ? "The next N nodes clockwise from a key lead its preference list."
-    : "Type a key to see its versions. This dashboard may not list the keys of this store, and shows only the sizes of values.");
+  say(`${and(cluster.primaries(page.key))} ${!cluster.keys.has(page.key) ? "will store" : cluster.config.n === 1 ? "stores" : "store"} ${page.key}`,
+    lesson(cluster.showsValues ? "The key is hashed to a point on the ring. The next N nodes clockwise each store a replica."
+      : "Type a key to see its versions. This dashboard is not allowed to list the keys of this store, and shows only the sizes of values."));
   page.ownersSaid = cluster.primaries(page.key).join();
 }
 
@@ -77,20 +79,23 @@ function showLegend() {
   closeMessage();
   const sign = (look, text) => h("li", {}, h("span", { class: "sample" }, look), text);
   $("trace").replaceChildren(h("ul", { class: "legend" },
-    sign(h("span", { class: "chip" }, "v1"), "a copy, at the node that holds it"),
-    sign(h("span", { class: "chip hint" }, "v1 for A"), "a copy that waits for a node that is out of reach"),
-    sign(h("span", { class: "chip old" }, "v1"), "an old copy: this node has missed something"),
-    !cluster.isDemo && sign(h("span", { class: "chip unseen" }, "not seen"), "a node that the dashboard cannot ask: what it holds is unknown"),
-    sign(h("span", { class: "stripes" }), `the ring: ${cluster.partitions} stretches in their owners’ colours; each dot is a key`)));
+    sign(h("span", { class: "chip" }, "v1"), "a replica: the version that a node stores"),
+    sign(h("span", { class: "chip hint" }, "v1 for A"), "a hint: a write that a node holds for an unreachable replica"),
+    sign(h("span", { class: "chip old" }, "v1"), "a stale replica, which has missed a write"),
+    !cluster.isDemo && sign(h("span", { class: "chip unseen" }, "not seen"), "a node that the dashboard cannot reach, so its data is unknown"),
+    cluster.isDemo && sign([h("span", { class: "moving write" }), h("span", { class: "moving" })], "a background write, and a gossip message"),
+    sign(h("span", { class: "stripes" }), `the ring: ${cluster.partitions} partitions, coloured by node; each dot is a key`)));
 }
 
-const put = (value = $("value").value) => attempt(async () => {
+/** Without a value, it takes the one that is typed, and then suggests another. */
+const put = (given) => attempt(async () => {
+  const value = given ?? $("value").value;
   await page.opening; // only then is it known what the put replaces
   const done = await cluster.put(page.key, value, page.chosen, page.via);
   if (!done.ok) return done;
   page.chosen = done.version ? [done.version.dot] : cluster.heads(page.key).map(({ dot }) => dot);
   page.example++;
-  $("value").value = JSON.stringify({ item: EXAMPLES[page.example % EXAMPLES.length] });
+  $("value").value = given ?? JSON.stringify({ item: EXAMPLES[page.example % EXAMPLES.length] });
   render();
   return done;
 });
@@ -127,33 +132,33 @@ const revive = (id) => attempt(async () => {
   const started = performance.now();
   const { hintsDelivered } = await cluster.revive(id);
   const isShown = hintsDelivered && (await cluster.handedOver(started));
-  if (!isShown && cluster.isUp(id)) say(`${id} is back`, hintsDelivered ? `${hintsDelivered === 1 ? "A hint was" : `${hintsDelivered} hints were`} handed over to it.` : missed(id));
+  if (!isShown && cluster.isUp(id)) say(`${id} is back`, hintsDelivered ? `${hintsDelivered === 1 ? "A hint was" : `${hintsDelivered} hints were`} delivered to it.` : missed(id));
   refresh();
   render();
 });
 
 const power = (id) => (cluster.isUp(id) ? kill(id) : revive(id));
 
-/** Why nothing was handed over. */
+/** Why no hint was delivered. */
 function missed(id) {
   const away = cluster.hints().filter(({ target, holder }) => target === id && !cluster.reaches(holder, id)).map(({ holder }) => holder);
-  if (away.length) return `A write for it is at ${and([...new Set(away)])}, which cannot be reached.`;
-  return cluster.waitingFor()[id] ? "What waits for it is not handed over yet." : "Nothing was waiting for it.";
+  if (away.length) return `A hint for it is on ${and([...new Set(away)])}, which cannot be reached.`;
+  return cluster.waitingFor()[id] ? "Its missed writes have not been delivered yet." : "No hint was waiting for it.";
 }
 
 function lost(id) {
   const { hint } = cluster.holdings(page.key)[id];
-  if (hint) return `It was keeping ${page.key} for ${and(hint.for)}.`;
-  if (!cluster.primaries(page.key).includes(id)) return `It is no owner of ${page.key}.`;
-  return cluster.config.n === 1 ? `It was the only owner of ${page.key}.` : `It was one of the ${cluster.config.n} that keep ${page.key}.`;
+  if (hint) return `It held a hint of ${page.key} for ${and(hint.for)}.`;
+  if (!cluster.primaries(page.key).includes(id)) return `It is not a primary replica of ${page.key}.`;
+  return cluster.config.n === 1 ? `It was the only replica of ${page.key}.` : `It was one of the ${cluster.config.n} replicas of ${page.key}.`;
 }
 
 const compare = () => attempt(async () => {
   if ($("compare")) $("compare").disabled = true;
-  say("The owners compare their trees", "They wait a few seconds for writes that are under way.");
+  say("The replicas are comparing their Merkle trees", lesson("They first wait a few seconds for writes in flight."));
   const { keysRepaired } = await cluster.exchange(page.key);
   if (keysRepaired) await until(() => !differs(), 3);
-  else say("Nothing was repaired", differs() ? "The copies still differ. Owners can compare only while they reach each other." : "The owners hold the same versions.");
+  else say("Nothing was repaired", ...(differs() ? ["The replicas still differ.", lesson("They can compare their trees only while they can reach each other.")] : ["The replicas have the same versions."]));
   render();
   return { keysRepaired };
 });
@@ -163,23 +168,23 @@ const refresh = () => (page.isPlaying || cluster.busy || cluster.isDelivering ? 
 
 const configure = (change) => attempt(async () => {
   let isSlow = false;
-  const timer = setTimeout(() => { isSlow = true; say("The new setting is not in force yet", "The nodes must agree on it, and finish any change before it."); }, 1000);
+  const timer = setTimeout(() => { isSlow = true; say("The new setting is not in effect yet", lesson("The nodes must agree on it, after finishing any earlier change.")); }, 1000);
   await cluster.configure(change).finally(() => clearTimeout(timer));
-  if (isSlow && Object.entries(change).every(([name, value]) => cluster.config[name] === value)) say("The new setting is in force", "");
+  if (isSlow && Object.entries(change).every(([name, value]) => cluster.config[name] === value)) say("The new setting is in effect");
   ring.sync();
   render();
 });
 const cut = (a, b) => cluster.isDemo && attempt(async () => {
   await cluster.cut(a, b);
-  say(`The link between ${a} and ${b} ${cluster.cuts.has(cluster.link(a, b)) ? "is cut" : "works again"}`, "");
+  say(`The link between ${a} and ${b} ${cluster.cuts.has(cluster.link(a, b)) ? "is cut" : "works again"}`);
   ring.sync();
   render();
 });
 const split = (side) => attempt(async () => {
   await cluster.split(side);
   // Meanwhile a node may have joined, or a link been restored.
-  if (cluster.isSplit(side)) say("The network is split", `${and(side)} cannot reach the others.`);
-  else say("The network is not split", "Some link between the two sides still works.");
+  if (cluster.isSplit(side)) say("The network is partitioned", `${and(side)} cannot reach the others.`);
+  else say("The network is not partitioned", "Some link between the two sides still works.");
   ring.sync();
   render();
 });
@@ -187,11 +192,13 @@ const work = (isOn, chaos) => attempt(async () => { await cluster.work(isOn, cha
 const heal = () => attempt(async () => {
   const started = performance.now();
   const waited = Object.keys(cluster.waitingFor()).length;
+  if (cluster.ids.some((id) => !cluster.isUp(id))) say(RESTARTING);
   await cluster.heal();
   if (waited) await cluster.handedOver(started);
   const isWaiting = Object.keys(cluster.waitingFor()).length > 0;
   // Healing takes a while, and something else may have broken meanwhile.
-  if (!page.isPlaying && !cluster.isBroken) say("Everything works again", isWaiting ? "Missed writes are being handed over." : waited ? "Missed writes were handed over." : "Nothing had to be handed over.");
+  if (!page.isPlaying && !cluster.isBroken) say("Everything works again", isWaiting ? "Missed writes are being delivered." : waited ? "Missed writes were delivered." : "No missed write is waiting.");
+  else if ($("said").firstChild.textContent === RESTARTING) sayOwners();
   refresh();
   render();
 });
@@ -202,7 +209,8 @@ function listen(event) {
   if (event.type === "trace") replay(event.trace);
   if (event.type === "foreign" && event.trace.key === page.key) watch(event.trace);
   if (event.type === "movement" && concerns(event.movement) && !player.isPaused) replay(event.movement);
-  if (event.type === "gossip" && page.tab === "gossip") whisper();
+  if (event.type === "gossip" && (page.tab === "gossip" || cluster.workload.running)) whisper();
+  if (event.type === "written" && cluster.workload.running) ring.flow(cluster.written);
   if (event.type === "action") { note(event.call, cluster); schedule(); }
   if (event.type === "change") schedule();
   if (event.type === "reload") openKey(page.key);
@@ -222,7 +230,7 @@ const concerns = ({ keys, partition }) => keys?.includes(page.key) || partition 
 /** Requests of others have no answer here: the trace alone has to say it. */
 function words(story) {
   const did = story.acks.map(({ id }) => id);
-  return { ...story, summary: story.ok ? { title: `${and([...new Set(did)])} ${story.kind === "get" ? "answered" : "stored it"}`, text: `A ${story.kind} of another client.` } : { title: "Refused", text: story.problem } };
+  return { ...story, summary: story.ok ? { title: `${and([...new Set(did)])} ${story.kind === "get" ? "responded" : "stored it"}`, text: `This was another client’s ${story.kind}.` } : { title: "Refused", text: story.problem } };
 }
 
 /** Many events within a moment are one drawing. */
@@ -248,7 +256,7 @@ function take(story) {
 
 function replay(story) {
   const [title, text, values] = take(story);
-  headline(story.summary ? `${story.kind === "get" ? "Get" : story.kind === "put" ? "Put" : "Delete"} ${story.key}` : title, story.micros ? `In slow motion: it really took ${millis(story.micros)}.` : "In slow motion.");
+  headline(story.summary ? `${story.kind === "get" ? "Get" : story.kind === "put" ? "Put" : "Delete"} ${story.key}` : title, story.micros ? `This is slow motion: the request took ${millis(story.micros)}.` : lesson("This is slow motion."));
   document.body.classList.add("replaying");
   page.isPlaying = story;
   page.playing = ring.play(story, { millis: story.summary ? 2600 : 1500, frame: trace.frame }).then(() => {
@@ -278,19 +286,19 @@ function movementWords({ kind, messages, count }) {
   const first = messages[0];
   const what = count === 1 ? "a write" : `${count} writes`;
   const names = (end) => [...new Set(messages.filter(({ hint }) => hint).map((message) => message[end]))].sort();
-  if (kind === "copy") return [`${first.to} copied ${first.text} from ${first.from}`, "It lacked the partition, so it took all of it. No trees were compared."];
+  if (kind === "copy") return [`${first.to} copied ${first.text} from ${first.from}`, "It did not have the partition, so it copied all of it without comparing Merkle trees."];
   return kind === "handoff"
-    ? [`${and(names("from"))} handed ${what} over`, `${count === 1 ? "It was" : "They were"} kept until ${and(names("to"))} could be reached again.`]
-    : [`${first.from} and ${first.to} found ${first.text} that differed, and repaired ${count === 1 ? "it" : "them"}`, "They compared their hash trees to find the keys that differ."];
+    ? [`${and(names("from"))} delivered ${what} to ${and(names("to"))}`, lesson("Hinted handoff delivers missed writes once their replica can be reached again.")]
+    : [`${first.from} and ${first.to} found ${first.text} that differed, and repaired ${count === 1 ? "it" : "them"}`, lesson("Anti-entropy compares Merkle trees to find the keys that differ.")];
 }
 
 /** Says something that has no picture. The last picture belongs to the last headline, so it goes, even while it plays. */
-function say(title, text) {
+function say(title, ...text) {
   page.isPlaying = null;
   document.body.classList.remove("replaying");
   ring.stop();
   showLegend();
-  headline(title, text);
+  headline(title, sentences(text));
 }
 
 function headline(title, text, values = []) {
@@ -332,8 +340,8 @@ function renderHealth() {
   const disks = cluster.slowDisks;
   const copies = [...cluster.nodes.values()].reduce((sum, { recovering }) => sum + recovering, 0);
   const change = changeWords(cluster);
-  const parts = [change && `${change}${copies ? `, ${copies} ${copies === 1 ? "copy" : "copies"} to check` : ""}`, down.length ? `${and(down)} ${down.length === 1 ? "is" : "are"} down` : "", paused.length ? `${and(paused)} ${paused.length === 1 ? "is" : "are"} paused` : "", cuts ? ui.regions?.cutWords() || `${cuts} ${cuts === 1 ? "link is" : "links are"} cut` : "", slow ? "Some links are bad" : "", disks.length ? `${and(disks)} ${disks.length === 1 ? "has a slow disk" : "have slow disks"}` : "", silent.length ? `The dashboard cannot ask ${and(silent)}` : "", waits].filter(Boolean);
-  $("health").textContent = cluster.unseen.length === cluster.ids.length ? "The dashboard cannot ask any node" : parts.length ? parts.join(". ") : `All ${cluster.ids.length} nodes are up`;
+  const parts = [change && `${change}${copies ? `, ${copies} ${copies === 1 ? "replica" : "replicas"} to check` : ""}`, down.length ? `${and(down)} ${down.length === 1 ? "is" : "are"} down` : "", paused.length ? `${and(paused)} ${paused.length === 1 ? "is" : "are"} paused` : "", cuts ? ui.regions?.cutWords() || `${cuts} ${cuts === 1 ? "link is" : "links are"} cut` : "", slow ? "Some links are slow or lossy" : "", disks.length ? `${and(disks)} ${disks.length === 1 ? "has a slow disk" : "have slow disks"}` : "", silent.length ? `The dashboard cannot reach ${and(silent)}` : "", waits].filter(Boolean);
+  $("health").textContent = cluster.unseen.length === cluster.ids.length ? "The dashboard cannot reach any node" : parts.length ? parts.join(". ") : `All ${cluster.ids.length} nodes are up`;
   $("health").className = `health ${down.length || paused.length || cuts ? "bad" : parts.length ? "some" : ""}`;
   $("heal").hidden = !cluster.isDemo || !cluster.isBroken;
 }
@@ -341,7 +349,7 @@ function renderHealth() {
 function renderTunables() {
   const { n, r, w } = cluster.config;
   const limit = { n: Math.min(ui.regions ? 6 : 5, cluster.ids.length), r: n, w: n };
-  const names = { n: "copies of each key", r: "answers a read waits for", w: "copies a write waits for" };
+  const names = { n: "replicas of each key", r: "responses a read waits for", w: "acknowledgements a write waits for" };
   if (!$("tunables").children.length) {
     $("tunables").append(...["n", "r", "w"].map((name) => {
       const step = (by) => {
@@ -352,7 +360,7 @@ function renderTunables() {
         for (const [on, run] of /** @type {[string, () => void][]} */ ([["pointerenter", look], ["focus", look], ["pointerleave", back], ["blur", back]])) button.addEventListener(on, run);
         return button;
       };
-      return h("div", { class: "tunable", title: names[name], "data-name": name }, h("b", {}, name.toUpperCase()), h("span", { class: "word" }, { n: "copies", r: "to read", w: "to write" }[name]), step(-1), h("output", {}), step(1));
+      return h("div", { class: "tunable", title: names[name], "data-name": name }, h("b", {}, name.toUpperCase()), h("span", { class: "word" }, { n: "replicas", r: "to read", w: "to write" }[name]), step(-1), h("output", {}), step(1));
     }));
   }
   for (const item of $("tunables").children) {
@@ -379,7 +387,11 @@ function renderWorkload() {
   $("chaos").checked = chaos;
   // Nothing can be searched for while something is broken.
   const checked = found || lost ? `${count(found)} found, ${count(lost)} lost` : "checked after healing";
-  $("counts").textContent = acknowledged || refused ? `${count(acknowledged)} written${refused ? `, ${count(refused)} refused` : ""}, ${checked}` : "Keep writing in the background";
+  $("counts").replaceChildren(acknowledged || refused ? `${count(acknowledged)} accepted${refused ? `, ${count(refused)} rejected` : ""}, ${checked}` : lesson("Write in the background"));
+  $("score").hidden = !running;
+  if (!running) return;
+  const isUnknown = cluster.isBroken && !lost;
+  $("score").replaceChildren(h("span", {}, h("b", {}, count(acknowledged)), " writes accepted"), " ", h("span", {}, h("b", {}, isUnknown ? "?" : count(lost)), isUnknown ? " lost: heal to check" : " lost"));
 }
 
 /** A put can replace a version whose context is known here, or all that are there. */
@@ -393,7 +405,7 @@ function renderAfter() {
   $("after").replaceChildren(...options.map(({ dots, text }) => h("option", { value: dots.join(), selected: dots.join() === page.chosen.join() }, text)));
 }
 
-/** Whether the owners of the key hold different versions of it. */
+/** Whether the primary replicas of the key hold different versions of it. */
 const differs = () => cluster.primaries(page.key).filter((id) => !cluster.isUnseen(id)).some((id, _, all) => cluster.compare(page.key, all[0], id).differs);
 
 function renderTabs() {
@@ -439,6 +451,7 @@ function drawPanel() {
   const focused = [...panel.querySelectorAll("button, input")].indexOf(document.activeElement);
   const common = { cluster, key: page.key };
   if (page.tab === "versions") drawVersions(panel, { ...common, chosen: page.chosen, choose: (dots) => { page.chosen = dots; render(); }, merge, canFollow });
+  if (page.tab === "tour" && panel.firstChild !== guide.contents) panel.replaceChildren(guide.contents);
   if (page.tab === "hints") drawHints(panel, common);
   if (page.tab === "trees") drawTrees(panel, { ...common, pair: page.pair, choose: (pair) => { page.pair = pair; render(); }, compare });
   if (page.tab === "trees") panel.prepend(wholeRing(cluster));
@@ -452,7 +465,7 @@ function drawPanel() {
 /** Which nodes talk: a few rounds to show the idea, then only news. */
 function whisper() {
   if (ui.rumours?.isRunning) return;
-  const isIdea = page.rounds++ < 4;
+  const isIdea = page.rounds++ < 4 || cluster.workload.running;
   ring.whisper(cluster.talks.filter(({ changed }) => changed || isIdea).map(({ from, to, changed }) => ({ from, to, isNews: changed })));
 }
 
@@ -471,7 +484,7 @@ async function compareAll() {
 function tick() {
   const isSilent = cluster.silence >= SILENCE;
   if (isSilent) {
-    $("health").textContent = `No answer from the cluster for ${cluster.silence} s. Trying again.`;
+    $("health").textContent = `No response from the cluster for ${cluster.silence} s. Retrying.`;
     $("health").className = "health bad";
   }
   if (isSilent !== document.body.classList.contains("offline")) {
@@ -514,6 +527,7 @@ const ui = {
   put: (value) => put(value),
   get,
   configure,
+  work,
   slow: (id, from, delayMillis) => attempt(() => cluster.change("POST", "network", { from, to: id, delayMillis })),
   merge,
   attempt,
@@ -541,9 +555,9 @@ const ui = {
   preview: () => members.preview(),
   async add() { await ui.point("add"); return members.add(); },
   async remove(id) { await ui.point(ring.disc(id)); return members.remove(id); },
-  /** Gives the hash trees of the key something to compare. */
+  /** Gives the Merkle trees of the key something to compare. */
   async fill() {
-    say(`More keys join ${page.key}`, "They lie in the same partition, and so in the same hash tree.");
+    say(`Writing more keys beside ${page.key}`, lesson("They are in the same partition, and so in the same Merkle tree."));
     await attempt(() => cluster.fill(page.key));
   },
   differs,
@@ -574,6 +588,7 @@ function showStore() {
 }
 
 async function start() {
+  const [isFirstVisit, tab] = [!location.hash, address.get("tab")];
   $("value").value ||= JSON.stringify({ item: EXAMPLES[0] });
   try {
     await cluster.connect();
@@ -593,6 +608,8 @@ async function start() {
   if (stories) {
     ui.rumours = stories.createRumours({ cluster, ring, attempt, say, until });
     guide = stories.createGuide(ui, stories.createTours(ui));
+    TABS = { tour: "Tour", ...TABS };
+    if (isFirstVisit) address.set({ story: "start" });
   }
   cluster.on(listen);
   tall.onchange = render;
@@ -613,7 +630,8 @@ async function start() {
   await followAddress(usualKey);
   address.onChange(() => followAddress(usualKey));
   setInterval(tick, 1000);
-  guide?.start();
+  guide?.start(tab);
+  if (guide && isFirstVisit && !cluster.workload.running) work(true, false);
   document.body.dataset.ready = "";
 }
 

@@ -1,6 +1,6 @@
 // @ts-check
 // Nodes join and leave, after a look at what will move.
-import { token } from "./draw.js";
+import { lesson, token } from "./draw.js";
 import { and } from "./requests.js";
 
 /** The change of members that is under way, in words; empty if there is none. It needs every member but a dead one that is removed. */
@@ -55,12 +55,12 @@ export function createMembers(button, { cluster, ring, attempt, say, until }) {
 
   const add = () => follow(() => cluster.add(),
     (plan) => [changeWords(cluster) || `${plan.node} is joining`, `It takes ${count(plan)} from ${and([...new Set(plan.moves.map(({ from }) => from))])}.`],
-    (plan) => (cluster.ids.includes(plan.node) ? [`${plan.node} has joined`, `It has taken ${count(plan)}.`] : [`${plan.node} could not join`, "The log says why."]));
+    (plan) => (cluster.ids.includes(plan.node) ? [`${plan.node} has joined`, `It has taken ${count(plan)}.`] : [`${plan.node} could not join`, lesson("The log shows the reason.")]));
 
   const remove = (id) => follow(() => cluster.remove(id),
-    (plan) => [changeWords(cluster) || `${id} is leaving`, `Its ${count(plan)} go to ${and([...new Set(plan.moves.map(({ to }) => to))])}.`],
-    ({ down }) => (cluster.ids.includes(id) ? [`${id} could not leave`, "The log says why."]
-      : [`${id} has left`, down ? "It was down, so it handed nothing over: a write that no other node had is lost." : "It handed its partitions over first."]));
+    (plan) => [changeWords(cluster) || `${id} is leaving`, `Its ${count(plan)} move to ${and([...new Set(plan.moves.map(({ to }) => to))])}.`],
+    ({ down }) => (cluster.ids.includes(id) ? [`${id} could not leave`, lesson("The log shows the reason.")]
+      : [`${id} has left`, down ? "It was down, so nothing was copied from it: a write that no other node had is lost." : "Its partitions were copied to the other nodes first."]));
 
   function render() {
     const { change, next } = cluster.members;

@@ -3,7 +3,7 @@
 import { h, token } from "./draw.js";
 
 /** What else can happen to a link. */
-const FAULTS = { "100 ms slower": { delayMillis: 100 }, "loses a fifth": { lossPercent: 20 }, "cut one way": { cut: true, oneWay: true }, works: {} };
+const FAULTS = { "100 ms latency": { delayMillis: 100 }, "20 % packet loss": { lossPercent: 20 }, "cut in one direction": { cut: true, oneWay: true }, "no fault": {} };
 
 /** What the buttons of a menu depend on. */
 const situation = (cluster, id) => JSON.stringify([cluster.isUp(id), cluster.isPaused(id), cluster.slowDisks.includes(id),
@@ -12,8 +12,8 @@ const situation = (cluster, id) => JSON.stringify([cluster.isUp(id), cluster.isP
 function about(cluster, id) {
   const { partitions, hints, diskDelayMillis: slow } = cluster.nodes.get(id);
   const kept = Object.values(hints).reduce((a, b) => a + b, 0);
-  return [`Owns ${partitions} of ${cluster.partitions} partitions.`, cluster.isUnseen(id) && `The dashboard cannot ask it: ${cluster.nodes.get(id).unseen}.`,
-    kept && `Keeps ${kept} ${kept === 1 ? "write" : "writes"} for others.`, slow && `Its disk needs ${slow} ms more for each write.`].filter(Boolean).join(" ");
+  return [`Owns ${partitions} of ${cluster.partitions} partitions.`, cluster.isUnseen(id) && `The dashboard cannot reach it: ${cluster.nodes.get(id).unseen}.`,
+    kept && `Holds ${kept} ${kept === 1 ? "hint" : "hints"} for other nodes.`, slow && `Its disk needs ${slow} ms more for each write.`].filter(Boolean).join(" ");
 }
 
 /** Keeps an open menu true. One that was made for other members closes: its buttons would name a node that has left. */
@@ -48,17 +48,17 @@ export function openMenu(id, page) {
       const works = !cluster.cuts.has(cluster.link(id, other));
       return h("button", { type: "button", "aria-pressed": String(works), "aria-label": `Link to ${other}`, title: works ? `Cut the link to ${other}` : `Restore the link to ${other}`, onclick: () => toggle(other) }, token(other, works ? "" : "off"));
     })),
-    h("button", { type: "button", onclick: act(() => (cluster.isUp(id) ? kill(id) : revive(id))) }, cluster.isUp(id) ? "Kill" : cluster.isPaused(id) ? "Resume" : "Revive"),
+    h("button", { type: "button", onclick: act(() => (cluster.isUp(id) ? kill(id) : revive(id))) }, cluster.isUp(id) ? "Kill" : cluster.isPaused(id) ? "Resume" : "Restart"),
     cluster.isPaused(id) && h("button", { type: "button", onclick: act(() => kill(id)) }, "Kill"),
     cluster.isUp(id) && h("button", { type: "button", onclick: act(() => cluster.change("POST", `nodes/${id}/pause`)) }, "Pause"),
     h("button", { type: "button", onclick: act(() => cluster.change("POST", `nodes/${id}/disk`, { delayMillis: slow ? 0 : 100 })) }, slow ? "Restore its disk" : "Slow its disk by 100 ms"),
     h("select", { "aria-label": `Change a link of ${id}`, onchange: (event) => { const [to, fault] = event.target.value.split(": "); act(() => network({ to, ...FAULTS[fault] }))(); } }, h("option", {}, "Change one link"),
       others.map((other) => h("optgroup", { label: `Link to ${other}` }, Object.keys(FAULTS).map((fault) => h("option", {}, `${other}: ${fault}`))))),
     isBad && h("button", { type: "button", onclick: act(() => network({ to: others })) }, "Restore its links"),
-    !isCut && h("button", { type: "button", onclick: act(() => split([id])) }, "Cut it off"),
+    !isCut && h("button", { type: "button", onclick: act(() => split([id])) }, "Isolate it"),
     !isBad && h("button", { type: "button", onclick: act(() => network({ to: others, delayMillis: 100 })) }, "Slow its links by 100 ms"),
     !cluster.isLeaving(id) && h("button", { type: "button", onclick: act(() => enter(via === id ? "" : id)) }, via === id ? "Send requests to any node" : "Send my requests here"),
-    members.previews(h("button", { type: "button", disabled: !!cluster.members.change || cluster.ids.length <= cluster.config.n, onclick: act(() => members.remove(id)) }, "Remove for good"), id),
+    members.previews(h("button", { type: "button", disabled: !!cluster.members.change || cluster.ids.length <= cluster.config.n, onclick: act(() => members.remove(id)) }, "Remove from the cluster"), id),
   ].filter(Boolean);
   Object.assign(menu.dataset, { node: id, members: cluster.ids.join(), situation: situation(cluster, id) });
   menu.replaceChildren(

@@ -1,6 +1,6 @@
 // @ts-check
 // Three ways to turn siblings into one value. The result is shown before it is written.
-import { h } from "./draw.js";
+import { h, lesson } from "./draw.js";
 import { and } from "./requests.js";
 
 const isObject = (value) => value !== null && typeof value === "object" && !Array.isArray(value);
@@ -20,12 +20,12 @@ const lastOf = (siblings) => siblings.reduce((a, b) => (b.at >= a.at ? b : a));
 
 const STRATEGIES = {
   edit: {
-    name: "Keep and edit",
+    name: "Edit by hand",
     value: (siblings) => `[${siblings.map(({ value }) => value).join(",")}]`,
-    words: () => "The siblings side by side: you decide what stays.",
+    words: () => lesson("Lists all siblings, so that you can decide what stays."),
   },
   last: {
-    name: "Last write wins",
+    name: "Last-write-wins",
     value: (siblings) => lastOf(siblings).value,
     words(siblings) {
       const lost = siblings.filter((version) => version !== lastOf(siblings)).map(({ name }) => name);
@@ -35,7 +35,7 @@ const STRATEGIES = {
   merge: {
     name: "Merge",
     value: (siblings) => JSON.stringify(join(siblings.map(({ value }) => JSON.parse(value)))),
-    words: () => "All fields and items; the largest number.",
+    words: () => lesson("Combines all items. If two numbers differ, it keeps the larger."),
   },
 };
 
@@ -55,7 +55,7 @@ export function mergeForm(siblings, put) {
   function choose(strategy, text = reconcile(siblings, strategy)) {
     draft = { of, strategy, text };
     for (const button of buttons) button.setAttribute("aria-pressed", String(button.id === `strategy-${strategy}`));
-    words.textContent = STRATEGIES[strategy].words(siblings);
+    words.replaceChildren(STRATEGIES[strategy].words(siblings));
     Object.assign(result, { value: text, readOnly: strategy !== "edit" });
   }
 

@@ -11,20 +11,20 @@ export const route = ({ from, to }) => `${from === "you" ? "You" : from} to ${to
 export function purpose({ kind }, { from, to, what, sent, hint, key, text, lost }) {
   if (from === "you") return `Your ${kind} request.`;
   if (to === "you") return what === "refused" ? "The request has failed." : kind === "get" ? "The result of the read." : "The write has succeeded.";
-  if (what === "compare") return `They compared their hash trees: ${text} differed.`;
+  if (what === "compare") return `They compared their Merkle trees: ${text} differed.`;
   if (kind === "copy") return `${from} sends the whole partition, ${text}, which ${to} lacked.`;
-  if (kind === "handoff") return what === "ack" ? `${from} has stored ${key}, so ${to} can drop its hint.` : `${from} hands over ${key}, which it kept for ${to}.`;
-  if (sent?.what === "forward") return `${from} passes the request on, for ${to} to coordinate.`;
-  if (sent?.what === "repair") return `Read repair: ${to} had answered with stale data.`;
+  if (kind === "handoff") return what === "ack" ? `${from} has stored ${key}, so ${to} can drop its hint.` : `${from} delivers its hint of ${key} to ${to}.`;
+  if (sent?.what === "forward") return `${from} forwards the request to its coordinator, ${to}.`;
+  if (sent?.what === "repair") return `Read repair: ${to} had returned stale data.`;
   if (what === "read") return `${from} asks for the versions that ${to} holds.`;
-  if (what === "write") return hint ? `${to} is asked to keep this for ${hint}.` : `${to} is asked to store this.`;
-  if (what === "answer") return lost ? `${from} has answered.` : sent.versions.length ? `${from} holds this.` : `${from} holds nothing of this key.`;
-  return what === "ack" ? `${from} confirms the write.` : `${from} refuses.`;
+  if (what === "write") return hint ? `${to} is asked to store this as a hint for ${hint}.` : `${to} is asked to store this.`;
+  if (what === "answer") return lost ? `${from} has responded.` : sent.versions.length ? `${from} holds this.` : `${from} holds nothing of this key.`;
+  return what === "ack" ? `${from} acknowledges the write.` : `${from} refuses.`;
 }
 
 function timing({ sent, lost, isLate }) {
   if (!sent) return "";
-  const fate = isLate ? "Nobody waited for it any more." : lost ? "It was lost, or too slow." : sent.took ? `It took ${millis(sent.took)}.` : "";
+  const fate = isLate ? "The coordinator was no longer waiting for it." : lost ? "It was lost, or too slow." : sent.took ? `It took ${millis(sent.took)}.` : "";
   return `Sent after ${millis(sent.at)}. ${fate}`;
 }
 
@@ -44,7 +44,7 @@ export function openMessage(cluster, story, message, anchor) {
     h("h3", { "aria-label": route(message) }, who(message.from), " → ", who(message.to)),
     h("p", { class: "purpose" }, purpose(story, message)),
     ...versions.map((version) => h("div", { class: "carried" }, h("span", { class: "chip" }, version.name),
-      h("div", {}, h("div", {}, version.deleted ? "a tombstone" : h("code", {}, version.value)), drawClock(version)))),
+      h("div", {}, h("div", {}, version.deleted ? "a tombstone" : h("code", {}, version.value)), drawClock(version, cluster.versions.get(story.key) ?? [version])))),
     h("p", {}, unknown > 0 && `The page does not know ${unknown} of its versions. `, timing(message)));
   card.togglePopover(true);
   const box = anchor.getBoundingClientRect();

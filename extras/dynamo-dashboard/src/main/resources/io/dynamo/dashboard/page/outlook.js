@@ -17,16 +17,16 @@ export function waitingWords(cluster) {
   const hinted = (key) => new Set(Object.values(cluster.holdings(key)).flatMap(({ hint }) => hint?.versions ?? [])).size || 1;
   const count = Math.max([...new Set(hints.map(({ key }) => key))].reduce((sum, key) => sum + hinted(key), 0), ...counts);
   const isExact = hints.length < HINTS_LISTED && (count >= copies || hints.length >= copies);
-  return `${isExact ? "" : "At least "}${count.toLocaleString("en")} ${count === 1 ? "write waits" : "writes wait"} for ${and(Object.keys(waiting).sort())}`;
+  return `${isExact ? "" : "At least "}${count.toLocaleString("en")} ${count === 1 ? "write awaits" : "writes await"} handoff to ${and(Object.keys(waiting).sort())}`;
 }
 
-/** What a read and a write can expect with these settings. R + W > N promises something only while the owners themselves answer. */
+/** What a read and a write can expect with these settings. R + W > N promises something only while the primary replicas respond. */
 export function outlook(cluster, key, config) {
   const overlap = config.r + config.w > config.n;
   const doubt = unreadable(cluster, key) || (overlap ? doubtful(cluster, key, config) : "");
   const isSure = overlap && !doubt;
   const { short, also } = consequence(config, cluster.workload, isSure);
-  return { isSure, reads: doubt || short, also: standIns(cluster, key, config) || also || "All owners of this key are up." };
+  return { isSure, reads: doubt || short, also: availability(cluster, key, config) || also || "All replicas of this key are up." };
 }
 
 const holds = ({ own, hint }, version) => [...own, ...(hint?.versions ?? [])].includes(version);
@@ -42,19 +42,19 @@ function doubtful(cluster, key, { n, r }) {
   // A node that is down may still have a hint for an owner that has got this key's write in another way.
   const isDue = (hint) => hint.key !== key || cluster.holdings(key)[hint.holder]?.hint;
   const waiting = [...new Set([...Object.keys(cluster.waitingFor()), ...cluster.hints().filter((hint) => !cluster.isUp(hint.holder) && isDue(hint)).map(({ target }) => target)])];
-  if (waiting.length) return `A read can miss what waits${waiting.length > 1 ? "" : ` for ${waiting[0]}`}.`;
-  const isBroken = cluster.faults.length || cluster.ids.some((id) => !cluster.isUp(id));
-  if (isBroken && cluster.ids.length > n) return "Fallbacks can miss the last write.";
+  if (waiting.length) return "Reads may be stale until all hints are delivered.";
+  const fault = cluster.ids.some((id) => !cluster.isUp(id)) ? "a node is down" : cluster.faults.length && "a link is faulty";
+  if (fault && cluster.ids.length > n) return `Reads may be stale while ${fault}.`;
   const holdings = cluster.holdings(key);
   const owners = cluster.primaries(key).filter((id) => !cluster.isUnseen(id));
   const rare = cluster.heads(key).findLast((version) => owners.filter((id) => !holds(holdings[id], version)).length >= r);
-  return rare ? `A read can miss ${rare.name}.` : "";
+  return rare ? `Reads may miss ${rare.name}.` : "";
 }
 
-function standIns(cluster, key, { n, r, w }) {
+function availability(cluster, key, { n, r, w }) {
   const running = cluster.ids.filter((id) => cluster.isUp(id)).length;
-  if (running < Math.max(r, w)) return `Too few nodes run to ${[running < r && "read", running < w && "write"].filter(Boolean).join(" or ")}.`;
+  if (running < Math.max(r, w)) return `Too few nodes are up to ${[running < r && "read", running < w && "write"].filter(Boolean).join(" or ")}.`;
   const down = cluster.listOf(key).slice(0, n).filter((id) => !cluster.isUp(id)).length;
   if (!down) return "";
-  return n === 1 ? "The key’s only owner is down." : `${down} of the key’s ${n} owners ${down === 1 ? "is" : "are"} down.`;
+  return n === 1 ? "The key’s only replica is down." : `${down} of the key’s ${n} replicas ${down === 1 ? "is" : "are"} down.`;
 }

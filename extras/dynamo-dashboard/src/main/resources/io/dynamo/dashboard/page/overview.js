@@ -7,7 +7,7 @@ const POLL_MILLIS = 1000;
 const STALE_MILLIS = 8000;
 const WINDOW_MILLIS = { min: 60_000, max: 600_000 };
 const TONES = { up: "", copying: "is-pending", leaving: "is-pending", recovering: "is-pending", expected: "is-pending" };
-const MODES = { MODE_SIBLINGS: "keeps siblings", MODE_LWW: "last write wins", MODE_UNSPECIFIED: "not opened yet" };
+const MODES = { MODE_SIBLINGS: "keeps siblings", MODE_LWW: "last-write-wins", MODE_UNSPECIFIED: "not opened yet" };
 
 const byId = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
 const sum = (numbers) => numbers.reduce((all, one) => all + one, 0);
@@ -79,12 +79,12 @@ function showTiles({ nodes, shortfalls, silent, membership: { members, phase, mo
   const targets = [...new Set(waiting.map(({ target }) => target))];
   const hidden = silent.length > 0 && `unknown at ${some(silent)}`;
   show("tiles",
-    tile("answering", "Nodes that answer", `${members.length - silent.length} of ${members.length}`, silent.length ? "is-bad" : "", silent.length ? `no answer from ${some(silent)}` : "each reports for itself"),
-    tile("short", "Partitions with fewer than N copies", number(short), short ? "is-bad" : "", short ? `down to ${fewest} ${fewest === 1 ? "copy" : "copies"}` : "no copy is missing"),
-    tile("waits", "Writes that wait", count(keys, "key"), keys ? "is-pending" : "", [keys && `for ${some(targets)}`, hidden].filter(Boolean).join("; ") || "all are delivered"),
+    tile("answering", "Live nodes", `${members.length - silent.length} of ${members.length}`, silent.length ? "is-bad" : "", silent.length ? `no response from ${some(silent)}` : "all nodes respond"),
+    tile("short", "Under-replicated partitions", number(short), short ? "is-bad" : "", short ? `down to ${fewest} ${fewest === 1 ? "replica" : "replicas"}` : "no replica is missing"),
+    tile("waits", "Writes awaiting handoff", count(keys, "key"), keys ? "is-pending" : "", [keys && `for ${some(targets)}`, hidden].filter(Boolean).join("; ") || "all are delivered"),
     phase !== "PHASE_STABLE"
-      ? tile("change", "Change under way", phase === "PHASE_COPYING" ? "Copying" : "Switching", "is-pending", `${count(moving, "partition")}; ${number(sum(members.map(({ copying }) => copying)))} copies to make or check`)
-      : tile("change", "Change under way", "None", "", "no partition moves"));
+      ? tile("change", "Membership change", phase === "PHASE_COPYING" ? "Copying" : "Switching", "is-pending", `${count(moving, "partition")}; ${number(sum(members.map(({ copying }) => copying)))} replicas to copy or check`)
+      : tile("change", "Membership change", "None", "", "no partition is moving"));
 }
 
 function showFindings({ problems, notes }) {
@@ -99,20 +99,20 @@ function showNodes({ nodes, silent, states, membership }) {
     h("th", { scope: "row" }, member(node.id, silent.includes(node.id))),
     h("td", { class: TONES[states[node.id]] ?? "is-bad" }, states[node.id]),
     h("td", { class: "host" }, node.address || "–"),
-    nodes.filter(({ id }) => id === node.id).map(figures)[0] ?? h("td", { class: "unknown", colspan: 5 }, "unknown: it does not answer"),
+    nodes.filter(({ id }) => id === node.id).map(figures)[0] ?? h("td", { class: "unknown", colspan: 5 }, "unknown: it does not respond"),
   ];
   const heading = ({ name, members, answering, isUnreachable }) => h("th", { class: "zone", scope: "rowgroup", colspan: 8 }, name ? `Zone ${name} ` : "No zone ",
-    h("span", { class: isUnreachable ? "is-bad" : "muted" }, isUnreachable ? "unreachable" : `${answering} of ${members.length} ${answering === 1 ? "answers" : "answer"}`));
+    h("span", { class: isUnreachable ? "is-bad" : "muted" }, isUnreachable ? "unreachable" : `${answering} of ${members.length} ${answering === 1 ? "responds" : "respond"}`));
   const zones = zonesOf({ membership, silent, states });
   const groups = zones.map((zone) => [...(zones.some(({ name }) => name) ? [heading(zone)] : []), ...zone.members.map(row)]);
-  show("nodes", table(["Node", "State", "Address"], ["Keys", "Disk", "Heap", "Up for", "Version"], ...groups));
+  show("nodes", table(["Node", "State", "Address"], ["Keys", "Disk", "Heap", "Uptime", "Version"], ...groups));
 }
 
 function showWaiting({ nodes, silent }) {
   const rows = waitingAt(nodes).map(({ holder, target, keys, oldestMillis }) =>
     [h("td", {}, member(target, silent.includes(target))), h("td", {}, member(holder)), figure(number(keys)), figure(oldestMillis ? time(oldestMillis / 1000) : "unknown")]);
-  const none = silent.length ? "Nothing waits at the nodes that answer." : "Nothing waits.";
-  show("waiting", rows.length ? table(["For", "At"], ["Keys", "Oldest"], rows) : h("p", {}, none), silent.length > 0 && h("p", {}, `What waits at ${and(silent)} is unknown.`));
+  const none = silent.length ? "No writes await handoff on the live nodes." : "No writes await handoff.";
+  show("waiting", rows.length ? table(["Target", "Held by"], ["Keys", "Oldest"], rows) : h("p", {}, none), silent.length > 0 && h("p", {}, `The hints on ${and(silent)} are unknown.`));
 }
 
 function showStores({ nodes, membership: { quorums } }) {
@@ -135,7 +135,7 @@ function showChart(id, { history, nowMillis }, series, format) {
   const bands = points.flatMap((point, at) => (point.partial && at > 0 ? [s("rect", { x: x(points[at - 1]), width: x(point) - x(points[at - 1]), height: 100 })] : []));
   const latest = (field) => (points.at(-1)?.[field] === undefined ? "–" : format(points.at(-1)[field]));
   show(id,
-    h("ul", {}, series.map(([field, name, kind]) => h("li", { class: kind }, `${name} `, h("b", {}, latest(field)))), bands.length > 0 && h("li", { class: "partial" }, "not all nodes")),
+    h("ul", {}, series.map(([field, name, kind]) => h("li", { class: kind }, `${name} `, h("b", {}, latest(field)))), bands.length > 0 && h("li", { class: "partial" }, "some nodes are missing")),
     h("p", {}, format(top)),
     s("svg", { viewBox: "0 0 100 100", preserveAspectRatio: "none", "aria-hidden": "true" }, bands, series.map(([field, , kind]) => s("path", { class: kind, d: line(field) })).reverse()),
     h("p", {}, h("span", {}, `${time(span / 1000)} ago`), h("span", {}, "now")));
@@ -146,7 +146,7 @@ function draw(page, ageMillis, failure) {
   const isStale = failure !== undefined || ageMillis > STALE_MILLIS;
   byId("stale").hidden = status ? !isStale : failure === undefined;
   show("stale", h("b", {}, status ? "These figures are out of date. " : "Nothing is known yet. "),
-    status && h("span", { "aria-hidden": "true" }, `They are ${time(ageMillis / 1000)} old. `), failure ?? "The cluster is slow to answer.");
+    status && h("span", { "aria-hidden": "true" }, `They are ${time(ageMillis / 1000)} old. `), failure ?? "The cluster is slow to respond.");
   if (!status) return;
   for (const part of [showTiles, showFindings, showNodes, showWaiting, showStores]) part(status);
   showHeader(status, isStale);
@@ -162,13 +162,13 @@ async function poll() {
   try {
     const response = await fetch("api/overview", { signal: AbortSignal.timeout(STALE_MILLIS) });
     if (response.ok) known = { page: await response.json(), at: Date.now() };
-    else failure = `The dashboard answers with status ${response.status}.`;
+    else failure = `The dashboard responds with status ${response.status}.`;
   } catch {
-    failure = "The dashboard does not answer.";
+    failure = "The dashboard does not respond.";
   }
   setTimeout(poll, POLL_MILLIS);
   const nowMillis = known.page.nowMillis + Date.now() - known.at;
-  draw({ ...known.page, nowMillis }, nowMillis - known.page.statusMillis, failure ?? (known.page.failure && `The cluster does not answer: ${known.page.failure}.`));
+  draw({ ...known.page, nowMillis }, nowMillis - known.page.statusMillis, failure ?? (known.page.failure && `The cluster does not respond: ${known.page.failure}.`));
   document.body.dataset.ready = "";
 }
 

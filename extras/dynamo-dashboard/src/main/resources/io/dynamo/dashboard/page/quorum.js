@@ -1,28 +1,28 @@
 // @ts-check
 // N, R and W: what a setting promises, and what the background writes have measured with it.
-import { h } from "./draw.js";
+import { h, lesson } from "./draw.js";
 
 const ms = (micros) => (micros / 1000).toFixed(micros < 10_000 ? 1 : 0);
-const takes = ({ median, p99 }) => `${ms(median)} ms, one in a hundred more than ${ms(p99)} ms`;
+const takes = ({ median, p99 }) => `median ${ms(median)} ms, p99 ${ms(p99)} ms`;
 const percent = (share) => (share && share < 0.001 ? "<0.1" : (share * 100).toFixed(share && share < 0.1 ? 1 : 0));
 const missed = ({ stale, reads }) => `${stale.toLocaleString("en")} of ${reads.toLocaleString("en")}`;
 
 /**
  * @param {boolean} isSure whether, as the cluster is now, a read must find the last write
- * @returns {{label: string, short: string, also: string, long: string[]}}
+ * @returns {{label: string, short: string, also: string, long: (string | Node)[]}}
  */
 export function consequence({ n, r, w }, workload, isSure) {
   const measured = workload.measured.find((one) => one.n === n && one.r === r && one.w === w && one.reads);
   return {
-    // "Always" must not stand beside old reads that were measured during a fault.
-    label: isSure ? (measured?.stale ? "new now" : "always new") : measured?.stale ? `${percent(measured.stale / measured.reads)} % were old` : r + w > n ? "new once healed" : "can be old",
-    short: isSure ? (measured?.stale ? "Now a read finds the last write." : "A read always finds the last write.") : "A read can miss the last write.",
-    also: measured ? `${missed(measured)} reads old, ${ms(measured.readMicros.median)} ms each.` : "",
+    // "Always" must not stand beside stale reads that were measured during a fault.
+    label: isSure ? (measured?.stale ? "up to date now" : "up to date") : measured?.stale ? `${percent(measured.stale / measured.reads)} % were stale` : r + w > n ? "may be stale during faults" : "may be stale",
+    short: isSure ? (measured?.stale ? "Reads now see the last write." : "Reads always see the last write.") : "Reads may be stale, because R + W ≤ N.",
+    also: measured && workload.running ? `${missed(measured)} reads were stale. Median latency: ${ms(measured.readMicros.median)} ms.` : "",
     long: [
-      r + w > n ? `R + W = ${r + w} is more than N = ${n}${isSure ? ": whichever nodes answer a read now, one of them has the last write." : ", but a read can miss the last write until all owners have it and answer."}`
-        : `R + W = ${r + w} is not more than N = ${n}: a read can miss the last write.`,
-      measured ? `Measured: of the reads right after a write, ${missed(measured)} were old. A read took ${takes(measured.readMicros)}; a write ${takes(measured.writeMicros)}.`
-        : "To measure a setting, choose it and keep writing in the background.",
+      r + w > n ? `R + W = ${r + w} is greater than N = ${n}${isSure ? ", so every read quorum includes a replica that has the last write." : ", but reads may be stale until all replicas are reachable and up to date."}`
+        : `R + W = ${r + w} is not greater than N = ${n}, so the quorums need not overlap, and reads may be stale.`,
+      measured ? `Measured right after a write, ${missed(measured)} reads were stale. Read latency: ${takes(measured.readMicros)}. Write latency: ${takes(measured.writeMicros)}.`
+        : lesson("To measure a setting, choose it and turn on background writes."),
     ],
   };
 }

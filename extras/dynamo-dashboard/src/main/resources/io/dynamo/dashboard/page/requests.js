@@ -70,16 +70,16 @@ function outcomes(trace, messages) {
   const outcome = {};
   const isRead = trace.operation === "get";
   for (const { at, took, from, to, what, hintFor, lost } of messages) {
-    if (what === "forward") outcome[from] = "passed it on";
-    if ((what === "write" || what === "read") && lost) outcome[to] ??= "no answer";
-    if (what === "write" && !lost) outcome[to] ??= from === to ? "waits for its disk" : "had not answered yet";
+    if (what === "forward") outcome[from] = "forwarded it";
+    if ((what === "write" || what === "read") && lost) outcome[to] ??= "no response";
+    if (what === "write" && !lost) outcome[to] ??= from === to ? "waiting for its disk" : "no response yet";
     if (what === "refused") outcome[from] = "refused";
-    if (what === "ack") outcome[from] = hintFor.length ? `keeps it for ${hintFor.join(", ")}` : `stored after ${millis(at + took)}`;
-    if (what === "answer" && isRead) outcome[from] ??= lost ? "no answer in time" : `answered after ${millis(at + took)}`;
+    if (what === "ack") outcome[from] = hintFor.length ? `hint for ${hintFor.join(", ")}` : `stored after ${millis(at + took)}`;
+    if (what === "answer" && isRead) outcome[from] ??= lost ? "responded too late" : `responded after ${millis(at + took)}`;
   }
   // A hint also names owners that nobody asked, as they were known to be silent.
-  for (const target of messages.flatMap(({ hintFor }) => hintFor)) outcome[target] ??= "out of reach";
-  for (const { to, what } of messages) if (what === "repair") outcome[to] = "was behind, repaired";
+  for (const target of messages.flatMap(({ hintFor }) => hintFor)) outcome[target] ??= "unreachable";
+  for (const { to, what } of messages) if (what === "repair") outcome[to] = "stale, repaired";
   return outcome;
 }
 
@@ -111,9 +111,9 @@ function readWords(story, { siblings, repaired }) {
   const values = siblings.map(({ version, value }) => ({ name: version, value: JSON.stringify(value) }));
   const answered = quorum(story);
   const others = answered.filter((id) => !story.list.slice(0, story.config.n).includes(id));
-  const standing = others.length === 1 ? "a stand-in" : "stand-ins";
-  const who = !others.length ? "" : others.length === answered.length ? `, only ${standing}` : `, ${and(others)} as ${standing}`;
-  const text = [answered.length && `${and(answered)} answered${who}.`, repaired.length && `Read repair sends ${and(repaired)} what was missing.`];
+  const standing = others.length === 1 ? "a fallback node" : "fallback nodes";
+  const who = !others.length ? "" : others.length === answered.length ? `, as ${standing}` : `, ${and(others)} as ${standing}`;
+  const text = [answered.length && `${and(answered)} responded${who}.`, repaired.length && `Read repair updates ${and(repaired)}.`];
   return { text: text.filter(Boolean).join(" "), values };
 }
 
@@ -121,7 +121,7 @@ function readTitle(count, found, seen, missed) {
   if (found.length < count) return `The read found ${count === 1 ? "one version" : `${count} versions`}`;
   if (missed.length) return `The read found ${names(found) || "nothing"}, and missed ${names(missed)}`;
   if (!count) return `The read found nothing${seen.length ? ": the key is deleted" : ""}`;
-  return `The read found ${names(found)}${count > 1 ? ", which have not seen each other" : ""}`;
+  return `The read found ${names(found)}${count > 1 ? ", which are concurrent" : ""}`;
 }
 
 function writeWords(story, { version, replicas, detail }) {
@@ -133,10 +133,10 @@ function writeWords(story, { version, replicas, detail }) {
   const holders = inLine(hints.map(({ node }) => node));
   const targets = inLine(hints.flatMap(({ hintFor }) => hintFor.split(", "))).filter((id) => !stored.includes(id));
   const what = story.kind === "delete" ? `The tombstone ${version ?? ""}`.trim() : version ?? "The write";
-  const where = stored.length ? `is stored on ${and(stored)}` : holders.length ? "has reached no owner" : "is stored";
-  const kept = targets.length ? `; ${and(holders)} ${holders.length === 1 ? "keeps" : "keep"} it for ${and(targets)}` : "";
+  const where = stored.length ? `is stored on ${and(stored)}` : holders.length ? "has reached no primary replica" : "is stored";
+  const kept = targets.length ? `; ${and(holders)} ${holders.length === 1 ? "has a hint" : "have hints"} for ${and(targets)}` : "";
   const had = quorum(story);
-  return { title: `${what} ${where}${kept}`, text: had.length ? `Answered after ${millis(story.micros)}, when ${and(had)} had it.` : "Enough nodes have it." };
+  return { title: `${what} ${where}${kept}`, text: had.length ? `It succeeded after ${millis(story.micros)}, once ${and(had)} had acknowledged it.` : "Enough nodes have acknowledged it." };
 }
 
 /** Hints that were delivered. */
@@ -155,5 +155,5 @@ export function repair({ a, b, keysDiffering, partition, copied }) {
     return { kind: "copy", ok: true, messages, count: keysDiffering, endAt: 600, partition, outcome: { [a]: `copied ${text}`, [b]: "sent the partition" } };
   }
   const messages = [{ at: 0, took: 600, from: a, to: b, what: "compare", text }];
-  return { kind: "repair", ok: true, messages, count: keysDiffering, endAt: 600, partition, outcome: { [a]: "the same again", [b]: "the same again" } };
+  return { kind: "repair", ok: true, messages, count: keysDiffering, endAt: 600, partition, outcome: { [a]: "in sync again", [b]: "in sync again" } };
 }

@@ -29,6 +29,7 @@ export function createRing(root, cluster, act, player, regions) {
 
   function draw() {
     view.size = geometry(root, cluster.ids, regions?.turn);
+    root.style.setProperty("--middle", `${view.size.middle[0]}px ${view.size.middle[1]}px`);
     if (regions) layers.map.replaceChildren(regions.draw(view.size));
     drawBand();
     drawMarks();
@@ -113,7 +114,7 @@ export function createRing(root, cluster, act, player, regions) {
     const owners = until(primaries.length) * CELL;
     const afterFlag = (Math.min(view.key.length, 20) * 7.9 + 48) / 2 / (2 * Math.PI * (outer + 7));
     const small = radius < 200;
-    const arcs = [["keeps", Math.max(begin, afterFlag), begin + owners, primaries.length === 1 ? "keeps it" : small ? "keep it" : `these ${["", "", "two", "three", "four", "five", "six"][primaries.length] ?? primaries.length} keep it`], ["next", begin + owners, begin + steps * CELL, steps * CELL - owners > CELL * 1.5 ? (small ? "next" : "next in line") : ""]];
+    const arcs = [["keeps", Math.max(begin, afterFlag), begin + owners, primaries.length === 1 ? "replica" : small ? "replicas" : `${primaries.length} replicas`], ["next", begin + owners, begin + steps * CELL, steps * CELL - owners > CELL * 1.5 ? (small ? "fallbacks" : "fallback nodes") : ""]];
     const words = arcs.filter(([, , , text]) => text).flatMap(([name, from, to, text]) => [
       s("path", { id: `arc-${name}`, d: curve(x, y, outer + 7, +from, +to), fill: "none" }),
       s("text", { class: "arc-text" }, s("textPath", { href: `#arc-${name}`, startOffset: name === "next" ? "50%" : 0, "text-anchor": name === "next" ? "middle" : "start" }, text)),
@@ -188,7 +189,7 @@ export function createRing(root, cluster, act, player, regions) {
     const more = cluster.isUnseen(id) ? ", not seen" : holds ? `, holds ${holds}` : "";
     item.querySelector(".disc").setAttribute("aria-label", `Node ${id}${regions ? ` in ${regions.zoneOf(id)}` : ""}, ${up ? "up" : "down"}${more}`);
     const power = item.querySelector(".power");
-    power.textContent = up ? "Kill" : cluster.isPaused(id) ? "Resume" : "Revive";
+    power.textContent = up ? "Kill" : cluster.isPaused(id) ? "Resume" : "Restart";
     power.setAttribute("aria-label", `${power.textContent} ${id}`);
   }
 
@@ -288,20 +289,33 @@ export function createRing(root, cluster, act, player, regions) {
       s("path", { class: i < have ? "have" : "", d: curve(x, y, view.size.disc + 7, (i + 0.04) / need, (i + 0.96) / need - (need === 1 ? 0.001 : 0)) })));
   }
 
+  function travel(ends, radius, name, delay = 0) {
+    if (isStill() || document.hidden) return;
+    const dot = s("circle", { r: radius, class: `whisper ${name}` });
+    layers.whispers.append(dot);
+    dot.animate(ends.map(([px, py]) => ({ transform: `translate(${px}px, ${py}px)` })), { duration: 700, delay, easing: "ease-in-out", fill: "both" }).finished.then(() => dot.remove());
+  }
+
   /** One round of gossip: which nodes talk. */
   function whisper(pairs) {
-    if (isStill() || document.hidden) return;
     for (const { from, to, isNews } of pairs) {
-      if (!cluster.ids.includes(from) || !cluster.ids.includes(to)) continue;
-      const [a, b] = edges(spot(from), spot(to), { from, to });
-      const dot = s("circle", { r: isNews ? 6 : 3.5, class: isNews ? "whisper news" : "whisper" });
-      layers.whispers.append(dot);
-      dot.animate([a, b].map(([px, py]) => ({ transform: `translate(${px}px, ${py}px)` })), { duration: 700, easing: "ease-in-out", fill: "both" }).finished.then(() => dot.remove());
+      if (cluster.ids.includes(from) && cluster.ids.includes(to)) travel(edges(spot(from), spot(to), { from, to }), isNews ? 6 : 3.5, isNews ? "news" : "");
+    }
+  }
+
+  /** Background writes travel from their keys on the ring to the next N running nodes. Zones would change that order. */
+  function flow(turns) {
+    const { x, y, radius } = view.size;
+    const { owners } = cluster;
+    for (const [i, turn] of (regions ? [] : turns.slice(0, 4)).entries()) {
+      const key = polar(x, y, radius - BAND - 8, turn - cluster.turnOf(view.key));
+      const walk = new Set(owners.map((_, step) => owners[(Math.floor(turn * owners.length) + step) % owners.length]));
+      for (const to of [...walk].filter((id) => cluster.isUp(id)).slice(0, cluster.config.n)) travel(edges(key, spot(to), { from: "you", to }), 4.5, "write", i * 120);
     }
   }
 
   return {
-    whisper, about,
+    whisper, flow, about,
     enter(id) { view.entry = id; drawNodes(); },
     play, stop: player.stop, sync, draw,
     /** Shows other owners than the present ones, or none. @param {string[]} [next] */

@@ -6,7 +6,7 @@ import { millis } from "./requests.js";
 
 const TOP = 22;
 const PLAYER = 28; // the height of the controls below the picture
-const SILENT = ["no answer", "out of reach"];
+const SILENT = ["no response", "unreachable"];
 const pen = /** @type {CanvasRenderingContext2D} */ (document.createElement("canvas").getContext("2d"));
 
 /** @param {HTMLElement} root @param {(story: any, message: any, anchor: Element) => void} inspect */
@@ -22,7 +22,7 @@ export function createTrace(root, inspect) {
     story = next;
     const width = root.clientWidth;
     const rows = rowsOf(story);
-    const ROW = Math.max(22, Math.min(innerHeight >= 940 ? 36 : 29, (root.parentElement.clientHeight - PLAYER - 12 - TOP - 4) / rows.length));
+    const ROW = Math.max(22, Math.min(innerHeight >= 940 ? 36 : 29, (parseFloat(getComputedStyle(root.parentElement).minHeight) - PLAYER - 6 - TOP - 4) / rows.length));
     const height = TOP + rows.length * ROW + 4;
     const left = 46;
     pen.font = `600 13px ${getComputedStyle(root).fontFamily}`;
@@ -38,7 +38,7 @@ export function createTrace(root, inspect) {
       id === "you" ? s("text", { x: 0, y: y(id) + 4.5 }, "You") : [s("circle", { cx: 12, cy: y(id), r: 10.5, style: `--c:${colour(id)}` }), s("text", { class: "letter", x: 12, y: y(id) + 4.5, "text-anchor": "middle", style: `--on:${onColour(id)}` }, initials(id))]));
     const arrows = story.messages.map((message) => target(message, arrow(message, scale, y)));
     const quorum = story.quorumAt && story.ok ? moment(story, scale(story.quorumAt), height, left, right) : [];
-    const words = rows.map((id) => s("text", { class: `outcome ${/keeps it/.test(said(id)) ? "hint" : ""}`, x: right + 14, y: y(id) + 4.5 }, said(id)));
+    const words = rows.map((id) => s("text", { class: `outcome ${/hint for/.test(said(id)) ? "hint" : ""}`, x: right + 14, y: y(id) + 4.5 }, said(id)));
     const svg = s("svg", { width, height, role: "group", "aria-label": rows.map((id) => `${id}: ${said(id)}`).join("; ") },
       s("defs", {}, s("clipPath", { id: "until" }, clip)), s("text", { class: "subject", x: 0, y: 12 }, subject(story)), ...lanes, s("g", { "clip-path": "url(#until)" }, ...quorum, ...arrows), head, ...words);
     root.replaceChildren(svg);
@@ -53,7 +53,7 @@ export function createTrace(root, inspect) {
   }
 
   function said(id) {
-    if (id === "you") return story.kind === "handoff" || story.kind === "repair" ? "" : !story.ok ? "refused" : story.micros ? `answer after ${millis(story.micros)}` : "answered";
+    if (id === "you") return story.kind === "handoff" || story.kind === "repair" ? "" : !story.ok ? "refused" : story.micros ? `response after ${millis(story.micros)}` : "succeeded";
     const text = story.outcome?.[id] ?? "";
     return id === story.coordinator ? text.replace(/^stored/, "coordinates, stored").replace(/ after.*/, "") : text;
   }
@@ -75,7 +75,7 @@ export function createTrace(root, inspect) {
   return { show, frame, forget };
 }
 
-const subject = ({ kind, key, version }) => ({ put: `Put ${version?.name ?? key}`, get: "Get", delete: "Delete", copy: "Copied", handoff: "Handed over", repair: "Repaired" })[kind];
+const subject = ({ kind, key, version }) => ({ put: `Put ${version?.name ?? key}`, get: "Get", delete: "Delete", copy: "Rebalancing", handoff: "Hinted handoff", repair: "Anti-entropy" })[kind];
 
 function rowsOf({ messages, outcome = {}, list = [] }) {
   const part = new Set([...messages.flatMap(({ from, to }) => [from, to]), ...Object.keys(outcome)]);
@@ -100,7 +100,7 @@ function arrow(message, scale, y) {
 
 function moment({ kind, config }, x, height, left, right) {
   const need = kind !== "get" ? config.w : config.r;
-  const text = `${need} of ${config.n} ${kind !== "get" ? (need === 1 ? "has it" : "have it") : "answered"}`;
+  const text = `${need} of ${config.n} ${kind !== "get" ? "acknowledged" : "responded"}`;
   const half = text.length * 3.3;
   return [
     s("rect", { class: "late", x, y: TOP, width: Math.max(0, right - x), height: height - TOP - 4 }),

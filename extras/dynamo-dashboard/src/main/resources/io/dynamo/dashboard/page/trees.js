@@ -1,6 +1,6 @@
 // @ts-check
-// The hash trees of two replicas, side by side; what differs is lit from the root down.
-import { colour, h, initials, onColour, s, token } from "./draw.js";
+// The Merkle trees of two replicas, side by side; what differs is lit from the root down.
+import { colour, h, initials, lesson, onColour, s, token } from "./draw.js";
 import { and } from "./requests.js";
 
 /** @param {HTMLElement} root */
@@ -10,7 +10,7 @@ export function drawTrees(root, { cluster, key, pair, choose, compare }) {
   const pairs = owners.flatMap((a, i) => owners.slice(i + 1).map((b) => [a, b]));
   if (!pairs.length) {
     root.replaceChildren(h("p", { class: "empty" }, hidden.length
-      ? `The dashboard cannot ask ${and(hidden)}, so it has no two trees to compare.`
+      ? `The dashboard cannot reach ${and(hidden)}, so it has no two trees to compare.`
       : "With N = 1 there is no other replica to compare with."));
     return;
   }
@@ -30,8 +30,9 @@ export function drawTrees(root, { cluster, key, pair, choose, compare }) {
         token(one[0]), differs(one) ? "≠" : "=", token(one[1])))),
       cluster.isDemo && h("button", { type: "button", id: "compare", onclick: compare }, "Compare now")),
     h("p", { class: "finding" }, isDifferent
-      ? `${isOne ? `One of ${all} differs` : `${a} has ${holds(a) || "nothing"} of ${key}, ${b} has ${holds(b) || "nothing"}`}. ${!linked ? "They cannot reach each other now." : read ? `${read} hashes are enough to find it.` : "The next comparison of their trees finds it."}`
-      : `Both have ${isSame ? `the same ${all}` : `${holds(a) || "nothing"} of ${key}`}.${exchange ? ` ${last(exchange)}` : " Comparing one hash is enough to know it."}`),
+      ? [`${isOne ? `One of ${all} differs` : `${a} has ${holds(a) || "nothing"} of ${key}, ${b} has ${holds(b) || "nothing"}`}. `,
+        !linked ? "They cannot reach each other now." : read ? `${read} hashes are enough to find it.` : lesson("The next comparison of their Merkle trees will find it.")]
+      : [`Both have ${isSame ? `the same ${all}` : `${holds(a) || "nothing"} of ${key}`}. `, exchange ? last(exchange) : lesson("Comparing the two root hashes is enough to know that.")]),
     picture({ a, b, key, keys, levels: levels.length ? levels : [[{ path: "", a: "", b: isDifferent ? " " : "" }]], label: (id, name) => (name !== key ? name : holds(id) ? `${key} ${holds(id)}` : `no ${key}`) }, Math.min(root.clientWidth, 800)));
 }
 
@@ -56,9 +57,9 @@ function picture({ a, b, key, keys, levels, label }, width) {
   const side = (width - gap) / 2;
   const { end, shown } = leaves(keys, key);
   const rows = shown.length ? [...levels, shown] : levels;
-  const y = rows.map((_, depth) => 24 + depth * 42);
+  const y = rows.map((_, depth) => 18 + depth * (innerHeight < 800 ? 34 : 42));
   const isDifferent = differ(levels[0][0]);
-  const bottom = y.at(-1) + 44;
+  const bottom = y.at(-1) + 36;
   const half = (id, left, which) => {
     let above = left + side / 2;
     const parts = rows.flatMap((row, depth) => {

@@ -1,24 +1,34 @@
 // @ts-check
 // The history of a key: versions, what each of them replaced, and what was never decided.
-import { h, initials, s, token } from "./draw.js";
+import { h, initials, lesson, s } from "./draw.js";
 import { mergeForm } from "./merge.js";
 import { and } from "./requests.js";
 
 const COLUMN = 132;
-const LANE = 92;
+const LANE = 72;
 
 const VALUE_MAX = 300; // characters
 
 const names = (versions) => and(versions.map(({ name }) => name));
 const subscript = (number) => [...String(number)].map((digit) => String.fromCharCode(0x2080 + Number(digit))).join("");
-const actor = ({ node, incarnation }) => `${initials(node || "↻")}${incarnation ? subscript(incarnation) : ""}`;
-const badge = (entry) => (entry.node ? token(entry.node, "", actor(entry)) : h("span", { class: "token retry" }, actor(entry)));
-const counters = ({ from = 1, counter }) => (from === counter ? `${counter}` : `${from}–${counter}`);
+const actor = ({ node, incarnation = 1 }) => `${node} ${incarnation}`;
 const hasSeen = ({ seen }, { write }) => seen.some((entry) => actor(entry) === actor(write) && (entry.from ?? 1) <= write.counter && write.counter <= entry.counter);
+const entriesOf = (history) => history.flatMap(({ write, seen }) => [...seen, write]);
+/** A restarted node has a new counter. That needs a subscript only if the key also has an older one. */
+const isRestarted = (entry, history) => !!entry.incarnation && entriesOf(history).some((other) => other.node === entry.node && actor(other) !== actor(entry));
+const label = (entry, history) => `${initials(entry.node || "↻")}${isRestarted(entry, history) ? subscript(entry.incarnation) : ""}`;
 
-/** A version's dot, and the writes that it had seen. */
-export const drawClock = ({ write, seen }) => h("span", { class: "clock" },
-  h("b", {}, `${actor(write)}:${write.counter}`), seen.length > 0 && ` saw ${seen.map((entry) => `${actor(entry)}:${counters(entry)}`).join(" ")}`);
+/** A version's vector clock in the paper's notation. Writes after a gap, which only siblings of one coordinator cause, follow as dots. */
+export function clockOf({ write, seen }, history) {
+  const before = seen.find((entry) => actor(entry) === actor(write) && entry.counter === write.counter - 1);
+  const entries = [...seen.filter((entry) => entry !== before), { ...write, from: before ? before.from : write.counter }]
+    .sort((a, b) => actor(a).localeCompare(actor(b)) || a.counter - b.counter);
+  const isDot = ({ from = 1 }) => from > 1;
+  const pair = (entry) => `(${label(entry, history)},${isDot(entry) && entry.from < entry.counter ? `${entry.from}–` : ""}${entry.counter})`;
+  return [`[${entries.filter((entry) => !isDot(entry)).map(pair).join(", ")}]`, ...entries.filter(isDot).map(pair)].join(" + ");
+}
+
+export const drawClock = (version, history) => h("span", { class: "clock" }, clockOf(version, history));
 
 /** The values that a read has returned, as they were written. */
 export const drawValues = (values) => values.map(({ name, value }) => h("span", { class: "found" },
@@ -29,9 +39,9 @@ export function drawVersions(root, { cluster, key, chosen, choose, merge, canFol
   const written = cluster.versions.get(key) ?? [];
   if (!written.length) {
     root.replaceChildren(h("p", { class: "empty" }, cluster.primaries(key).every((id) => cluster.isUnseen(id))
-      ? "The dashboard cannot ask the nodes that keep this key, so its versions are unknown."
-      : !cluster.isDemo ? "No node that answers has a version of this key. Type another key."
-      : "No versions yet. The first put makes v1, and each one after it a new version."));
+      ? "The dashboard cannot reach the replicas of this key, so its versions are unknown."
+      : !cluster.isDemo ? "No reachable node has a version of this key. Type another key."
+      : ["This key has no versions yet. ", lesson("Each put creates a version, starting with v1.")]));
     return;
   }
   const heads = cluster.latest(key);
@@ -41,7 +51,7 @@ export function drawVersions(root, { cluster, key, chosen, choose, merge, canFol
   const placed = lanes(history);
   const column = Math.max(COLUMN, Math.min(150, root.clientWidth / Math.max(history.length, 4)));
   const x = (v) => placed.get(v.dot).column * column + column / 2;
-  const height = (Math.max(...[...placed.values()].map(({ lane }) => lane)) + 1) * LANE;
+  const height = (Math.max(...[...placed.values()].map(({ lane }) => lane)) + 1) * LANE + 10;
   const y = (v) => 16 + placed.get(v.dot).lane * LANE;
   const byDot = new Map(history.map((v) => [v.dot, v]));
   const edges = history.flatMap((v) => v.parents.filter((dot) => byDot.has(dot)).map((dot) => {
@@ -58,7 +68,7 @@ export function drawVersions(root, { cluster, key, chosen, choose, merge, canFol
     const button = h("button", { type: "button", disabled: !mayFollow, class: `version ${live ? "live" : ""} ${live && heads.length > 1 ? "sibling" : ""}`, "aria-pressed": String(chosen.includes(v.dot)), onclick: () => choose([v.dot]), style: `left:${x(v)}px;top:${y(v)}px`, title: v.value, "data-dot": v.dot }, v.name);
     const about = h("div", { class: `about ${live ? "live" : ""}`, style: `left:${x(v)}px;top:${y(v) + 17}px;width:${column - 8}px` },
       h("span", { class: "value" }, v.deleted ? h("i", {}, "deleted") : v.value.split(/(?<=,)/).map((part) => [part, h("wbr", {})])),
-      drawClock(v));
+      drawClock(v, written));
     return [button, about];
   });
   const graph = h("div", { class: "graph", style: `width:${history.length * column}px;height:${height}px` }, s("svg", { width: history.length * column, height, "aria-hidden": "true" }, ...edges), dots);
@@ -66,7 +76,7 @@ export function drawVersions(root, { cluster, key, chosen, choose, merge, canFol
   const stay = before?.dataset.of === `${key} ${written.length}` ? before.scrollLeft : 1e6;
   const scroller = h("div", { class: "graph-scroll", "data-of": `${key} ${written.length}` }, graph);
   const values = heads.filter(({ deleted }) => !deleted);
-  const verdict = values.length && heads.length > 1 ? conflict(heads, values) : h("p", { class: "verdict" }, single(heads, written, cluster.isDemo && chosen));
+  const verdict = h("p", { class: "verdict" }, values.length && heads.length > 1 ? conflict(heads, values) : single(heads, written, cluster.isDemo && chosen));
   root.replaceChildren(scroller, verdict, ...(cluster.isDemo && values.length > 1 ? [mergeForm(values, merge)] : []), ...footnotes(written));
   scroller.scrollLeft = stay;
 }
@@ -75,42 +85,33 @@ export function drawVersions(root, { cluster, key, chosen, choose, merge, canFol
 function single(heads, history, chosen) {
   const [head] = heads;
   if (!head) return "No node is known to hold any of these versions now.";
-  if (head.deleted) return `The key is deleted. The tombstone ${head.name} stays for a while, so that no old copy brings the key back.`;
+  if (head.deleted) return `The key is deleted. The tombstone ${head.name} stays for a while, so that no stale replica brings the key back.`;
   if (chosen && !chosen.includes(head.dot)) {
     const from = names(history.filter(({ dot }) => chosen.includes(dot)));
-    return `The next put ${from ? `continues from ${from}, and has` : "replaces nothing: it has"} not seen ${head.name}. That will make a second branch.`;
+    return [`The next put ${from ? `descends from ${from}, and has` : "is a blind write: it has"} not seen ${head.name}. `, lesson("That will create a conflict.")];
   }
-  if (history.length === 1) return `${head.name} is write ${head.write.counter} of ${actor(head.write)}. Each version also remembers the writes that it had seen: together, its vector clock.`;
+  if (history.length === 1) return [`${head.name} is write ${head.write.counter} of its coordinator, ${label(head.write, history)}. `, lesson("A vector clock lists such a counter for each coordinator.")];
   const hasSeenAll = history.every((other) => other === head || hasSeen(head, other));
-  const why = hasSeenAll ? `${head.name} has seen all the others, so it replaces them.` : `${head.name} is the only version that is left.`;
-  return chosen ? `${why} To make a conflict, choose an older version and put.` : why;
+  const why = hasSeenAll ? `The vector clock of ${head.name} includes all the others, so it replaces them.` : `${head.name} is the only version that is left.`;
+  return chosen ? [`${why} `, lesson("To create a conflict, click an older version, then put.")] : why;
 }
 
-/** Why none wins: no one's own write is among those that another had seen. */
+/** Why no version replaces the others. */
 function conflict(heads, values) {
-  const entry = (of, text) => h("span", { class: "entry-of" }, badge(of), text);
-  const row = ({ name, write, seen }) => h("tr", {}, h("th", { scope: "row" }, name), h("td", {}, entry(write, write.counter)),
-    h("td", {}, seen.length ? seen.map((one) => entry(one, counters(one))) : "nothing"));
-  const isShared = new Set(heads.map(({ write }) => actor(write))).size < heads.length;
-  const outcome = values.length < heads.length ? `A delete removes only what it had seen, so ${names(values)} ${values.length === 1 ? "stays" : "stay"}.`
-    : isShared ? "A dot only numbers a write: a higher one replaces nothing that it had not seen." : "A dot numbers a write, which replaces only the dots that it had seen.";
-  return h("div", { class: "verdict split" },
-    h("table", { class: "clocks" },
-      h("thead", {}, h("tr", {}, h("td"), h("th", { scope: "col" }, "Its dot"), h("th", { scope: "col" }, "Had seen"))),
-      h("tbody", {}, heads.map(row))),
-    h("p", {}, `${names(heads)} have not seen each other. ${outcome}`));
+  const outcome = values.length < heads.length ? `A delete removes only the versions that it has seen, so ${names(values)} ${values.length === 1 ? "stays" : "stay"}.`
+    : lesson(heads.length > 2 ? "No vector clock includes another, so Dynamo keeps them all." : "Neither vector clock includes the other, so Dynamo keeps both.");
+  return [`${names(heads)} are concurrent. `, outcome];
 }
 
-/** Explains the entries of clocks that are more than the name of a node. */
+/** Explains the parts of clocks that the paper does not have. */
 function footnotes(history) {
-  const entries = history.flatMap(({ write, seen }) => [...seen, write]);
-  const restarted = entries.findLast(({ node, incarnation }) => node && incarnation);
-  const retried = entries.findLast(({ node }) => !node);
-  const note = (entry, text) => h("p", { class: "verdict footnote" }, badge(entry), text);
+  const restarted = entriesOf(history).findLast((entry) => entry.node && isRestarted(entry, history));
+  const retried = entriesOf(history).findLast(({ node }) => !node);
   return [
-    restarted && note(restarted, ` is ${restarted.node} with a new counter, as after a restart, so that no number is used twice.`),
-    retried && note(retried, " is a write that was retried at another node. With a dot of its own, it is stored only once."),
-  ].filter(Boolean);
+    history.some((version) => clockOf(version, history).includes("+")) && lesson("A pair after + is a *dot*: a write that has not seen all earlier writes of its coordinator."),
+    restarted && `${label(restarted, history)} is ${restarted.node} with a new counter, as after a restart, so that no number is used twice.`,
+    retried && `${label(retried, history)} is a write that was retried at another node, and has a counter of its own.`,
+  ].filter(Boolean).map((text) => h("p", { class: "verdict footnote" }, text));
 }
 
 /** Along the own lane, then over to the other in the gap between two columns, where no words stand. */

@@ -27,7 +27,7 @@ class ViewChangesTest {
         later.forEach(Runnable::run);
         assertThat(log.lines(0, 10))
                 .extracting(EventLog.Line::text)
-                .containsExactly("E has an answer from A and B again", "A, B and C have no answer from E");
+                .containsExactly("E can reach A and B again", "A, B and C cannot reach E");
     }
 
     @Test

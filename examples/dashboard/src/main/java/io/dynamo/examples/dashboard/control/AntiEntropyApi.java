@@ -58,7 +58,7 @@ final class AntiEntropyApi {
         int partition = ring.place(key).partition();
         held.add(partition);
         backend.serving().forEach(node -> node.inspect().postponeComparisons(partition, HOLD));
-        log.add(EventLog.Kind.NODE, "Anti-entropy is held back for the partition of " + key, List.of());
+        log.add(EventLog.Kind.NODE, "Anti-entropy is paused for the partition of " + key, List.of());
         return new Held(partition, HOLD.toSeconds());
     }
 

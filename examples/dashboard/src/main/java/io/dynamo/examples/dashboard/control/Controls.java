@@ -39,7 +39,7 @@ public final class Controls implements AutoCloseable {
         routes.add("GET", "/api/workload", call -> call.sendJson(workload.progress(call)));
         change("PUT", "/api/data/{key}", data::put);
         change("DELETE", "/api/data/{key}", data::delete);
-        change("DELETE", "/api/versions/{key}", data::forget);
+        change("GET", "/api/unused/{key}", data::unused);
         change("POST", "/api/cluster/config", faults::configure);
         change("POST", "/api/gossip", gossip::start);
         change("POST", "/api/merkle/compare", merkle::compareNow);

@@ -109,10 +109,10 @@ final class FaultInjector {
             what.add("is cut");
         }
         if (!fault.delay().isZero()) {
-            what.add("is " + fault.delay().toMillis() + " ms slower");
+            what.add("has " + fault.delay().toMillis() + " ms of extra latency");
         }
         if (fault.loss() > 0) {
-            what.add("loses " + Math.round(fault.loss() * 100) + " % of the messages");
+            what.add("has " + Math.round(fault.loss() * 100) + " % packet loss");
         }
         String which = from.size() * to.size() > 1 ? "Every link" : "The link";
         return which + (oneWay ? " from " : " between ") + link + " "

@@ -220,7 +220,12 @@ final class Workload implements AutoCloseable {
             Set<Long> list = writesIn(seen);
             list.add(write);
             long began = System.nanoTime();
-            anyNode().put(key, Json.write(list), seen.context());
+            try {
+                anyNode().put(key, Json.write(list), seen.context());
+            } catch (RuntimeException e) {
+                // The node may just have been killed. Any client would try another one.
+                anyNode().put(key, Json.write(list), seen.context());
+            }
             setting.wrote(System.nanoTime() - began);
             writes.add(key, write);
             written.add(key);

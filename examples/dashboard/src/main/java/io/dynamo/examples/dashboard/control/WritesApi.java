@@ -14,15 +14,19 @@ import io.dynamo.dashboard.model.KeyHistories;
 import io.dynamo.dashboard.model.RequestTrace;
 import io.dynamo.dashboard.model.Version;
 import io.dynamo.dashboard.page.DataApi;
-import io.dynamo.dashboard.page.InsightApi;
 import io.dynamo.dashboard.page.RingApi;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /** Writes and deletes keys. Each response also reports what the replicas did. */
 final class WritesApi {
+
+    private static final int NAMES_AT_ONCE = 1_000;
 
     private static final List<String> PUT_FIELDS = List.of("value", "context", "node");
 
@@ -138,10 +142,24 @@ final class WritesApi {
                 trace.map(RequestTrace::id).orElse(null));
     }
 
-    /** {@code DELETE /api/versions/{key}}. */
-    Object forget(HttpCall call) {
+    /** {@code GET /api/unused/{key}}: the key, or if it has been written, another one in the same partition. */
+    Object unused(HttpCall call) {
         String key = Input.key(call);
-        return histories.forgetReplaced(key).orElseThrow(() -> InsightApi.unknown(key));
+        int partition = ring.place(key).partition();
+        Set<String> stored = Set.copyOf(backend.anyNode().keys(Integer.MAX_VALUE));
+        String stem = key.replaceFirst("\\d+$", "");
+        Stream<List<String>> numbered = IntStream.iterate(1, first -> first + NAMES_AT_ONCE)
+                .mapToObj(first -> IntStream.range(first, first + NAMES_AT_ONCE)
+                        .mapToObj(number -> stem + number)
+                        .toList());
+        return Stream.concat(Stream.of(List.of(key)), numbered)
+                .map(names -> ring.placed(names).stream()
+                        .filter(name -> name.partition() == partition && !stored.contains(name.key()))
+                        .filter(name -> histories.view(name.key()).isEmpty())
+                        .findFirst())
+                .flatMap(Optional::stream)
+                .findFirst()
+                .orElseThrow();
     }
 
     private DemoNode node(String id) {

@@ -1,8 +1,8 @@
 // @ts-check
 // Two regions (§4.6): the map behind the nodes, the button that cuts them apart, and their story.
-import { h, s } from "./draw.js";
+import { h, lesson, s } from "./draw.js";
 import { and, millis } from "./requests.js";
-import { createSteps, list, names, who } from "./steps.js";
+import { SEE_LOG, createSteps, list, names, who } from "./steps.js";
 
 /** Clockwise from the top, so that eu lies in the east. */
 const ZONES = ["eu", "us"];
@@ -22,7 +22,7 @@ export async function createRegions({ cluster, attempt, say }) {
   const cut = (isCut) => attempt(async () => {
     await cluster.cut(nodesIn("eu"), nodesIn("us"), isCut);
     if (isApart()) say("The regions are disconnected", `${and(nodesIn("eu"))} in Europe cannot reach ${and(nodesIn("us"))} in America.`);
-    else say("The regions are joined", "Each sends the other the writes that it has missed.");
+    else say("The regions are connected", lesson("Each delivers the writes that the other has missed."));
   });
   const button = h("button", { type: "button", id: "ocean", onclick: () => cut(!isApart()) });
   document.head.append(h("link", { rel: "stylesheet", href: "regions.css" }));
@@ -37,7 +37,7 @@ export async function createRegions({ cluster, attempt, say }) {
     turn: (id) => (ZONES.indexOf(zones[id]) + (nodesIn(zones[id]).indexOf(id) + 0.5) / nodesIn(zones[id]).length) / 2,
     /** Updates the button, and returns the map. */
     draw({ x, y, radius }) {
-      const text = isApart() ? "Join regions" : "Cut regions";
+      const text = isApart() ? "Reconnect" : "Disconnect";
       if (button.textContent !== text) button.textContent = text;
       button.disabled = !crossings();
       const isSmall = radius < 200;
@@ -62,49 +62,52 @@ export function regionsTour(ui) {
   let after = [];
   const entry = (zone) => regions.nodesIn(zone).find((id) => cluster.isUp(id)) ?? regions.nodesIn(zone)[0];
   const behind = () => cluster.primaries(ui.key).filter((id) => !isCurrent(id));
-  /** Waits until every owner has every write, and its sender knows that. */
+  /** Waits until every replica has every write, and its sender knows that. */
   const spread = () => ui.until(() => !behind().length && !Object.keys(cluster.waitingFor()).length && !cluster.isDelivering, 20);
   const press = async (isCut) => { await ui.point("ocean"); await regions.cut(isCut); };
   const took = ({ micros }) => (micros ? ` after ${millis(micros)}` : "");
   const waited = ({ acks, micros }) => {
     const zones = new Set(acks.filter((ack) => ack.micros <= micros).map(({ id }) => regions.zoneOf(id)));
-    return zones.size === 1 ? `The write waited only for nodes in ${PLACES[[...zones][0]]}. ` : "";
+    return zones.size === 1 ? `The write waited only for nodes in ${PLACES[[...zones][0]]}.` : "";
   };
   return {
     id: "regions",
     name: "Two regions",
+    idea: "No write waits for the other continent.",
     key: "cart_42",
     tab: "versions",
-    title: "One cart, two shoppers, and an ocean between them.",
-    text: "Ada shops in Europe (eu), Ben in America (us). Neither should have to wait for the other side.",
+    title: "Can two continents share a cart without waiting for each other?",
+    text: "Ada shops in Europe (eu), and Ben in America (us). With N = 6, each *region* has three replicas, so it can form the quorums R = W = 2 on its own.",
     lacks() {
-      if (!regions) return "Needs two regions: start the dashboard with *--regions*.";
-      return ZONES.some((zone) => regions.nodesIn(zone).length < 2) ? "Needs at least 2 nodes in each region." : "";
+      if (!regions) return "This story needs two regions: start the dashboard with *--regions*.";
+      return ZONES.some((zone) => regions.nodesIn(zone).length < 2) ? "This story needs at least 2 nodes in each region." : "";
     },
     steps: [
       step(() => "Ada adds a book", async () => {
         const write = await put(list("book"), { via: entry("eu") });
         after = [write.version?.name];
         if (write.ok) await spread();
-      }, (write) => [`Ada has her answer${took(write)}`, `${waited(write)}A trip to the other region and back takes ${regions.roundTripMillis} ms.`]),
+      }, (write) => [`Ada’s write succeeded${took(write)}`, waited(write), `A round trip to the other region takes ${regions.roundTripMillis} ms.`,
+        lesson("The distant replicas receive the write too, but the coordinator needs only the first W acknowledgements.")]),
 
       step(() => "Disconnect the regions", () => press(true), () => (regions.isApart()
-        ? ["No message crosses the ocean", `A write needs W = ${cluster.config.w} nodes. Which side may go on selling?`]
-        : ["The regions are still connected", "The log says why."])),
+        ? ["The regions are disconnected", `The next write needs W = ${cluster.config.w} acknowledgements.`, lesson("This is a network partition in which neither side has a majority. Which side may keep selling?")]
+        : ["The regions are still connected", lesson(SEE_LOG)])),
 
       step(() => "Ada adds a lamp", () => put(list("book", "lamp"), { after, via: entry("eu") }), (write) =>
-        [`Europe goes on: Ada has her answer${took(write)}`, `${waited(write)}Ben has not seen the lamp.`]),
+        [`Europe is available: Ada’s write succeeded${took(write)}`, waited(write), lesson("The replicas in America cannot receive it yet, so Ben’s reads are stale.")]),
 
       step(() => "Ben adds a pen", () => put(list("book", "pen"), { after, via: entry("us") }), (write) =>
-        [`America goes on too: Ben has his answer${took(write)}`, `${waited(write)}Neither region is the leader.`]),
+        [`America is available too: Ben’s write succeeded${took(write)}`, waited(write), lesson("Neither region is the leader, so no failover was needed. The two writes are concurrent.")]),
 
-      step(() => "Join the regions", async () => { await press(false); await spread(); }, () => (behind().length
-        ? [`${who(behind(), "lacks", "lack")} a write`, "It has not been handed over yet."]
-        : [`Both regions hold ${names(heads()) || "the same"}`, `Each has sent what the other had missed.${heads().length > 1 ? " The store keeps the carts as *siblings*." : ""}`])),
+      step(() => "Reconnect the regions", async () => { await press(false); await spread(); }, () => (behind().length
+        ? [`${who(behind(), "lacks", "lack")} a write`, "It has not been delivered yet."]
+        : [`Both regions have ${names(heads()) || "the same versions"}`,
+          lesson("Each region has delivered the writes that the other had missed, and the replicas have converged. Concurrent carts are kept as siblings.")])),
 
       step(() => "Merge the carts", merge, (write) => (["book", "lamp", "pen"].every((thing) => write.version?.value.includes(thing))
-        ? ["One cart, with the book, the lamp and the pen", "Both regions took writes while they were apart, and none was lost."]
-        : ["The carts are merged", "The result has the items of the versions that were left."]), "panel"),
+        ? ["The cart has the book, the lamp and the pen", lesson("Both regions accepted writes while they were apart, and none of them was lost. The same mechanisms work for one data centre and for several.")]
+        : ["The carts are merged", lesson("The result has the items of the siblings that were left.")]), "panel"),
     ],
   };
 }

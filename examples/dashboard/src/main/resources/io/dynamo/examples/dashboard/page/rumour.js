@@ -1,5 +1,6 @@
 // @ts-check
-// News that travels by gossip alone (§4.8.1): one node changes R, and tells no other.
+// A change that travels by gossip alone (§4.8.1): one node changes R, and notifies no other.
+import { lesson } from "./draw.js";
 import { doublings, seconds, told } from "./gossip.js";
 import { and } from "./requests.js";
 
@@ -40,7 +41,7 @@ export function createRumours({ cluster, ring, attempt, say, until }) {
     const [node, r] = [firstUp(cluster), nextR(cluster)];
     const news = await follow(async () => {
       await cluster.change("POST", "gossip", { node, r });
-      say(`${node} has changed R to ${r}, and announced it to no one`, "Each second, each node exchanges its state with a random other node.");
+      say(`${node} has changed R to ${r}, without a broadcast`, lesson("Every second, each node exchanges its state with a random other node."));
     });
     say(reach(news), growth(news));
     return news;
@@ -58,7 +59,7 @@ export function createRumours({ cluster, ring, attempt, say, until }) {
     get isRunning() { return isRunning; },
     /** The button that starts a rumour, if this cluster can have one. */
     offer: () => cluster.config.n > 1 && firstUp(cluster) && {
-      text: `Tell only ${firstUp(cluster)}: R = ${nextR(cluster)}`,
+      text: "Spread a change by gossip",
       isOff: isRunning || cluster.members.phase !== "stable",
       run: () => isRunning || attempt(start),
     },
@@ -66,12 +67,12 @@ export function createRumours({ cluster, ring, attempt, say, until }) {
 }
 
 function reach({ knows, of }) {
-  return `${knows.length < of.length ? `${knows.length} of` : "All"} ${of.length} nodes heard the news within ${seconds(doublings(knows).at(-1)?.after ?? 0)}`;
+  return `${knows.length < of.length ? `${knows.length} of` : "All"} ${of.length} nodes learned of the change within ${seconds(doublings(knows).at(-1)?.after ?? 0)}`;
 }
 
 function growth({ knows }) {
-  const steps = doublings(knows).slice(1).map(({ after, count }, i) => `${count} ${i ? "" : "knew "}after ${seconds(after)}`);
-  return steps.length ? `${steps.join(", ")}.` : "No other node has heard it.";
+  const steps = doublings(knows).slice(1).map(({ after, count }, i) => `${count} ${i ? "" : "nodes knew "}after ${seconds(after)}`);
+  return steps.length ? `${steps.join(", ")}.` : "No other node has learned of it.";
 }
 
 /** @param {any} ui @returns {import("./guide.js").Tour} */
@@ -85,32 +86,33 @@ export function rumourTour(ui) {
   const tell = async () => { await ui.point("rumour"); news = await rumours.start(); };
   return {
     id: "rumour",
-    name: "A rumour",
+    name: "Gossip",
+    idea: "Changes spread without a central server.",
     tab: "gossip",
-    title: "One node has news. How do all the others learn it?",
-    text: "No server is in charge of telling them. The news here is a new value of R.",
-    lacks: () => (cluster.ids.length > 2 ? "" : "Needs three nodes."),
+    title: "One node learns of a change. How do all the others find out?",
+    text: "All nodes must agree on the members and the settings of the cluster, but there is no configuration server to ask. In this story, the change is a new value of R.",
+    lacks: () => (cluster.ids.length > 2 ? "" : "This story needs at least 3 nodes."),
     steps: [
       {
-        button: () => `Let ${first()} tell everyone`,
+        button: () => `Broadcast from ${first()}`,
         subject: "panel",
         run: async () => { news = await rumours.announce(); },
-        title: () => `${first()} itself told ${toldBy(first()).length} of the ${news.of.length - 1} others`,
-        text: () => "That is quick, but one node sends every message, and needs a link to all the others.",
+        caption: () => [`${first()} notified ${toldBy(first()).length} of the ${news.of.length - 1} others directly`,
+          lesson("A *broadcast* is quick, but one node has to send every message. A node that it cannot reach at that moment would never learn of the change.")],
       },
       {
-        button: () => `Tell only ${first()}`,
+        button: () => "Use gossip instead",
         subject: "panel",
         run: tell,
-        title: () => reach(news),
-        text: () => `${growth(news)} A node that knows passes it on: *gossip*.`,
+        caption: () => [reach(news), growth(news),
+          lesson("Every second, each node exchanges its state with one random other node. This is *gossip*: the number of nodes that know roughly doubles in each round.")],
       },
       {
-        button: () => `Cut ${first()}–${last()}, tell ${first()}`,
+        button: () => `Cut the link ${first()}–${last()}, and repeat`,
         subject: "panel",
         run: async () => { await cluster.cut(first(), last(), true); await tell(); },
-        title: () => (source() ? `${last()} heard it from ${source()}` : `${last()} has not heard it yet`),
-        text: () => `${first()} told ${and(toldBy(first())) || "no one"}. Gossip needs no particular link: any chain of nodes will do.`,
+        caption: () => [source() ? `${last()} learned of the change from ${source()}` : `${last()} has not learned of the change yet`,
+          `${first()} passed it to ${and(toldBy(first())) || "no other node"}.`, lesson("Gossip does not depend on any particular link or node, because any chain of nodes can carry the change.")],
       },
     ],
   };

@@ -1,18 +1,19 @@
 // @ts-check
-// The story of a stale read (§4.5): small quorums miss each other, read repair mends a copy, and R + W > N makes the quorums overlap.
+// The story of a stale read (§4.5): small quorums miss each other, read repair updates a replica, and R + W > N makes the quorums overlap.
+import { lesson } from "./draw.js";
 import { and } from "./requests.js";
 import { createSteps, names } from "./steps.js";
 
 const DELAY = 10; // seconds; long enough to watch a write and then read
-const FALLBACK_DELAY = 100; // milliseconds, so that an owner acknowledges a write before a fallback does
+const FALLBACK_DELAY = 100; // milliseconds, so that a primary replica acknowledges a write before a fallback does
 const some = (ids) => (ids.length > 4 ? `${ids.length} nodes` : and(ids));
-const price = (euros) => JSON.stringify({ euros });
+const cart = (books) => JSON.stringify({ books });
 
 /** @param {any} ui what the page offers @returns {import("./guide.js").Tour} */
 export function staleRead(ui) {
   const { cluster } = ui;
   const { at, get, held, put, step, where } = createSteps(ui);
-  /** Three owners: the writer's, the reader's, and one that both reach at once. */
+  /** Three replicas: the writer's, the reader's, and one that both reach at once. */
   let writer = "";
   let reader = "";
   let between = "";
@@ -32,32 +33,35 @@ export function staleRead(ui) {
     await ui.until(() => cluster.members.told.some((one) => one.node === reader && one.at > before), 2 * DELAY);
   }
 
-  async function race(config, euros) {
+  async function race(config, books) {
     await configure(config);
-    const write = await put(price(euros), { via: writer });
+    const write = await put(cart(books), { via: writer });
     await ui.idle();
     wasBehind = !has(held(reader), write);
     await get(reader);
   }
 
-  const waited = (write, read) => `The write waited for ${and(quorum(write))}, the read for ${and(quorum(read))}.`;
-  const missed = (write, read) => [`The read found ${found(read)}, and missed ${write.version?.name ?? "the write"}`, `${waited(write, read)} It is a *stale read*.`];
+  const waited = (write, read) => `The write waited for ${and(quorum(write))}, and the read waited for ${and(quorum(read))}.`;
+  const missed = (write, read) => [`The read found ${found(read)}, and missed ${write.version?.name ?? "the write"}`, waited(write, read), "This is a *stale read*.",
+    lesson("When the two quorums have no replica in common, a read can return old data although the write has succeeded.")];
 
   return {
     id: "stale",
-    name: "A stale read",
-    key: "price",
+    name: "Quorums and stale reads",
+    idea: "With R + W > N, reads see the last write.",
+    key: "cart_3",
     tab: "quorum",
-    title: "The fewer nodes a request waits for, the faster it is. What does that cost?",
-    text: "One person changes a price, and another one reads it behind a slow link.",
-    lacks: () => (cluster.ids.length < 3 ? "Needs at least 3 nodes." : ""),
+    title: "How many replicas should a request wait for?",
+    text: "Each key has N replicas. A write waits for W of them, and a read waits for R; these numbers are the *quorums*. Small quorums are faster, and this story shows what they cost.",
+    lacks: () => (cluster.ids.length < 3 ? "This story needs at least 3 nodes." : ""),
     steps: [
-      step(() => "Put with R = W = 1", async () => {
+      step(() => "Write with W = 1", async () => {
         [writer, between, reader] = [at(0), at(1), at(2)];
         await cluster.hold(ui.key);
         await ui.configure({ r: 1, w: 1 });
-        await put(price(10), { via: writer });
-      }, (write) => [`The write waited for ${and(quorum(write))} only`, `By now it is on ${where()}. While the network is fast, nobody notices the difference.`]),
+        await put(cart(1), { via: writer });
+      }, (write) => [`The write waited for ${and(quorum(write))} only`, `By now it is on ${where()}.`,
+        lesson("The node that handles a request is its *coordinator*. It sends a write to all N replicas, but reports success as soon as W of them have *acknowledged* it.")]),
 
       step(() => `Slow the links to ${reader}`, async () => {
         await ui.slow(reader, cluster.ids.filter((id) => id !== reader && id !== between), DELAY * 1000);
@@ -68,25 +72,28 @@ export function staleRead(ui) {
         const far = cluster.faults.filter(({ to, from }) => to === writer && from !== reader).map(({ from }) => from);
         return slow.length
           ? [`Messages from ${some(slow.map(({ from }) => from))} to ${reader} take ${DELAY} s`,
-            `The writer uses ${writer}, the reader ${reader}.${far.length ? ` From ${writer}, the way to ${some(far)} is a little slow too.` : ""}`]
-          : [`No link to ${reader} is slow`, "Reset starts the story again."];
+            `Ada will change her cart through ${writer}, and read it through ${reader}.`, far.length > 0 && `Messages from ${some(far)} to ${writer} are slightly delayed too.`,
+            lesson("The read will start before the write has reached every replica.")]
+          : [`No link to ${reader} is slow`, lesson("Reset starts the story again.")];
       }),
 
-      step(() => `Put, then get at ${reader}`, () => race({ r: 1, w: 1 }, 12), (write, read) =>
-        (has(read.found, write) ? [`The read found ${found(read)}`, "This time the write arrived first. With R = W = 1 that is luck."] : missed(write, read))),
+      step(() => "Write, then read with R = 1", () => race({ r: 1, w: 1 }, 2), (write, read) =>
+        (has(read.found, write) ? [`The read found ${found(read)}`, "This time the write arrived first.", lesson("With R = W = 1, that is luck.")] : missed(write, read))),
 
-      step(() => "The same with R = 2", () => race({ r: 2, w: 1 }, 14), (write, read) => {
+      step(() => "Repeat with R = 2", () => race({ r: 2, w: 1 }, 3), (write, read) => {
         if (!has(read.found, write)) return missed(write, read);
-        const repair = wasBehind && has(held(reader), write) ? `${reader} was behind, and got it by *read repair*. ` : "";
-        return [`The read asked ${and(quorum(read))}, and found ${found(read)}`, `${repair}It was luck: the write waited for ${and(quorum(write))} only.`];
+        return [`The read asked ${and(quorum(read))}, and found ${found(read)}`,
+          wasBehind && has(held(reader), write) && `${reader} was stale, so the coordinator updated it, which is called *read repair*.`,
+          `Finding the write was luck, because it had waited for ${and(quorum(write))} only.`, lesson("R + W is still not greater than N, so the quorums need not overlap.")];
       }),
 
-      step(() => "The same with W = 2", () => race({ r: 2, w: 2 }, 16), (write, read) => {
+      step(() => "Repeat with R = W = 2", () => race({ r: 2, w: 2 }, 4), (write, read) => {
         if (!has(read.found, write)) return missed(write, read);
         const both = quorum(write).filter((id) => quorum(read).includes(id));
         const { n, r, w } = cluster.config;
         return both.length && r + w > n
-          ? [`The read found ${found(read)}: ${and(both)} took part in both`, `${waited(write, read)} With *R + W > N*, quorums of owners overlap.`]
+          ? [`The read found ${found(read)}: ${and(both)} took part in both quorums`, waited(write, read), "With *R + W > N*, the two quorums always share a replica.",
+            lesson("So a read sees the last acknowledged write, unless a fault makes other nodes step in, as in the next story.")]
           : [`The read found ${found(read)}`, waited(write, read)];
       }),
     ],

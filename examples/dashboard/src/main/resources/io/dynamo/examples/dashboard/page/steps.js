@@ -1,11 +1,12 @@
 // @ts-check
 // What the steps of the stories have in common: requests whose answers are kept for the caption, and questions about the open key.
+import { lesson } from "./draw.js";
 import { and } from "./requests.js";
 
-export const item = (name) => JSON.stringify({ item: name });
+export const SEE_LOG = "The log shows the reason.";
 export const list = (...items) => JSON.stringify(items);
 export const names = (versions) => and(versions.map(({ name }) => name));
-/** The subject with its verb: "A keeps", "A and B keep". */
+/** The subject with its verb: "A stores", "A and B store". */
 export const who = (ids, one, many) => `${and(ids) || "No node"} ${ids.length > 1 ? many : one}`;
 
 /** @param {any} ui what the page offers */
@@ -38,7 +39,7 @@ export function createSteps(ui) {
   const held = (id) => cluster.holdings(ui.key)[id]?.own ?? [];
   const isCurrent = (id) => heads().every((head) => held(id).some(({ dot }) => dot === head.dot));
 
-  /** The owners that run, and hold all the newest versions. */
+  /** The primary replicas that run, and hold all the newest versions. */
   const holders = () => cluster.primaries(ui.key).filter((id) => cluster.isUp(id) && held(id).length && isCurrent(id));
 
   return {
@@ -48,10 +49,14 @@ export function createSteps(ui) {
     /** The node at this place of the key's preference list. */
     at: (i) => cluster.listOf(ui.key)[i],
     holders,
-    where: () => and(holders()) || "no running owner",
-    /** Which fallback keeps a write for which owner, by its trace. A hint also names owners that were only slow; they do not count. */
-    kept: (write) => write?.messages?.filter(({ hint, lost }) => hint && !lost)
-      .map(({ to, hint }) => ({ holder: to, target: and(hint.split(", ").filter((id) => !cluster.reaches(to, id))) })).find(({ target }) => target),
+    where: () => and(holders()) || "no running replica",
+    /** Which fallback nodes got a write for which replicas, by its trace. A hint also names replicas that were only slow; they do not count. */
+    hints(write) {
+      const pairs = (write?.messages ?? []).filter(({ hint, lost }) => hint && !lost)
+        .flatMap(({ to, hint }) => hint.split(", ").filter((id) => !cluster.reaches(to, id)).map((id) => [to, id]));
+      const inOrder = (side) => cluster.listOf(ui.key).filter((id) => pairs.some((pair) => pair[side] === id));
+      return { holders: inOrder(0), targets: inOrder(1) };
+    },
     /** Writes a value that replaces the named versions, or else all. */
     put(value, { after = cluster.latest(key).map(({ name }) => name), via = "" } = {}) {
       return send("put", via, () => { ui.type(value, after); return ui.put(value); });
@@ -61,19 +66,20 @@ export function createSteps(ui) {
     async merge() { await choose("merge"); await send("merge", "", () => ui.merge()); },
 
     /**
-     * A step whose caption is told only if none of its requests was refused.
+     * A step whose caption is shown only if all its requests succeeded and have a trace.
      * @param {() => string} button
      * @param {() => Promise<unknown>} run
-     * @param {(...answers: any[]) => string[]} tell title and text, from the answers to the step's requests
+     * @param {(...answers: any[]) => any[]} tell the caption, from the answers to the step's requests
      * @param {string} [subject]
      * @returns {import("./guide.js").Step}
      */
     step(button, run, tell, subject) {
       const caption = () => {
         const refusal = answers.find(({ ok }) => !ok);
-        return refusal ? ["A request was refused", refusal.problem] : tell(...answers);
+        if (refusal) return ["A request was refused", refusal.problem];
+        return answers.every(({ acks }) => acks.length) ? tell(...answers) : ["The trace of a request is missing", lesson("The nodes reported it too late. Go back one step to try again.")];
       };
-      return { button, subject, run() { answers = []; key = ui.key; return run(); }, title: () => caption()[0], text: () => caption()[1] };
+      return { button, subject, run() { answers = []; key = ui.key; return run(); }, caption };
     },
   };
 }

@@ -1,26 +1,29 @@
 // @ts-check
-// Stories that do what a person could do with the same buttons. What they say comes from what the nodes have answered.
+// The stories of the tour. They do what a person could do with the same buttons, and their captions come from the nodes' responses.
+import { h, lesson } from "./draw.js";
 import { reconcile } from "./merge.js";
 import { regionsTour } from "./regions.js";
 import { and } from "./requests.js";
 import { rumourTour } from "./rumour.js";
 import { staleRead } from "./stale.js";
-import { createSteps, item, list, names, who } from "./steps.js";
+import { SEE_LOG, createSteps, list, names, who } from "./steps.js";
+import { clockOf } from "./versions.js";
 import { whyRingTour } from "./why-ring.js";
 
 /** @typedef {import("./guide.js").Tour} Tour */
 
 /** @param {any} ui what the page offers @returns {Tour[]} */
 export function createTours(ui) {
-  const others = [failure, twoVersions, ...[splitCart, staleRead, returningNode].map(inOneRegion), detection, rumourTour, whyRingTour, join];
-  return (ui.regions ? [regionsTour, ...others] : [...others, regionsTour]).map((create) => create(ui));
+  const stories = [whyRingTour, inOneRegion(staleRead), failure, conflict, inOneRegion(partition), inOneRegion(antiEntropy), detection, rumourTour, join, regionsTour];
+  const numbered = stories.map((create) => create(ui)).map((tour, i) => ({ ...tour, name: `${i + 1}. ${tour.name}` }));
+  return [welcome(ui), ...numbered, summary()];
 }
 
-/** Marks a story that is written for three owners and their fallbacks. In two regions, all six nodes are owners. */
+/** Marks a story that is written for three replicas and their fallback nodes. In two regions, all six nodes are replicas. */
 const inOneRegion = (create) => (ui) =>
-  (ui.regions ? { ...create(ui), lacks: () => "Needs N = 3 in one region: start the dashboard without *--regions*." } : create(ui));
+  (ui.regions ? { ...create(ui), lacks: () => "This story needs N = 3 in one region: start the dashboard without *--regions*." } : create(ui));
 
-const needs = (cluster, count) => () => (cluster.ids.length < count ? `Needs at least ${count} nodes.` : "");
+const needs = (cluster, count) => () => (cluster.ids.length < count ? `This story needs at least ${count} nodes.` : "");
 const nameOf = (write) => write.version?.name ?? "The write";
 
 /** What a write did to older versions, by its parents. */
@@ -30,182 +33,242 @@ function follows({ cluster, key }, write, how) {
 }
 
 /** @returns {Tour} */
+function welcome({ cluster, work }) {
+  const count = () => ["Three", "Four", "Five", "Six"][cluster.ids.length - 3] ?? cluster.ids.length;
+  return {
+    id: "start",
+    name: "Welcome",
+    tab: "tour",
+    get title() {
+      return window.playback ? "This is a recording of five real Dynamo nodes. One is killed, and no write is lost."
+        : `${count()} real Dynamo nodes are running on your computer. Try to make them lose a write.`;
+    },
+    text: "Dynamo is the key-value store that Amazon designed to keep its shopping cart *available* when servers fail. It has no leader, and stores each key on several nodes. "
+      + (window.playback ? "The tour shows how it works, one idea at a time." : "Kill a node, click a line to cut a network link, or take the tour."),
+    begin: () => work(true, false),
+    steps: [],
+  };
+}
+
+/** @returns {Tour} */
+function summary() {
+  const link = (text, href) => h("a", { href }, text);
+  const repository = window.playback?.repository ?? "";
+  return {
+    id: "summary",
+    name: "Summary",
+    tab: "tour",
+    title: "Dynamo stays writeable, and repairs itself afterwards.",
+    text: "*Consistent hashing* places the replicas, *sloppy quorums* and *hinted handoff* keep writes available, and *vector clocks* detect the conflicts that this allows. "
+      + "*Merkle trees* and *gossip* bring all nodes back into agreement.",
+    links: ["Continue with ", link("the paper", "https://www.allthingsdistributed.com/files/amazon-dynamo-sosp2007.pdf"), ", ",
+      link("the guide to this Java library", `${repository}docs/guide.md`), ", or ", link("the shopping cart example", `${repository}examples/shopping-cart/README.md`), "."],
+    steps: [],
+  };
+}
+
+/** @returns {Tour} */
 function failure(ui) {
   const { cluster } = ui;
-  const { at, holders, isCurrent, kept, put, step, where } = createSteps(ui);
-  let victim = "";
-  let hint;
+  const { at, hints, holders, isCurrent, put, step, where } = createSteps(ui);
+  /** Two replicas, if a fallback node can replace the second. */
+  let victims = [];
+  let fallbacks = [];
+  const down = () => victims.filter((id) => !cluster.isUp(id));
+  const stale = () => victims.filter((id) => !isCurrent(id));
+  const areDelivered = () => fallbacks.every((id) => !cluster.holdings(ui.key)[id]?.hint);
   return {
     id: "failure",
-    name: "A node fails",
+    name: "Failures and hinted handoff",
+    idea: "Fallback nodes keep writes available.",
     key: "cart_42",
     tab: "versions",
-    title: "Machines fail. No write may be lost with them.",
-    text: "Write a key, kill a node, write again, and see where the copies go.",
+    title: "Can a write succeed while most of its replicas are down?",
+    text: "A strict quorum would reject it, and the shopper could not add to the cart. Dynamo lets other nodes hold the write until the replicas return.",
     lacks: needs(cluster, 3),
     steps: [
-      step(() => "Put cart_42", async () => { victim = at(0); await put(item("laptop")); }, (write) => [`${who(holders(), "keeps", "keep")} cart_42`,
-        `A key’s owners lead its *preference list*. ${write.coordinator}, the *coordinator*, answered when ${write.config.w} had the write.`]),
+      step(() => "Write the cart", async () => { victims = cluster.ids.length > 3 ? [at(0), at(1)] : [at(0)]; await put(list("laptop")); }, (write) => [
+        `${who(holders(), "stores", "store")} ${ui.key}`,
+        `${write.coordinator} coordinated the write, and reported success once W = ${write.config.w} replicas had acknowledged it.`,
+        lesson("Any replica can be the coordinator, because none of them is a leader.")]),
 
-      step(() => `Kill ${victim}`, () => ui.kill(victim), () => {
+      step(() => `Kill ${and(victims)}`, async () => { for (const id of victims) await ui.kill(id); }, () => {
         const { w } = cluster.config;
         const up = cluster.ids.filter((id) => cluster.isUp(id)).length;
-        const copies = holders().length ? `${who(holders(), "still has", "still have")} a copy` : "No other owner has a copy";
-        return [cluster.isUp(victim) ? `${victim} still runs` : `${victim} is down. ${copies}`,
-          w > up ? `Too few nodes are left for W = ${w}.` : `A write waits for W = ${w}. Which nodes will take the next one?`];
+        return [down().length ? `${who(down(), "is", "are")} down` : `${who(victims, "is", "are")} still running`,
+          holders().length ? `${who(holders(), "still has", "still have")} the cart.` : "No running replica has the cart.",
+          ...(w > up ? [`Too few nodes are left for W = ${w}.`] : [`The next write needs W = ${w} acknowledgements.`, lesson("Which nodes will give them?")])];
       }),
 
-      step(() => "Put again", async () => { hint = kept(await put(item("mouse"))); }, (write) => (hint
-        ? [`${hint.holder} stands in for ${hint.target}`, `A *sloppy quorum*: a node further along the ring takes the write. Its note “for ${hint.target}” is the *hint*.`]
-        : [`${nameOf(write)} is stored on ${where()}`, "No node stands in for another."])),
+      step(() => "Write again", async () => { fallbacks = hints(await put(list("laptop", "mouse"))).holders; }, (write) => (fallbacks.length
+        ? [`${who(fallbacks, "stores", "store")} the write on behalf of ${and(hints(write).targets)}`,
+          lesson("The coordinator continued along the preference list, and counted these *fallback nodes* towards W. This is a *sloppy quorum*. "
+            + "A fallback node stores the write with a *hint*, which names the replica that should get it.")]
+        : [`${nameOf(write)} is stored on ${where()}`, "No fallback node was involved."])),
 
-      step(() => `Revive ${victim}`, async () => { await ui.revive(victim); await ui.until(() => isCurrent(victim), 3); }, () => {
-        if (!cluster.isUp(victim)) return [`${victim} is not back`, "The log says why."];
-        if (!isCurrent(victim)) return [`${victim} is back, and lacks the last write`, "No node has handed it over yet."];
-        const isHandedOver = hint?.target === victim && !cluster.holdings(ui.key)[hint.holder]?.hint;
-        return [`${victim} has missed nothing`,
-          isHandedOver ? `*Hinted handoff*: ${hint.holder} handed the write over when it reached ${victim} again, and dropped the hint.` : "It has the newest version."];
+      step(() => `Restart ${and(victims)}`, async () => {
+        for (const id of victims) await ui.revive(id);
+        await ui.until(() => !stale().length && areDelivered(), 3);
+      }, () => {
+        if (down().length) return [`${who(down(), "is", "are")} down`, lesson(SEE_LOG)];
+        if (stale().length) return [`${who(stale(), "lacks", "lack")} a write`, "It has not been delivered yet."];
+        const title = `${who(victims, "has", "have")} missed nothing`;
+        return fallbacks.length && areDelivered()
+          ? [title, `The write was delivered from ${and(fallbacks)}, and its hints were dropped.`,
+            lesson("A fallback node delivers its hints as soon as it can reach the replica again. This is *hinted handoff*. Until it has finished, reads may be stale.")]
+          : [title, "The last write has arrived."];
       }),
     ],
   };
 }
 
 /** @returns {Tour} */
-function twoVersions(ui) {
+function conflict(ui) {
   const { at, choose, heads, merge, put, step } = createSteps(ui);
-  /** The version that both people have read. */
+  /** The version that both shoppers have read. */
   let after = [];
   /** What last-write-wins would drop. */
   let dropped = [];
-  const additions = (value = "") => ["frame", "filter"].filter((thing) => value.includes(thing)).map((thing) => `the ${thing}`);
+  const additions = (value = "") => ["pen", "mug"].filter((thing) => value.includes(thing)).map((thing) => `the ${thing}`);
+  const clock = ({ version }) => version && `The vector clock of ${version.name} is ${clockOf(version, ui.cluster.versions.get(ui.key))}.`;
   return {
     id: "versions",
-    name: "Two versions",
-    key: "essay",
+    name: "Conflicts and vector clocks",
+    idea: "Concurrent writes are kept, then merged.",
+    key: "cart_1",
     tab: "versions",
-    title: "Two people change the same thing at the same time. Who wins?",
-    text: "This is Figure 3 of the paper.",
+    title: "Ada and Ben change their shared cart at the same time. Which change wins?",
+    text: "Dynamo takes no locks and accepts both writes, so it must be able to tell a *conflict* from an ordinary update. This story follows Figure 3 of the paper.",
     lacks: needs(ui.cluster, 3),
     steps: [
-      step(() => "Write twice", async () => {
-        await put(list("photo"));
-        const { version } = await put(list("photo", "title"));
+      step(() => "Create a cart, and add a book", async () => {
+        await put(list());
+        const { version } = await put(list("book"));
         after = version ? [version.name] : [];
-      }, (_, write) =>
-        [follows(ui, write, "replaces"), "Its *vector clock* records what its writer had read. No wall clock is involved."], "panel"),
+      }, (_, write) => [follows(ui, write, "replaces"), clock(write),
+        lesson("A *vector clock* counts, for each coordinator, how many of its writes a version includes. A version replaces another if its clock includes all the writes in the other’s.")], "panel"),
 
-      step(() => "First person writes", () => put(list("photo", "title", "frame"), { after, via: at(1) }), (write) =>
-        [follows(ui, write, "continues from"),
-          `It adds a frame, through ${write.coordinator}.${after.length ? ` The second person still looks at ${after}.` : ""}`], "panel"),
+      step(() => "Ada adds a pen", () => put(list("book", "pen"), { after, via: at(1) }), (write) => [
+        follows(ui, write, "descends from"), `Ada added a pen through ${write.coordinator}.`, clock(write),
+        lesson("A write copies the clock of the version that its client has read, and raises the counter of its coordinator. Ben has not read Ada’s version.")], "panel"),
 
-      step(() => "Second person writes", () => put(list("photo", "title", "filter"), { after, via: at(2) }), (write) =>
-        [`${follows(ui, write, "continues from")} as well`,
-          heads().length > 1 ? `It adds a filter. ${names(heads())} have not seen each other, so the store keeps them as *siblings*.` : heads().length ? `Only ${names(heads())} is left.` : "The key is deleted."], "panel"),
+      step(() => "Ben adds a mug", () => put(list("book", "mug"), { after, via: at(2) }), (write) => (heads().length > 1
+        ? [`${names(heads())} are concurrent`, `Ben added a mug through ${write.coordinator}.`, clock(write),
+          lesson("Neither clock includes the other, so the writes are *concurrent*. This is a conflict, and Dynamo keeps both versions as *siblings*.")]
+        : [follows(ui, write, "descends from"), heads().length ? `Only ${names(heads())} is left.` : "The key is deleted."]), "panel"),
 
-      step(() => "Try last write wins", async () => {
+      step(() => "Try last-write-wins", async () => {
         await choose("last");
         const left = additions(reconcile(heads(), "last"));
         dropped = additions(heads().map(({ value }) => value).join()).filter((thing) => !left.includes(thing));
-      }, () => (dropped.length
-        ? [`Last write wins would lose ${and(dropped)}`, "It keeps the sibling with the latest timestamp. The other writer was told “stored” as well."]
-        : ["Last write wins would lose neither addition", "Reset starts the story again."]), "panel"),
+      }, () => [`Last-write-wins would lose ${and(dropped) || "neither addition"}`,
+        lesson("*Last-write-wins* keeps only the sibling with the latest timestamp. It is simple, but it silently discards writes that were acknowledged.")], "panel"),
 
-      step(() => "Merge instead", merge, (write) => [follows(ui, write, "replaces"),
-        `The merge keeps ${and(additions(write.version?.value)) || "what they had"}. The application decides: *semantic reconciliation*.`], "panel"),
+      step(() => "Merge instead", merge, (write) => [follows(ui, write, "replaces"), `The merged cart has ${and(additions(write.version?.value)) || "neither addition"}.`, clock(write),
+        lesson("A read returns all siblings, and the application merges them and writes the result back. The paper calls this *semantic reconciliation*.")], "panel"),
     ],
   };
 }
 
 /** @returns {Tour} */
-function splitCart(ui) {
+function partition(ui) {
   const { cluster } = ui;
-  const { at, heads, isCurrent, kept, merge, put, step, where } = createSteps(ui);
+  const { at, heads, hints, isCurrent, merge, put, step, where } = createSteps(ui);
   let after = [];
   let side = [];
   let other = "";
   let haveNoticed = false;
-  const behind = () => cluster.primaries(ui.key).filter((id) => !isCurrent(id));
+  const stale = () => cluster.primaries(ui.key).filter((id) => !isCurrent(id));
   return {
     id: "split",
-    name: "A split cart",
+    name: "Network partitions",
+    idea: "Both sides write, and converge later.",
     key: "cart_7",
     tab: "versions",
-    title: "A network partition splits the cluster, and both halves keep selling.",
-    text: "Two shoppers add to the same cart, one on each side.",
+    title: "The network splits the cluster in two. Can both sides keep selling?",
+    text: "In a *network partition*, all nodes are running, but some cannot reach the others. A store must then either reject writes on one side, or allow conflicts. Dynamo chooses *availability*.",
     lacks: needs(cluster, 4),
     steps: [
-      step(() => "Put the cart", async () => { [side, other] = [[at(0), at(3)], at(1)]; after = [nameOf(await put(list("book")))]; }, () =>
-        [`The cart is on ${where()}`, "Next, the links between two halves of the cluster are cut."]),
+      step(() => "Write the cart", async () => { [side, other] = [[at(0), at(3)], at(1)]; after = [nameOf(await put(list("book")))]; }, () =>
+        [`The cart is on ${where()}`, lesson("Ada and Ben have both read this version. Next, a network failure separates its replicas.")]),
 
-      step(() => "Split the network", async () => { await ui.split(side); haveNoticed = await ui.believes(side, (state) => state !== "up"); }, () =>
+      step(() => "Partition the network", async () => { await ui.split(side); haveNoticed = await ui.believes(side, (state) => state !== "up"); }, () =>
         (!cluster.isSplit(side)
-          ? ["The network is not split", "The log says why."]
-          : [`${and(side)} cannot reach the others`, haveNoticed ? "Each half believes that the other one is down." : "Some nodes still believe that the other half is up."])),
+          ? ["The network is not partitioned", lesson(SEE_LOG)]
+          : [`${and(side)} cannot reach the others`, haveNoticed ? "Each side believes that the other one is down." : "Some nodes still believe that the other side is up.",
+            lesson("A store with a leader would now reject writes on the side that cannot reach it.")])),
 
-      step(() => "Add on both sides", async () => {
+      step(() => "Write on both sides", async () => {
         await put(list("book", "lamp"), { after, via: side[0] });
         await put(list("book", "pen"), { after, via: other });
       }, (...writes) => {
-        const fallbacks = [...new Set(writes.flatMap((write) => kept(write)?.holder ?? []))];
-        return ["Both writes succeed", fallbacks.length ? `${who(fallbacks, "stands", "stand")} in for owners that are out of reach: a *sloppy quorum*.` : "No node stands in for another."];
+        const fallbacks = [...new Set(writes.flatMap((write) => hints(write).holders))];
+        return ["Both writes succeed", fallbacks.length ? `${who(fallbacks, "holds hints", "hold hints")} for unreachable replicas.` : "No fallback node was involved.",
+          lesson("Each side formed a sloppy quorum of its own, one for Ada’s lamp and one for Ben’s pen. The price of this availability is that the replicas now disagree.")];
       }),
 
-      step(() => "Heal the network", async () => { await ui.heal(); await ui.until(() => !behind().length, 3); }, () => (behind().length
-        ? [`${who(behind(), "lacks", "lack")} a write`, "It has not been handed over yet."]
-        : ["The halves have told each other", `Every owner holds ${names(heads()) || "the same"} now.`])),
+      step(() => "Heal the network", async () => { await ui.heal(); await ui.until(() => !stale().length, 3); }, () => (stale().length
+        ? [`${who(stale(), "lacks", "lack")} a write`, "It has not been delivered yet."]
+        : ["The network has healed, and the replicas have converged", heads().length > 0 && `Every replica now has ${names(heads())}.`,
+          lesson("Replicas may differ for a while, but once they can communicate, they end up with the same versions. This is *eventual consistency*.")])),
 
       step(() => "Merge the carts", merge, (write) => (["lamp", "pen"].every((thing) => write.version?.value.includes(thing))
-        ? ["One cart, with the lamp and the pen", "This is why Amazon built it: an add to the cart must never be refused, and never be lost."]
-        : [follows(ui, write, "replaces"), "It has the items of the versions that were merged."]), "panel"),
+        ? ["The cart has the lamp and the pen", lesson("The next reader finds both siblings, and merges them. This is why Amazon built Dynamo: adding to a cart must never be rejected, and never be lost.")]
+        : [follows(ui, write, "replaces"), lesson("It has the items of the siblings that were merged.")]), "panel"),
     ],
   };
 }
 
 /** @returns {Tour} */
-function returningNode(ui) {
+function antiEntropy(ui) {
   const { cluster } = ui;
-  const { at, held, holders, isCurrent, kept, put, step, where } = createSteps(ui);
-  let owner = "";
+  const { at, held, hints, holders, isCurrent, put, step, where } = createSteps(ui);
+  let replica = "";
   let fallback = "";
   let repaired = 0;
-  const holds = () => `It holds ${names(held(owner)) || "no version"}`;
+  const holds = () => `It has ${names(held(replica)) || "no version"} of ${ui.key}.`;
+  const state = (id) => `${id} is ${cluster.isUp(id) ? "still running" : "down"}`;
   return {
     id: "repair",
-    name: "A returning node",
-    key: "order_9",
+    name: "Repair with Merkle trees",
+    idea: "Hashes reveal which keys differ.",
+    key: "cart_9",
     tab: "trees",
-    title: "What if the node that keeps a hint fails as well?",
-    text: "Then no node remembers that a write was missed. How do you find one old key among a thousand?",
+    title: "What if the node that holds a hint fails as well?",
+    text: "Then no running node knows that a replica has missed a write. The replicas must find one stale key among a thousand, without sending each other all their data.",
     lacks: needs(cluster, 4),
     steps: [
-      // The last owner never starts a comparison of this partition, so the hold outlasts its restart.
-      step(() => "Put, then kill an owner", async () => {
-        [owner, fallback] = [at(2), at(3)];
+      // The last replica never starts a comparison of this partition, so the hold outlasts its restart.
+      step(() => "Write, then kill a replica", async () => {
+        [replica, fallback] = [at(2), at(3)];
         await cluster.hold(ui.key);
         await ui.fill();
         await put(list("lamp"));
         await ui.idle();
-        await ui.kill(owner);
-      }, () => [`${owner} ${cluster.isUp(owner) ? "still runs" : "is down"}`, `${holds()} of ${ui.key}, among the other orders of the same partition.`]),
+        await ui.kill(replica);
+      }, () => [state(replica), holds(),
+        lesson("Each replica keeps a *Merkle tree* over the keys of a partition. A leaf is the hash of one key’s versions, and every hash above it covers all the keys below.")]),
 
-      step(() => "Put again", async () => { fallback = kept(await put(list("lamp", "bulb")))?.holder ?? fallback; }, (write) => (kept(write)
-        ? [`${fallback} keeps ${nameOf(write)} for ${kept(write).target}`, `If ${fallback} lives until it can hand the write over, all is well. It will not.`]
-        : [`${nameOf(write)} is stored on ${where()}`, `No node keeps it for ${owner}.`])),
+      step(() => "Write again", async () => { fallback = hints(await put(list("lamp", "bulb"))).holders[0] ?? fallback; }, (write) => (hints(write).holders.length
+        ? [`${fallback} has a hint of ${nameOf(write)} for ${and(hints(write).targets)}`, lesson("Normally, hinted handoff would deliver this write later. This time, the fallback node fails first.")]
+        : [`${nameOf(write)} is stored on ${where()}`, "No fallback node was involved."])),
 
-      step(() => `Kill ${fallback} as well`, () => ui.kill(fallback), () => [`${fallback} ${cluster.isUp(fallback) ? "still runs" : "is down"}`,
-        `${who(holders(), "has", "have")} the new version. ${cluster.waitingFor()[owner] ? "A" : "No"} running node keeps a write for ${owner}.`]),
+      step(() => `Kill ${fallback} as well`, () => ui.kill(fallback), () => [state(fallback),
+        `${who(holders(), "has", "have")} the new version.`, `${cluster.waitingFor()[replica] ? "A" : "No"} running node has a hint for ${replica}.`,
+        lesson("Read repair would help only if somebody happened to read this key.")]),
 
-      step(() => `Revive ${owner}`, async () => { await ui.revive(owner); await ui.until(() => cluster.compared?.levels.length, 2); }, () => {
-        if (!cluster.isUp(owner)) return [`${owner} is not back`, "The log says why."];
-        return isCurrent(owner)
-          ? [`${owner} is back, and up to date`, `${holds()}.`]
-          : [`${owner} is back, with an old version`, `${holds()}. The owners’ *Merkle trees* differ; the story has asked them not to compare yet.`];
+      step(() => `Restart ${replica}`, async () => { await ui.revive(replica); await ui.until(() => cluster.compared?.levels.length, 2); }, () => {
+        if (!cluster.isUp(replica)) return [state(replica), lesson(SEE_LOG)];
+        return isCurrent(replica)
+          ? [`${replica} is back, and up to date`, holds()]
+          : [`${replica} is back, but stale`, holds(), "Its Merkle tree differs from the others at the root.",
+            lesson("Equal roots would prove that all keys agree. The story has paused the background repair, so that you can see the difference.")];
       }, "panel"),
 
       step(() => "Compare the trees", async () => { repaired = await ui.compare(); }, () => (ui.differs()
-        ? ["The copies still differ", "Owners can compare only while they reach each other."]
-        : ["All copies are the same again", `${repaired ? "They followed the hashes that differ down to the key." : "Nothing was left to repair."} `
-          + "Nodes do this all the time: *anti-entropy*."]), "panel"),
+        ? ["The replicas still differ", lesson("They can compare their trees only while they can reach each other.")]
+        : ["The replicas agree again", repaired ? "They followed the differing hashes from the root down to the key, and sent only that key." : "Nothing was left to repair.",
+          lesson("Branches with equal hashes are skipped, so a few dozen hashes are enough. Nodes do this all the time in the background; it is called *anti-entropy*.")]), "panel"),
     ],
   };
 }
@@ -214,23 +277,27 @@ function returningNode(ui) {
 function detection(ui) {
   const { cluster } = ui;
   const { step } = createSteps(ui);
-  let lonely = "";
+  let isolated = "";
   let haveNoticed = false;
-  const notice = async (check) => { haveNoticed = await ui.believes([lonely], check); };
-  const TABLE = "The table shows what each node believes.";
+  const notice = async (check) => { haveNoticed = await ui.believes([isolated], check); };
+  const TABLE = "The table shows each node’s view of the others.";
   return {
     id: "detection",
-    name: "Who is up?",
+    name: "Failure detection",
+    idea: "Each node judges the others for itself.",
     tab: "gossip",
-    title: "No node is in charge of knowing who is up.",
-    text: "Each one finds out for itself, and they may disagree.",
+    title: "Who decides that a node is down?",
+    text: "No central service does. Each node has its own *failure detector*, which suspects another node when it stops responding to requests and heartbeats.",
     lacks: needs(cluster, 2),
     steps: [
-      step(() => `Cut ${cluster.ids.at(-1)} off`, async () => { lonely = cluster.ids.at(-1); await ui.split([lonely]); await notice((state) => state !== "up"); }, () =>
-        (haveNoticed ? [`The others believe that ${lonely} is down`, `${lonely} believes the same of them. A *failure detector* cannot tell a dead node from a cut link.`] : [`Not all links of ${lonely} seem dead`, TABLE]), "panel"),
+      step(() => `Isolate ${cluster.ids.at(-1)}`, async () => { isolated = cluster.ids.at(-1); await ui.split([isolated]); await notice((state) => state !== "up"); }, () => (haveNoticed
+        ? [`The others believe that ${isolated} is down`, `${isolated} believes the same of them.`,
+          lesson("A failure detector cannot tell a crashed node from a broken link. So a suspected node is only skipped by requests; it stays a member, and keeps its data.")]
+        : [`Some links of ${isolated} still appear to work`, lesson(TABLE)]), "panel"),
 
-      step(() => "Restore the links", async () => { await ui.heal(); await notice((state) => state === "up"); }, () =>
-        (haveNoticed ? ["They have found each other again", "No one had to tell them. Each asks again by itself, at longer and longer intervals."] : [`Not all links of ${lonely} seem to work`, TABLE]), "panel"),
+      step(() => "Restore the links", async () => { await ui.heal(); await notice((state) => state === "up"); }, () => (haveNoticed
+        ? ["The nodes can reach each other again", lesson("Each node kept probing the nodes that it suspected, and uses them again as soon as they respond. No operator and no election were needed.")]
+        : [`Some links of ${isolated} still appear to be down`, lesson(TABLE)]), "panel"),
     ],
   };
 }
@@ -244,28 +311,29 @@ function join(ui) {
   const isMember = () => cluster.ids.includes(joined);
   return {
     id: "join",
-    name: "A node joins",
+    name: "Scaling out",
+    idea: "A new node copies only its share.",
     key: "cart_42",
     tab: "gossip",
-    title: "The cluster needs one more node. How much has to move?",
-    text: "Only its share. That is what *consistent hashing* is for.",
+    title: "The cluster needs one more node. How much data has to move?",
+    text: "With consistent hashing, only the new node’s share moves. This is called *rebalancing*, and the cluster serves requests throughout.",
     lacks: () => (cluster.members.next ? "" : "No more nodes can be added."),
     steps: [
-      step(() => "Show what would move", async () => { plan = await ui.preview(); }, () => (plan
+      step(() => "Preview the change", async () => { plan = await ui.preview(); }, () => (plan
         ? [`${plan.moves.reduce((sum, { partitions }) => sum + partitions, 0)} of ${cluster.partitions} partitions would move`,
-          `They come from ${and([...new Set(plan.moves.map(({ from }) => from))])}: each node has many places on the ring, its *virtual nodes*.`]
-        : ["No node can join now", "The members change one at a time."])),
+          `They come from ${and([...new Set(plan.moves.map(({ from }) => from))])}.`, lesson("They are highlighted on the ring. Because of virtual nodes, the work of copying them is spread over the cluster.")]
+        : ["No node can join now", lesson("Only one membership change runs at a time.")])),
 
       step(() => `Add ${cluster.members.next}`, async () => { joined = (await ui.add())?.node ?? ""; }, () => (isMember()
-        ? [`${joined} has joined`, "It copied its partitions before it began to answer for them. Until then the old owners did."]
-        : ["No node has joined", "The log says why."])),
+        ? [`${joined} has joined`, lesson("The new node first copied its partitions, while the old replicas kept serving them. Only then did the cluster switch to the new ring.")]
+        : ["No node has joined", lesson(SEE_LOG)])),
 
-      step(() => `Put through ${joined || "any node"}`, () => put(item("lamp"), { via: joined }), (write) =>
-        [`${write.entry} works like any other node`, `Every node knows the way to a key’s owners. The write is on ${where()}.`]),
+      step(() => `Write through ${joined || "any node"}`, () => put(list("lamp"), { via: joined }), (write) =>
+        [`${write.entry} works like any other node`, `The write is on ${where()}.`, lesson("Every node knows the whole ring, so it can reach the replicas of any key in one hop.")]),
 
       step(() => `Remove ${joined || "it"}`, async () => { if (isMember()) await ui.remove(joined); }, () => (isMember()
-        ? [`${joined} is still there`, "The log says why."]
-        : [joined ? `${joined} has left` : "No node had joined", `Its partitions belong to ${and(cluster.ids)}.`])),
+        ? [`${joined} is still a member`, lesson(SEE_LOG)]
+        : [joined ? `${joined} has left` : "No node had joined", `All partitions belong to ${and(cluster.ids)}.`, lesson("Removing a node is the reverse: the others copy its share, and then it stops.")])),
     ],
   };
 }

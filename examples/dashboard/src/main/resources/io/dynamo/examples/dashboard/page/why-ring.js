@@ -1,5 +1,7 @@
 // @ts-check
-// The story of consistent hashing (§4.2): what one more node would move, with and without the ring.
+// The story of consistent hashing (§4.2): where a key lives, and what one more node would move, with and without the ring.
+import { lesson } from "./draw.js";
+import { who } from "./steps.js";
 
 /** @param {any} ui @returns {import("./guide.js").Tour} */
 export function whyRingTour(ui) {
@@ -38,29 +40,41 @@ export function whyRingTour(ui) {
 
   return {
     id: "ring",
-    name: "Why a ring",
-    title: "Which node keeps a key? Why not hash mod the number of nodes?",
-    text: "It spreads keys evenly. The trouble begins when one more node joins.",
-    lacks: () => (cluster.members.next ? "" : "Needs room for one more node."),
+    name: "Consistent hashing",
+    idea: "A ring assigns each key to N replicas.",
+    key: "cart_42",
+    tab: "tour",
+    title: "Where does a key live?",
+    text: "The cluster has no central directory. Every node must be able to calculate which nodes store a key, and adding a node should move as little data as possible.",
+    lacks: () => (cluster.members.next ? "" : "No more nodes can be added."),
     undo: async () => imagine(undefined),
     steps: [
       {
-        button: () => `Try hash mod ${cluster.ids.length + 1}`,
-        run: byRemainder,
-        title: () => `Hash mod ${cluster.ids.length + 1} would move ${share()}`,
-        text: () => `They stand out on the ring. ${betweenOld()} of them would only go from one old node to another.`,
+        button: () => "Hash the key",
+        run: async () => {},
+        caption: () => [`${who(cluster.primaries(ui.key), "is", "are")} responsible for ${ui.key}`,
+          lesson("Dynamo hashes the key to a point on a ring, which is divided into equal *partitions*, each assigned to a node. "
+            + `The next N = ${cluster.config.n} different nodes clockwise each store a copy of the key, called a *replica*. This order of nodes is the key’s *preference list*.`)],
       },
       {
-        button: () => "Try the ring",
+        button: () => "Add a node without the ring",
+        run: byRemainder,
+        caption: () => [`Hash mod ${cluster.ids.length + 1} would move ${share()}`,
+          lesson("A simpler scheme divides the hash by the number of nodes, and uses the remainder. But when a node joins, almost every remainder changes, as the highlighted partitions show."),
+          `${betweenOld()} of them would only move from one existing node to another.`],
+      },
+      {
+        button: () => "Add a node to the ring",
         run: byRing,
-        title: () => `The ring would move ${share()}`,
-        text: () => `${betweenOld() ? `${moving().length - betweenOld()} of them go` : "All of them go"} to ${newcomer}. The other keys keep their first owner: *consistent hashing*.`,
+        caption: () => [`The ring would move ${share()}`, `${betweenOld() ? moving().length - betweenOld() : "All"} of them go to the new node, ${newcomer}.`,
+          lesson("A new node takes over only its own share of the ring, and the other partitions stay where they are. This is *consistent hashing*.")],
       },
       {
         button: () => `Show the share of ${first()}`,
         run: async () => imagine(undefined, first()),
-        title: () => `${first()} stands at ${cluster.nodes.get(first()).partitions} places on the ring`,
-        text: () => `Each is a *virtual node*. That is why ${newcomer} can take a little from ${new Set(moving().map(({ from }) => from)).size} nodes, not half from one neighbour.`,
+        caption: () => [`${first()} has ${cluster.nodes.get(first()).partitions} virtual nodes`,
+          lesson("A node appears at many positions on the ring, which are called *virtual nodes*. Here, each of them is one partition."),
+          `That is why ${newcomer} can take a little load from ${new Set(moving().map(({ from }) => from)).size} nodes, instead of half the load of one neighbour.`],
       },
     ],
   };
