@@ -4,6 +4,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
+const WAIT_MAX = 90_000; // milliseconds
+
 export const pause = (millis) => new Promise((done) => setTimeout(done, millis));
 
 /** Makes the clock of a page slow, so that a busy machine has the time to take a picture of each movement. */
@@ -14,8 +16,8 @@ const slowly = (factor) => `{
   window.setTimeout = (run, millis = 0, ...rest) => timeout(run, millis * ${factor}, ...rest);
 }`;
 
-/** Opens one page; `send` speaks the DevTools protocol with it, and `on` hears its events. */
-export async function openPage(url, { width = 1280, height = 800, dark = false, slower = 1 } = {}) {
+/** Opens one page; `send` speaks the DevTools protocol with it, and `on` hears its events. A `script` runs before the page's own. */
+export async function openPage(url, { width = 1280, height = 800, dark = false, isStill = false, slower = 1, script = "" } = {}) {
   const profile = mkdtempSync(join(tmpdir(), "dashboard-"));
   const flags = ["--headless=new", "--no-sandbox", "--disable-gpu", "--disable-background-networking", "--disable-component-update", "--disable-sync", "--no-first-run"];
   const chromium = spawn("chromium", [...flags, "--remote-debugging-pipe", `--user-data-dir=${profile}`, "about:blank"], { stdio: ["ignore", "ignore", "ignore", "pipe", "pipe"] });
@@ -47,14 +49,17 @@ export async function openPage(url, { width = 1280, height = 800, dark = false, 
     if (exceptionDetails) throw new Error(exceptionDetails.exception?.description ?? exceptionDetails.text);
     return result.value;
   };
-  const until = async (expression) => { while (!(await evaluate(expression))) await pause(50); };
+  async function until(expression) {
+    // While the page reloads, there is nothing to evaluate.
+    for (const end = Date.now() + WAIT_MAX * slower; !(await evaluate(expression).catch(() => false)); await pause(25)) {
+      if (Date.now() > end) throw new Error(`the page has not reached this state: ${expression}`);
+    }
+  }
   await send("Emulation.setDeviceMetricsOverride", { width, height, deviceScaleFactor: 1, mobile: false });
   await send("Emulation.setScrollbarsHidden", { hidden: true });
-  await send("Emulation.setEmulatedMedia", { features: [{ name: "prefers-color-scheme", value: dark ? "dark" : "light" }] });
-  if (slower > 1) {
-    await send("Page.enable");
-    await send("Page.addScriptToEvaluateOnNewDocument", { source: slowly(slower) });
-  }
+  await send("Emulation.setEmulatedMedia", { features: [{ name: "prefers-color-scheme", value: dark ? "dark" : "light" }, { name: "prefers-reduced-motion", value: isStill ? "reduce" : "" }] });
+  await send("Page.enable");
+  await send("Page.addScriptToEvaluateOnNewDocument", { source: `${slower > 1 ? slowly(slower) : ""}\n${script}` });
   await send("Page.navigate", { url });
   await until("document.body?.dataset.ready === ''");
   return {
