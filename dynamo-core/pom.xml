@@ -58,6 +58,13 @@
 
   <build>
     <plugins>
+      <!-- OutputOnFailure is in the testkit, which depends on core. So the nodes of these tests log to target/surefire-reports. -->
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <redirectTestOutputToFile>${test.quiet}</redirectTestOutputToFile>
+        </configuration>
+      </plugin>
       <plugin>
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
