@@ -209,6 +209,7 @@ public final class CallChecker {
                 && !exemptions.applies(Exemption.EXECUTED_TWICE, evidence.wasExecutedTwice(mark))
                 && !hasExpired(removal, read, mark)
                 && !isExtendedBesideDelete(removal, read, mark)
+                && !isExtendedBesidePut(removal, read, mark)
                 && !isExtendedByCreation(removal, read, mark);
     }
 
@@ -230,6 +231,16 @@ public final class CallChecker {
                         .anyMatch(update ->
                                 update.beganNanos <= removal.endedNanos && !update.isAcknowledgedBefore(removal))
                 && evidence.mayBeExtended(mark, removal.endedNanos);
+    }
+
+    /** A put that finds a record expired creates it, and so removes nothing from an update that it could not see. */
+    private boolean isExtendedBesidePut(CallEvent put, CallEvent read, long mark) {
+        return isRecord
+                && put.isPut()
+                && updatesThatFound(mark, read.shown())
+                        .filter(update -> update.beganNanos <= put.endedNanos)
+                        .anyMatch(update -> !update.isAcknowledgedBefore(put) || !put.mustSee(update, update.adds))
+                && evidence.mayBeExtended(mark, put.endedNanos);
     }
 
     /** Returns the updates that have read a mark, and added one of the {@code added} marks. */
@@ -310,9 +321,14 @@ public final class CallChecker {
     private boolean isLiveOnSlowerClock(CallEvent read, long mark, long news, long goneNanos) {
         return exemptions.applies(
                 Exemption.UPDATED_WHILE_EXPIRING,
-                updatesThatFound(mark, news).findAny().isPresent()
+                (updatesThatFound(mark, news).findAny().isPresent() || isKeptByPut(mark, news))
                         && evidence.wasLiveOnSomeClock(mark, read.endedNanos)
                         && evidence.hadExpired(mark, goneNanos));
+    }
+
+    /** A put of a record is an update that keeps the fields which its class lacks, but returns no result. */
+    private boolean isKeptByPut(long mark, long added) {
+        return calls.stream().anyMatch(put -> put.isPut() && (put.adds & added) != 0 && (put.removes & mark) == 0);
     }
 
     private static long[] each(long marks) {

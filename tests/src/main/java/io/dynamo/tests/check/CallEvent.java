@@ -113,6 +113,10 @@ public final class CallEvent {
         return (removes & ADDS) != 0;
     }
 
+    boolean isPut() {
+        return adds != 0 && removes != 0;
+    }
+
     boolean isAcknowledgedBefore(CallEvent other) {
         return outcome == Outcome.OK && endedNanos < other.beganNanos;
     }

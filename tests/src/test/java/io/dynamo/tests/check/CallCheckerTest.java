@@ -161,6 +161,50 @@ class CallCheckerTest implements CallChecker.Evidence {
         assertThat(checker.check()).filteredOn(text -> text.startsWith("I5")).hasSize(violations);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "true, true, concurrent, 5, 0",
+        "true, true, unseen, 5, 0",
+        "true, true, seen, 5, 1",
+        "true, true, later, 5, 1",
+        "false, true, concurrent, 5, 1",
+        "true, false, concurrent, 5, 1",
+        "true, true, concurrent, 4, 1"
+    })
+    void itemThatHadExpiredAtAPut_staysOnlyInAnUnseenUpdateThatIsExtended(
+            boolean hadExpired, boolean isExtended, String order, long updated, int violations) {
+        createRecord();
+        CallEvent update = order.equals("later") ? null : call(SLOPPY, 0);
+        call(ONE_OWNER, order.equals("seen") ? 15 : 3).writes(16, CallEvent.ITEMS);
+        expired = 1;
+        expiredNanos = hadExpired ? nowNanos : nowNanos + 1;
+        isOutlived = isExtended;
+        (update == null ? call(SLOPPY, 0) : update).writes(12, 0).returned(record(updated));
+        if (update != null && order.equals("concurrent")) {
+            update.ended(Outcome.OK, nowNanos);
+        }
+        call(CONVERGED, 0).returned(new Content(21, 5, CallChecker.BALANCE + 5));
+        assertThat(checker.check())
+                .filteredOn(text -> text.startsWith("I5") && text.endsWith("[item 0]"))
+                .hasSize(violations);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, true, 4, 0", "false, true, 4, 1", "true, false, 4, 1", "true, true, 0, 1", "true, true, 5, 1"})
+    void watch_showsAnExpiredRecordAgain_onlyWithWhatAPutKeepsAndWhileClocksDisagree(
+            boolean hadExpired, boolean isClockBehind, long items, int violations) {
+        createRecord();
+        call(SLOPPY, 0).writes(4, CallEvent.ITEMS);
+        List.of(record(1), Content.NONE).forEach(content -> checker.notified("watch", content, ++nowNanos));
+        expired = 3;
+        expiredNanos = hadExpired ? nowNanos : nowNanos + 1;
+        isLiveOnSomeClock = isClockBehind;
+        checker.notified("watch", new Content(items, 1, 0), ++nowNanos);
+        assertThat(checker.check())
+                .filteredOn(text -> text.contains("shows again"))
+                .hasSize(violations);
+    }
+
     @Test
     void putsThatDoubleTheBalanceOrEraseAnUnknownField_areFound() {
         createRecord();
