@@ -79,6 +79,7 @@ class CallStreamIT {
     }
 
     @Test
+    @Tag("deep")
     void routing_decidesWhichNodesAreAsked() throws IOException {
         List<ScriptedNode> nodes = List.of(new ScriptedNode(), new ScriptedNode());
         nodes.forEach(node -> node.ring(nodes));

@@ -129,6 +129,7 @@ class ClientZoneIT {
     }
 
     @Test
+    @Tag("deep")
     void deadNodes_areReplacedWithinTheZone_untilItHasNone() {
         Store<String> store = connect("eu", 6);
 

@@ -35,6 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -74,6 +75,7 @@ class ConnectIT {
     }
 
     @Test
+    @Tag("deep")
     void seedThatIsSlowAtFirst_isAskedAgain_untilItServes() throws IOException {
         ManagedChannel channel = nodes.channel("a");
         RingResponse ring = AdminGrpc.newBlockingStub(channel).ring(RingRequest.getDefaultInstance());

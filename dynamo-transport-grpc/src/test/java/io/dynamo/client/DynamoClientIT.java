@@ -47,6 +47,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class DynamoClientIT {
@@ -196,6 +197,7 @@ class DynamoClientIT {
     }
 
     @Test
+    @Tag("deep")
     void nodeKilledUnderLoad_everyUpdateEnds_andNoAcknowledgedOneIsLost() throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(8);
         try (Clusters three = Clusters.open(3);

@@ -231,6 +231,7 @@ class GrowingIT {
 
     /** The client must not mistake this for a node failure and restart the change through another node. */
     @Test
+    @Tag("deep")
     void abortedChange_failsForItsCaller() {
         try (Clusters three = Clusters.open(3);
                 DynamoClient client = Clusters.connect(three.seed("a"))) {

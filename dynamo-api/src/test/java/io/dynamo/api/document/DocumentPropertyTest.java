@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class DocumentPropertyTest {
@@ -42,6 +43,7 @@ final class DocumentPropertyTest {
     }
 
     @Test
+    @Tag("deep")
     void anyMergeOfStates_existsIfNoDeleteHasSeenOneOfItsCreators() {
         for (long seed = SEED; seed < SEED + HISTORIES; seed++) {
             DocumentHistory history = new DocumentHistory(seed, UPDATES, false);

@@ -158,6 +158,7 @@ class RebalancingTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5})
+    @Tag("deep")
     void growthTo30Members_copiesLittleMoreThanEachShare_andKeepsTheLoadEven(int zones) {
         Placement placement = Placement.of(inTurn(1, zones), PARTITIONS);
         for (int nodes = 2; nodes <= 30; nodes++) {

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class PackedHashTableTest {
@@ -21,6 +22,7 @@ class PackedHashTableTest {
     private record Seen(PackedHashTable.Frozen frozen, NavigableMap<byte[], byte[]> model) {}
 
     @Test
+    @Tag("deep")
     void randomChanges_agreeWithAModel_andLeaveSnapshotsIntact() {
         Cases.check(100, random -> {
             // From a few keys that change all the time to many that hardly do.

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -40,6 +41,7 @@ class MissingSpaceIT {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("deep")
     void missingSpace_isRefusedByName(KeySpace space) throws Exception {
         drop(space);
         assertThatThrownBy(() -> Engines.open(folder))

@@ -102,6 +102,7 @@ class GrpcTransportIT {
     }
 
     @Test
+    @Tag("deep")
     void send_twoGibibytesToAStalledReceiver_holdsFewAndDeliversThemLater() throws Exception {
         CountDownLatch stalled = new CountDownLatch(1);
         CountDownLatch released = new CountDownLatch(1);

@@ -13,6 +13,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -78,6 +79,7 @@ class ListClassChangeTest {
 
     @ParameterizedTest
     @MethodSource("pairs")
+    @Tag("deep")
     void twoClasses_thatFillAnEmptyList_keepEachElementOnce(Record list, Record other) {
         for (Document empty : List.of(Document.EMPTY, add(Document.EMPTY, list), add(Document.EMPTY, other))) {
             Document earlier = add(empty, other, "x");
@@ -174,6 +176,7 @@ class ListClassChangeTest {
     }
 
     @Test
+    @Tag("deep")
     void randomHistories_ofAllClasses_stayReadableAndWriteable() {
         for (int seed = 0; seed < 15; seed++) {
             Random random = new Random(seed);

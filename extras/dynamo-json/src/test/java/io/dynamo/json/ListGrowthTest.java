@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Timeout;
 /** Shows that a capped list does not grow with its history, even if no metadata can be compacted (ADR 0068). */
 class ListGrowthTest {
     @Test
+    @Tag("deep")
     void last50_withAMemberDown_keepsItsSize() {
         assertKeepsItsSize(300);
     }

@@ -21,6 +21,7 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -120,6 +121,7 @@ class ListMergeTest {
     }
 
     @Test
+    @Tag("deep")
     void collections_afterRandomUpdatesAndDeletes_areNeverJsonObjects() {
         record Lane(List<Integer> list, Set<Integer> set, Map<String, List<Integer>> byName) {}
         Lane initial = new Lane(List.of(), Set.of(), Map.of());

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares random histories of lists with a model, and checks their merge laws and positions. */
@@ -52,6 +53,7 @@ class ListPropertyTest {
 
     /** Tags and tasks get the same inserts and removals. Only tasks move, so the order of two tags never changes. */
     @Test
+    @Tag("deep")
     void randomHistories_withWrongClocks_matchTheModel() {
         for (int seed = 0; seed < 15; seed++) {
             Random random = new Random(seed);
@@ -149,6 +151,7 @@ class ListPropertyTest {
     }
 
     @Test
+    @Tag("deep")
     void equalPuts_afterDifferentEarlierPuts_countOnce() {
         Random random = new Random(1);
         Supplier<Board> boards = () -> new Board(

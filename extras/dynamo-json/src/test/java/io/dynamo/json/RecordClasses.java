@@ -35,7 +35,6 @@ import java.util.OptionalLong;
 import java.util.TimeZone;
 import java.util.UUID;
 import java.util.function.IntFunction;
-import java.util.stream.IntStream;
 import javax.tools.ToolProvider;
 import tools.jackson.databind.JsonNode;
 
@@ -113,20 +112,11 @@ final class RecordClasses {
 
     private RecordClasses() {}
 
-    /** Returns all types, but only a sample in the fast tier. */
-    static List<FieldType> typesOfThisTier() {
-        List<FieldType> all = allTypes();
-        int step = System.getProperty("test.tier", "fast").equals("fast") ? 23 : 1;
-        return IntStream.iterate(0, i -> i < all.size(), i -> i + step)
-                .mapToObj(all::get)
-                .toList();
-    }
-
     /**
      * Returns every way to nest up to three containers, around a plain type and around a sum. The plain types take
      * turns at depths two and three, since they are all stored alike.
      */
-    private static List<FieldType> allTypes() {
+    static List<FieldType> allTypes() {
         List<FieldType> all = new ArrayList<>(List.of(new Counter("int")));
         for (Plain plain : PLAIN) {
             all.add(plain);

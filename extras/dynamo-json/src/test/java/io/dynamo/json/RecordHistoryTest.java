@@ -19,7 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** Checks that a record is gone or intact in random histories of three writers, with compaction and expiry. */
-@Tag("sampled")
+@Tag("deep")
+@Tag("nightly")
 class RecordHistoryTest {
     private static final int CALLS = 40;
 
@@ -27,7 +28,7 @@ class RecordHistoryTest {
 
     @Test
     void randomHistories_leaveNoRecordUnreadable_andNoValueThatNoCallWrote(@TempDir Path directory) throws Exception {
-        List<FieldType> types = RecordClasses.typesOfThisTier();
+        List<FieldType> types = RecordClasses.allTypes();
         List<String> violations = new ArrayList<>();
         int histories = 0;
         for (Compiled compiled : RecordClasses.compile(types, directory)) {

@@ -25,7 +25,6 @@ import tools.jackson.databind.JsonNode;
  * Checks that two concurrent calls on a record give the result of one of their two serial orders, or of a documented
  * {@link Anomaly}. The serial orders are computed on plain JSON, without the library.
  */
-@Tag("sampled")
 class SerialOrderTest {
     /** A multiple of the sizes of all samples, so that the changes work on the first element of each. */
     private static final int FRESH = 6;
@@ -35,8 +34,10 @@ class SerialOrderTest {
     private int pairs;
 
     @Test
+    @Tag("deep")
+    @Tag("nightly")
     void everyPairOfCalls_givesASerialOrder_orADocumentedAnomaly(@TempDir Path directory) throws Exception {
-        List<FieldType> types = RecordClasses.typesOfThisTier();
+        List<FieldType> types = RecordClasses.allTypes();
         for (Compiled compiled : RecordClasses.compile(types, directory)) {
             RecordCalls calls = new RecordCalls(compiled);
             for (JsonNode start :

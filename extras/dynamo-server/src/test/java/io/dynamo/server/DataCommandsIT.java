@@ -19,6 +19,7 @@ import java.io.ByteArrayOutputStream;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,6 +70,7 @@ class DataCommandsIT {
     }
 
     @Test
+    @Tag("deep")
     void drop_needsForce_freesTheSpace_andLetsARunningClientDefineTheStoreAnew() {
         try (DynamoClient client = DynamoClient.connect(
                 DynamoConfig.empty().with("client.seeds", cluster.seed()).with("client.timeout", "10s"))) {
@@ -141,6 +143,7 @@ class DataCommandsIT {
     }
 
     @Test
+    @Tag("deep")
     void list_showsAsAnArrayInItsOrder() {
         record Rolls(List<Integer> all) {}
         Records.open(node, "rolls", new Rolls(List.of())).put("k", new Rolls(List.of(6, 1, 6)));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -86,6 +87,7 @@ class DeployScriptsTest {
 
     @ParameterizedTest
     @CsvSource({"1, 0, 0", "1000, 0, 0", "1000, 500, 0", "10, 0, 1000"})
+    @Tag("deep")
     void backupJob_afterKeysWereLost_keepsTheGoodFiles(int before, int after, int others) {
         backUp(10, 11, before, others);
         backUp(12, 19, after, others);

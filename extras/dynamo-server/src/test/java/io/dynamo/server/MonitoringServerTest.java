@@ -63,6 +63,7 @@ class MonitoringServerTest {
     }
 
     @Test
+    @Tag("deep")
     void metrics_ofANodeThatHasLeft_reportNoFailure() {
         try (LocalCluster cluster = DynamoNode.local(2, CONFIG.with("quorum.n", 1))) {
             server.watch(cluster.node("b"));

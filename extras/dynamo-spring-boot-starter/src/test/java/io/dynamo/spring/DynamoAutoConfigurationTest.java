@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,6 +64,7 @@ class DynamoAutoConfigurationTest {
     }
 
     @Test
+    @Tag("deep")
     void shutdownUnderLoad_ofAClient_losesNoAcceptedWrite() {
         int port = FreePorts.inARow(1);
         var client =

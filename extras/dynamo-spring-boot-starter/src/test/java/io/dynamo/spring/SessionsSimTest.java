@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs sessions on five nodes in virtual time. A cut leaves a and b on one side; both sides have a sloppy quorum. */
@@ -65,6 +66,7 @@ class SessionsSimTest {
     }
 
     @Test
+    @Tag("deep")
     void logout_onOneSideOfACut_winsWhenTheCutEnds_andForEver() {
         cut();
         left.deleteById(id);
@@ -124,6 +126,7 @@ class SessionsSimTest {
     }
 
     @Test
+    @Tag("deep")
     void indexEntry_livesWhileItsSessionIsUsed_andThenExpires() {
         String entry = "{" + SessionIds.hash("set") + "}" + SessionIds.key(id) + "/" + TIMEOUT;
         for (int i = 0; i < 3; i++) {

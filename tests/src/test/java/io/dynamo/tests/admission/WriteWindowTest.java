@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -46,6 +47,7 @@ class WriteWindowTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("deep")
     void burst_succeedsUpToHalfOfTheOperationLimit_andLeavesRoomForReads(boolean reads) {
         try (TestCluster cluster = TestCluster.of(3, "limits.in-flight", "2000")) {
             var admitted = puts(cluster, reads, 0, 1_000);

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -64,6 +65,7 @@ class NewStoreTest {
         "stores.notes.expires-after, 1h",
         "stores.notes.clock-truncation, 10"
     })
+    @Tag("deep")
     void rollingDeployment_failsNoRequest(String setting, String value) {
         for (String id : IDS) {
             restart(id, setting, value);

@@ -178,6 +178,7 @@ class PlanTest {
     }
 
     @Test
+    @Tag("deep")
     void largeValuesAtTheFirstKeys_doNotSkewTheEstimate() {
         try (LocalCluster cluster = PatientNodes.local(1, DynamoConfig.empty().with("cluster.partitions", 2))) {
             write(cluster, "notes", 1, 6_000, 100);

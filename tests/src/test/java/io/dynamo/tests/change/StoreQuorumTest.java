@@ -24,6 +24,7 @@ import io.dynamo.tests.scripted.TestCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** N, R and W of stores change on a running cluster. */
@@ -51,6 +52,7 @@ class StoreQuorumTest {
 
     /** The Merkle trees of the former owners must not include the deleted records. */
     @Test
+    @Tag("deep")
     void nLoweredAndRaised_besideALargerStore_copiesAgain() {
         List<String> nodes = List.of("a", "b", "c");
         try (TestCluster cluster = TestCluster.of(3, "cluster.partitions", "3")) {

@@ -8,9 +8,11 @@ import io.dynamo.api.Dynamo;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The stores of a remote client keep the contract. */
+@Tag("deep")
 class ClientStoreIT extends StoreContract {
 
     @Override

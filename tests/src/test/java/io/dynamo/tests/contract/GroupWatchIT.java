@@ -21,6 +21,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -121,6 +122,7 @@ class GroupWatchIT {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("deep")
     void counters_areWatched_byAListenerThatUsesTheStoreAndThrows(Place place) throws InterruptedException {
         Counters likes = Counters.open(at(place, "likes-" + place), "likes-" + place);
         BlockingQueue<String> calls = new LinkedBlockingQueue<>();

@@ -113,6 +113,7 @@ abstract class StoreContract extends WatchContract {
     }
 
     @Test
+    @Tag("deep")
     void update_afterAnotherClientsDelete_keepsTheCartSmall() {
         for (String key : List.of("untouched", "deleted", "deleted and written anew")) {
             carts(dynamo).update(key, StoreContract::oneMoreBook);

@@ -19,6 +19,7 @@ import io.dynamo.tests.repository.PatientNodes;
 import io.dynamo.tests.scripted.TestCluster;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,6 +29,7 @@ class FullStorageTest {
 
     @ParameterizedTest
     @CsvSource({"1, 20", "1, 100", "3, 20", "3, 100"})
+    @Tag("deep")
     void fullMemory_acceptsDeletesAndSmallerValues(int nodes, int size) {
         try (LocalCluster cluster =
                 PatientNodes.local(nodes, DynamoConfig.empty().with("storage.memory.max-bytes", "256KiB"))) {

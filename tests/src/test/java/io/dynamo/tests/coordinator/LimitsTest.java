@@ -14,6 +14,7 @@ import io.dynamo.tests.scripted.TestCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The coordinator enforces the limits of a store, but never refuses a write that shrinks the record. */
@@ -67,6 +68,7 @@ class LimitsTest {
     }
 
     @Test
+    @Tag("deep")
     void siblings_aboveTheCap_surviveHandoffAndAntiEntropy() {
         String small =
                 "limits.siblings-max 2 advanced.limits.siblings-warn 1 limits.value 1KiB limits.record 1KiB anti-entropy.interval 1m";

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -41,6 +42,7 @@ class PutPaceTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
+    @Tag("deep")
     void queue_withMoreJobsThanTombstonesFit_slowsDownAndNoWriteFails(int nodes) {
         start(nodes, CONFIG);
 

@@ -250,6 +250,7 @@ class HandoffTest {
     }
 
     @Test
+    @Tag("deep")
     void targetFailsMidRound_remainingHintsAreNotRead() {
         try (TestCluster cluster = TestCluster.of(4, "cluster.partitions", "4")) {
             String key = held(cluster, "c");
@@ -318,6 +319,7 @@ class HandoffTest {
      * acknowledged.
      */
     @Test
+    @Tag("deep")
     void largeHints_toASlowTarget_stayWithinTheMemoryLimit() {
         try (TestCluster cluster = TestCluster.of(3, "advanced.background.bytes", "8MiB", "hints.rate", "1GiB")) {
             cluster.kill("c");

@@ -50,9 +50,10 @@ class HostileInputTest {
 
     /** Members are trusted, so these frames may change data. But a confused member must not stop another one. */
     @Test
+    @Tag("deep")
     void malformedFrames_ofAMember_neverStopANode() throws IOException {
         List<Wire.Envelope> samples = samples();
-        for (int round = 0; round < Tier.size(1, 500); round++) {
+        for (int round = 0; round < Tier.size(2, 500); round++) {
             TestCluster cluster = cluster();
             for (int i = 0; i < FRAMES_PER_CLUSTER; i++) {
                 send(cluster, "b", changed(pick(samples)));

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One node asks all members for their state, and says what is wrong. */
@@ -96,6 +97,7 @@ class StatusTest {
     }
 
     @Test
+    @Tag("deep")
     void hints_afterARestartOfTheirHolder_keepTheirAge_andAreIncompleteUntilCounted() {
         try (TestCluster cluster = TestCluster.of(4)) {
             String key = cluster.keyNotOn("d", 3);

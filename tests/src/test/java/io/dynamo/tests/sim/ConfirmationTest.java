@@ -81,6 +81,7 @@ class ConfirmationTest extends GrowingCluster {
 
     /** The sender sees nothing wrong then: its roots change, and the receiver counts more than it does. */
     @Test
+    @Tag("deep")
     void wrongTreesOfTheSender_areRebuilt_whileClientsWrite() {
         joinBesideWrongTrees();
         for (int key = 0; key < KEYS; key++) {

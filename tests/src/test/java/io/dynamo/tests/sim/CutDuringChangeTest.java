@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -21,6 +22,7 @@ class CutDuringChangeTest extends GrowingCluster {
 
     @ParameterizedTest(name = "{0}, cut in {1}")
     @CsvSource({"join, COPYING", "join, SWITCHING", "leave e, COPYING", "leave e, SWITCHING", "leave b, COPYING"})
+    @Tag("deep")
     void twoMembers_acceptEveryWrite_beforeAndAfterTheyNoticeTheCut(String change, Phase phase) {
         begin(change);
         cutOff(List.of("a", "b"), phase);

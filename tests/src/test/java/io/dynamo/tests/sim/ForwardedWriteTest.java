@@ -71,6 +71,7 @@ class ForwardedWriteTest {
 
     /** The late copy has the timestamp of the write, not of the moment when its coordinator woke. */
     @Test
+    @Tag("deep")
     void lateCopy_doesNotWinOverANewerBlindWrite() {
         Shape shape = new Shape(5, 3, 2, 2, 4, true, 0);
         List<String> owners = FirstOwners.of(shape, VirtualCluster.LWW_STORE, "k");

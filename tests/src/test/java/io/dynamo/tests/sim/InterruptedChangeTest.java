@@ -16,6 +16,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A change is aborted or the network splits: all members reach the same result, and the caller gets that result. */
@@ -71,6 +72,7 @@ class InterruptedChangeTest extends GrowingCluster {
     }
 
     @Test
+    @Tag("deep")
     void changesOnBothSidesOfASplit_endInOnePlacement_andKeepAllWrites() {
         for (int round = 0; round < ROUNDS; round++) {
             open(5, 3);

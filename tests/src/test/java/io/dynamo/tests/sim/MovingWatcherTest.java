@@ -12,6 +12,7 @@ import io.dynamo.testkit.internal.VirtualCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Moves a watcher between three sites that are cut off from each other, with R = W = 1. */
@@ -36,6 +37,7 @@ class MovingWatcherTest {
     }
 
     @Test
+    @Tag("deep")
     void deletedKeyOfAGroup_withoutWakeUps_goesAndStaysAway() {
         assertDeletedValueStaysAway(() ->
                 watcher(true).startGroup("notes", CODEC, Reconciler.siblings(), "{g}", (key, read) -> called(read)));

@@ -28,7 +28,6 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -49,23 +48,14 @@ class ScanModelTest extends GrowingCluster {
     private int scansDuringMoves;
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(2, Tier.size(4, 20));
-    }
-
-    @Test
-    void scans_whileMembersChange_agreeWithTheModel() {
-        run(1);
+        return LongStream.rangeClosed(1, Tier.size(4, 20));
     }
 
     @Tag("deep")
     @Tag("nightly")
     @ParameterizedTest
     @MethodSource("seeds")
-    void scans_ofMoreSeeds_agreeWithTheModel(long seed) {
-        run(seed);
-    }
-
-    private void run(long seed) {
+    void scans_whileMembersChange_agreeWithTheModel(long seed) {
         random = new SplittableRandom(seed);
         cluster = new VirtualCluster(seed, profile(4, 3));
         cluster.members().begin();

@@ -25,7 +25,7 @@ class SimSafetyTest {
     @Test
     @Tag("sampled")
     void swarm_underFaults_keepsItsPromises() {
-        List<Set<Feature>> runs = keepsItsPromises("swarm", 4, DEEP_SEEDS, NIGHTLY_SEEDS);
+        List<Set<Feature>> runs = keepsItsPromises("swarm", 1, DEEP_SEEDS, NIGHTLY_SEEDS);
         if (System.getProperty("test.tier", "fast").equals("nightly")) {
             assertEveryPairOccurs(runs);
         }

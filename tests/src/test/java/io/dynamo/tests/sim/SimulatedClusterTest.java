@@ -25,6 +25,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the faults that a caller can inject into a simulated cluster. */
@@ -227,6 +228,7 @@ class SimulatedClusterTest {
     }
 
     @Test
+    @Tag("deep")
     void customProfile_givesTheSameRun_inAnyOrderOfFaults() {
         SimulationProfile calm = SimulationProfile.calm();
         SimulationProfile.Faults ordered = new SimulationProfile.Faults(

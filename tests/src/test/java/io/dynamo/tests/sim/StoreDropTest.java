@@ -56,6 +56,7 @@ class StoreDropTest {
 
     @ParameterizedTest
     @ValueSource(longs = {0, 3})
+    @Tag("deep")
     void member_thatWasAway_bringsNothingBack(long seed) {
         Random random = new Random(seed * 7_919);
         Absence absence = Absence.values()[(int) (seed % Absence.values().length)];

@@ -50,6 +50,7 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A batch keeps the promises of single writes, or leaves its keys to them (ADR 0060). */
@@ -118,6 +119,7 @@ class BatchTest {
     }
 
     @Test
+    @Tag("deep")
     void getAll_ofManyKeys_sendsOnlyBatches_andReturnsWhatGetsDo() {
         store.putAll(entries(900, "v"));
         store.put("k1", "sibling", Context.none());

@@ -128,6 +128,7 @@ class CartTest {
 
     @Test
     @Timeout(300)
+    @Tag("deep")
     void update_64ThreadsOneNode_nothingLost() throws InterruptedException, ExecutionException {
         try (LocalCluster cluster = DynamoNode.local(1, PATIENT)) {
             assertNothingLost(List.of(cluster.node("a").store("carts", AddWinsCart.CODEC, AddWinsCart.RECONCILER)));

@@ -38,6 +38,7 @@ class PartitionedWatchSimTest {
     }
 
     @Test
+    @Tag("deep")
     void watchingOwner_thatMissesWrites_hearsOfThemFromAnotherOwner() {
         assertChangesArrive(1_000, "a", List.of("b"), ofSeconds(4));
     }

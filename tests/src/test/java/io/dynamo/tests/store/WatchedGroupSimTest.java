@@ -186,6 +186,7 @@ class WatchedGroupSimTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 2})
+    @Tag("deep")
     void purgedKeys_writtenAgainWhileAnOwnerIsDown_arrive(int owner) {
         fill("{g}", 20);
         Watch watch = watch();

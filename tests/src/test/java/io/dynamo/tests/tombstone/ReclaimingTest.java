@@ -8,6 +8,7 @@ import io.dynamo.api.Reconciler;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.tests.scripted.TestCluster;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Expired and deleted values give their room back soon, however many they are. */
@@ -76,6 +77,7 @@ class ReclaimingTest {
     }
 
     @Test
+    @Tag("deep")
     void manyRoundsOfOnePartition_inSeveralStores_shareOneWait() {
         try (TestCluster cluster = TestCluster.of(2, "anti-entropy.interval", "1d", "cluster.partitions", "2")) {
             for (int i = 0; i < 3_000; i++) {

@@ -17,6 +17,7 @@ import io.dynamo.tests.scripted.TestCluster;
 import io.dynamo.tests.scripted.TestEngine;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The entries of a replaced directory are pruned, and never those of its successor, whatever its clock says. */
@@ -33,6 +34,7 @@ class ReplacedDirectoryTest {
     }
 
     @Test
+    @Tag("deep")
     void entriesOfReplacedDirectories_arePruned_onlyWhenOldEnough() {
         try (TestCluster cluster = cluster(3)) {
             for (int run = 1; run <= 5; run++) {

@@ -321,6 +321,7 @@ class VectorPruningTest {
     }
 
     @Test
+    @Tag("deep")
     void recoveryThatCopiesPrunedEntriesFirst_endsOnlyWithTheNewestVersion() {
         try (TestCluster cluster = cluster(3)) {
             String first = firstOwner(cluster, "k");

@@ -65,6 +65,7 @@ class WholeClusterApiTest {
     }
 
     @Test
+    @Tag("deep")
     void keyOfTheWorkload_deletedByAnotherClient_isRefused_andNoWriteSeemsLost() {
         api.post("/api/workload", "{}");
         eventually().until(() -> !api.get("/api/data").at("/keys").isEmpty());

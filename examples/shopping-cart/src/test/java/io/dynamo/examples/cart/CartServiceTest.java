@@ -158,6 +158,7 @@ class CartServiceTest {
     }
 
     @Test
+    @Tag("deep")
     void post_fromManyClientsThroughAllNodes_losesNothing() throws Exception {
         ExecutorService clients = Executors.newFixedThreadPool(16);
         List<Callable<Answer>> adds = new ArrayList<>();
@@ -304,6 +305,7 @@ class CartServiceTest {
     }
 
     @Test
+    @Tag("deep")
     void stoppedNode_is503_andRestartsWithItsData() {
         try (LocalNodes own = LocalNodes.open(DynamoConfig.empty());
                 CartServer alone = CartServer.start(own, TIMEOUT, "127.0.0.1", 0)) {

@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class KeyHistoriesTest {
@@ -33,6 +34,7 @@ class KeyHistoriesTest {
     }
 
     @Test
+    @Tag("deep")
     void largeValues_ofTwoKeys_stayWithinTheLimit_andLeaveSmallHistoriesAlone() {
         histories.watch("k");
         histories.stored("a", record("1", "2"));
