@@ -45,10 +45,15 @@ public final class Snippets {
      */
     public Snippets(Path directory, String document) throws IOException {
         this.directory = directory;
+        writeFiles(directory, document);
+        addImports(of(document).values());
+    }
+
+    /** Writes the files that a document shows. */
+    static void writeFiles(Path directory, String document) throws IOException {
         for (Map.Entry<String, String> file : blocks(FILE, document).entrySet()) {
             Files.writeString(directory.resolve(file.getKey()), file.getValue());
         }
-        addImports(of(document).values());
     }
 
     /**

@@ -25,7 +25,19 @@ class ReadmeTest {
 
         assertThat(snippets).containsOnlyKeys("first", "main");
         assertPrintsItsComments(page, snippets.get("first"));
-        assertPrintsItsComments(page, snippets.get("main") + "\nMain.main(new String[0]);");
+        assertPrintsItsComments(page, mainProgram(page, "dynamo.conf"));
+    }
+
+    /** Reads the stored versions without the merge: only concurrent writes leave two siblings. */
+    @Test
+    void readme_firstSnippet_writesConcurrently() throws Exception {
+        String page = document("README.md");
+        String siblings = """
+            var versions = cluster.open("b").store("players", Codec.bytes(), Reconciler.siblings());
+            System.out.println(versions.get("alice").siblings().size()); // 2
+            """;
+
+        assertPrintsItsComments(page, Snippets.of(page).get("first") + "\n" + siblings);
     }
 
     @Test
@@ -33,8 +45,7 @@ class ReadmeTest {
         String page = document("README.md")
                 .replace("data/a", directory.resolve("data").toString().replace('\\', '/'))
                 .replace("7101", "0");
-        String program =
-                Snippets.of(page).get("main").replace("dynamo.conf", "durable.conf") + "\nMain.main(new String[0]);";
+        String program = mainProgram(page, "durable.conf");
 
         assertPrintsItsComments(page, program);
         assertPrintsItsComments(page, program.replace("visits=1", "visits=2"));
@@ -86,6 +97,12 @@ class ReadmeTest {
         Map<String, String> snippets = Snippets.of(page);
         snippets.keySet().removeIf(name -> !name.startsWith("watch-"));
         assertPrintsItsComments(page, String.join("\n", snippets.values()));
+    }
+
+    /** Returns the README's program without its wait for Enter, which {@code ReadmeProcessesIT} covers. */
+    private static String mainProgram(String page, String config) {
+        return Snippets.of(page).get("main").replace("System.in.read();", "") + "\nMain.main(new String[] {Path.of(\""
+                + config + "\").toString()});";
     }
 
     private void assertPrintsItsComments(String page, String program) throws Exception {
