@@ -86,6 +86,9 @@ final class PrefixTables {
                 } finally {
                     lock.unlock();
                 }
+            } else if (tables.get(prefix >>> 8) == null) {
+                // Skips the rest of an empty row.
+                prefix |= FAN_OUT - 1;
             }
         }
         return new Range(found.iterator(), from, to);
