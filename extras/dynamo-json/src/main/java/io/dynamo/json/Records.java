@@ -39,7 +39,7 @@ import java.util.stream.Stream;
  * decide the rest:
  *
  * <ol>
- *   <li><b>A record is gone or intact.</b> Deleting or removing a record wins over concurrent edits inside it.
+ *   <li><b>Deleting a record wins over editing it.</b> This also applies to removing a nested record.
  *   <li><b>A collection keeps concurrent additions</b>, even if it is emptied, or removed from its map.
  *   <li><b>{@link #update} stores what the function did, and {@link #put} stores a state.</b> Each insert and each
  *       increment of a {@link Sum} in an update counts, whereas any number of equal puts count once.
