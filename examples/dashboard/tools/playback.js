@@ -11,7 +11,9 @@
   const address = new URLSearchParams(location.hash.slice(1));
   const story = stories.split(" ").find((id) => id === address.get("story")) ?? "start";
   const firstStep = Math.max(0, parseInt(address.get("step")) || 0);
+  history.scrollRestoration = "manual";
   history.replaceState(null, "", `#story=${story}&step=${firstStep}`);
+  document.documentElement.classList.toggle("skipping", firstStep > 1 && story !== "start" && story !== "summary");
 
   const loaded = fetch(`recordings/${story}.json`).then((response) => response.json());
   const [realNow, realTimeout] = [Date.now, setTimeout];
@@ -33,7 +35,9 @@
       const entries = await loaded;
       await reach(entries, entries.findIndex(({ isEnd }, i) => isEnd && i > reached));
       const ends = entries.filter(({ isEnd }) => isEnd);
-      if (ends.filter(({ resolve }) => resolve).length >= Math.min(firstStep, ends.length)) playback.isSeeking = false;
+      const left = Math.min(firstStep, ends.length) - ends.filter(({ resolve }) => resolve).length;
+      playback.isSeeking = left > 0;
+      document.documentElement.classList.toggle("skipping", left > 1);
     },
     jump(id, step) {
       history.pushState(null, "", `#story=${id}&step=${step}`);
