@@ -101,7 +101,7 @@ class RegionsPageIT extends PageFixture {
                 TestBrowser.chooseStory(page, story);
                 assertThat(page.locator("#caption p")).containsText("start the dashboard without --regions");
             }
-            play(page, "failure", "missed nothing");
+            play(page, "failure", "caught up");
             play(page, "versions", "v5 replaces v3 and v4");
             play(page, "detection", "The nodes can reach each other again");
             play(page, "rumour", "F learned of the change from");

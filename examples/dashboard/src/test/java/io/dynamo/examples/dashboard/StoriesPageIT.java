@@ -61,7 +61,7 @@ class StoriesPageIT extends PageFixture {
             assertThat(page.locator("#tab-hints")).hasClass("news");
             inBothSchemes(page, width + "-hint");
             next(page);
-            assertThat(page.locator("#caption h2")).hasText("E and A have missed nothing");
+            assertThat(page.locator("#caption h2")).hasText("E and A have caught up");
             assertThat(page.locator(".chip.hint")).hasCount(0);
             assertThat(page.locator("#health")).hasText("All 5 nodes are up");
             Accessibility.assertFits(page);
@@ -328,14 +328,14 @@ class StoriesPageIT extends PageFixture {
     @CsvSource(
             delimiter = '|',
             value = {
-                "failure | E and A have missed nothing",
+                "failure | E and A have caught up",
                 "versions | v5 replaces v3 and v4",
                 "split | The cart has the lamp and the pen",
                 "stale | The read found v4: . took part in both quorums",
                 "repair | The replicas agree again",
                 "detection | The nodes can reach each other again",
                 "rumour | E learned of the change from [BCD]",
-                "ring | A has \\d+ virtual nodes",
+                "ring | Node A has \\d+ virtual nodes",
                 "join | F has left",
             })
     void everyStory_fromADisturbedStart_endsWell(String story, String end) {

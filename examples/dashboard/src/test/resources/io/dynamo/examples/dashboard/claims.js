@@ -120,8 +120,9 @@
     "Too few nodes are up to .+": (s) => s.up.length < Math.max(s.r, s.w),
     "{n} of {n} reads were stale": (s, stale, reads) => measured(s, (one) => isInForce(s, { n: one.n, r: one.r, w: one.w }) && one.stale === stale && one.reads === reads),
     "Median latency: {n} ms": (s, millis) => measured(s, (one) => isInForce(s, { n: one.n, r: one.r, w: one.w }) && Math.abs(one.readMicros.median / 1000 - millis) <= 0.5),
-    "{n} writes accepted (?:{n} lost|\\? lost: heal to check)": (s, n, lost) => s.workload.running && n <= s.workload.acknowledged
-      && (lost === undefined ? !isWhole(s) || s.nodes.some(({ diskDelayMillis }) => diskDelayMillis) : lost === s.workload.lost),
+    "{n} writes accepted": (s, n) => s.workload.running && n <= s.workload.acknowledged,
+    "{n} lost": (s, n) => n === s.workload.lost,
+    "lost: heal to check": (s) => !isWhole(s) || s.nodes.some(({ diskDelayMillis }) => diskDelayMillis),
     "{n} accepted(?:, {n} rejected)?, (?:{n} found, {n} lost|checked after healing)": (s, n, _refused, _found, lost) =>
       (s.workload.running ? n <= s.workload.acknowledged : n === s.workload.acknowledged) && (!lost || user.mayHaveLost()),
     "Setting {n} {n} {n}": (s, n, r, w) => n === s.n && r === s.r && w === s.w,
@@ -236,7 +237,7 @@
     "With R . W > N, the two quorums always share a replica": (s) => s.r + s.w > s.n,
     "{node} coordinated the write, and reported success once W = {n} replicas had acknowledged it": (s, id, w) => traced(({ coordinator, required }) => coordinator === id && required === w),
     "{nodes} (?:still ha(?:s|ve) the cart|ha(?:s|ve) the new version)": (s, ids) => s.haveNewest(ids),
-    "The (?:cart|write) is on {nodes}|By now it is on {nodes}": (s, ids, others) => s.haveNewest(ids ?? others),
+    "The (?:cart|write) is on {nodes}|It has since reached {nodes}": (s, ids, others) => s.haveNewest(ids ?? others),
     "The next write needs W = {n} acknowledgements": (s, w) => w === s.w,
     "Too few nodes are left for W = {n}": (s, w) => w === s.w && s.up.length < w,
     "{nodes} lacks? a write": (s, ids) => ids.every((id) => !same(s.heads, s.holding(id).versions)),
@@ -249,7 +250,7 @@
     "This story needs at least {n} nodes": (s, n) => s.all.length < n,
     "This story needs two regions: .+": () => answered(({ roundTripMillis }) => roundTripMillis === 0),
     "{nodes} holds? hints for unreachable replicas": (s, ids) => ids.every((id) => s.holding(id).hintFor.length),
-    "{nodes} (?:ha(?:s|ve) missed nothing|is back, and up to date)": (s, ids) => s.haveNewest(ids),
+    "{nodes} (?:ha(?:s|ve) caught up|is back, and up to date)": (s, ids) => s.haveNewest(ids),
     "{node} is back, but stale": (s, id) => s.up.includes(id) && !same(s.heads, s.holding(id).versions),
     "The write was delivered from {nodes}, and its hints were dropped": (s, ids) => logged(/delivered/, ids) && ids.every((id) => !s.holding(id).hintFor.length),
     "{versions} (?:replaces|descends from) {versions}": (s, [name], parents) => follows(s, name, parents),
@@ -259,13 +260,13 @@
     "No running node has a hint for {node}": (s, id) => !s.hints.some(({ holder, target }) => target === id && s.up.includes(holder)),
     "The others believe that {node} is down": (s, id) => s.up.every((other) => other === id || s.node(other).beliefs[id].state !== "up"),
     "{node} believes the same of them": (s, id) => Object.values(s.node(id).beliefs).every(({ state }) => state !== "up"),
-    "The write waited for {nodes}(?: only|, and the read waited for {nodes})|Finding the write was luck, because it had waited for {nodes} only": (s, ...lists) =>
+    "The write waited for {nodes}, and the read waited for {nodes}|(?:With W = \\d, the write|The read was lucky, because the write had) waited for {nodes} only": (s, ...lists) =>
       lists.filter(Boolean).every((ids) => traced((trace) => trace.required === ids.length && replied(trace, ids))),
     "Messages from (?:{nodes}|\\d+ nodes) to {node} take {n} s": (s, ids = [], id, seconds) =>
       ids.every((one) => s.links.some(({ from, to, delayMillis }) => from === one && to === id && delayMillis === seconds * 1000)),
     "Messages from (?:{nodes}|\\d+ nodes) to {node} are slightly delayed too": (s, ids = [], id) => ids.every((one) => s.links.some(({ from, to }) => from === one && to === id)),
-    "Ada will change her cart through {node}, and read it through {node}": (s, a, b) => s.owners.includes(a) && s.owners.includes(b),
-    "The read asked {nodes}, and found {versions}": (s, ids, names) => traced((trace) => replied(trace, ids)) && read((found) => same(found, names)),
+    "A shopper will change the cart through {node}, and read it through {node}": (s, a, b) => s.owners.includes(a) && s.owners.includes(b),
+    "The read waited for {nodes}, and found {versions}": (s, ids, names) => traced((trace) => replied(trace, ids)) && read((found) => same(found, names)),
     "The read found {versions}: {nodes} took part in both quorums": (s, names, ids) => read((found) => same(found, names)) && s.haveNewest(ids),
     "{node} was stale, so the coordinator updated it, which is called read repair": (s, id) => read((_, { repaired }) => repaired.includes(id)) && s.haveNewest([id]),
     "{n} of 256 partitions would move|The ring would move {n} of 256 partitions \\(\\d+ %\\)": (s, n, other) => moves(n ?? other),
@@ -274,10 +275,10 @@
       answered(({ moves }) => moves.every(({ to }) => to === id) || n === sum(moves.filter(({ to }) => to === id).map(({ partitions }) => partitions))),
     "Hash mod {n} would move {n} of 256 partitions \\(\\d+ %\\)": (s, count, n) => count === s.all.length + 1
       && answered(({ owners }) => owners.filter((id, partition) => id !== s.all[partition % count]).length === n),
-    "{n} of them would only move from one existing node to another": (s, n) =>
+    "{n} of them would move needlessly from one existing node to another": (s, n) =>
       answered(({ owners }) => owners.filter((id, partition) => (s.all[partition % (s.all.length + 1)] ?? id) !== id).length === n),
-    "{node} has {n} virtual nodes": (s, id, n) => s.node(id).partitions === n,
-    "That is why {node} can take a little load from {n} nodes, .+": (s, id, n) => answered(({ node, moves }) => node === id && moves.length === n),
+    "Node {node} has {n} virtual nodes": (s, id, n) => s.node(id).partitions === n,
+    "That is why {node} can take a little load from {n} nodes": (s, id, n) => answered(({ node, moves }) => node === id && moves.length === n),
     "{node} works like any other node": (s, id) => traced(({ entry }) => entry === id),
     "All partitions belong to {nodes}": (s, ids) => same(ids, s.all),
 
@@ -420,7 +421,7 @@
     const isPast = document.body.classList.contains("replaying") || isEarlier();
     const menu = sentences(texts("#menu:popover-open > :is(h3, p)"));
     return [
-      ...sentences(texts("#health, #consequence:not(.preview) span, #counts, #score:not([hidden]), #strategy-words, #panel h3, #panel p")),
+      ...sentences(texts("#health, #consequence:not(.preview) span, #counts, #score:not([hidden]) > span, #strategy-words, #panel h3, #panel p")),
       `Setting ${texts(".tunable output").join(" ")}`,
       ...all(isPast ? "#panel .setting" : "#panel .setting, .disc", ({ ariaLabel }) => ariaLabel),
       ...all("#panel .hints li", ({ children }) => [...children].map(({ textContent }) => textContent).join(" ")),

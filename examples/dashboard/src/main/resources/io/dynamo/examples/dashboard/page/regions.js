@@ -77,7 +77,7 @@ export function regionsTour(ui) {
     key: "cart_42",
     tab: "versions",
     title: "Can two continents share a cart without waiting for each other?",
-    text: "Ada shops in Europe (eu), and Ben in America (us). With N = 6, each *region* has three replicas, so it can form the quorums R = W = 2 on its own.",
+    text: "Ada shops in Europe (eu), and Ben in America (us). Each *region* stores three of the N = 6 replicas, so it can form the quorums R = W = 2 on its own. In return, reads may be stale.",
     lacks() {
       if (!regions) return "This story needs two regions: start the dashboard with *--regions*.";
       return ZONES.some((zone) => regions.nodesIn(zone).length < 2) ? "This story needs at least 2 nodes in each region." : "";
@@ -91,14 +91,14 @@ export function regionsTour(ui) {
         lesson("The distant replicas receive the write too, but the coordinator needs only the first W acknowledgements.")]),
 
       step(() => "Disconnect the regions", () => press(true), () => (regions.isApart()
-        ? ["The regions are disconnected", `The next write needs W = ${cluster.config.w} acknowledgements.`, lesson("This is a network partition in which neither side has a majority. Which side may keep selling?")]
+        ? ["The regions are disconnected", `The next write needs W = ${cluster.config.w} acknowledgements.`, lesson("This is a network partition with half of the nodes on each side. Which side may keep selling?")]
         : ["The regions are still connected", lesson(SEE_LOG)])),
 
       step(() => "Ada adds a lamp", () => put(list("book", "lamp"), { after, via: entry("eu") }), (write) =>
         [`Europe is available: Ada’s write succeeded${took(write)}`, waited(write), lesson("The replicas in America cannot receive it yet, so Ben’s reads are stale.")]),
 
       step(() => "Ben adds a pen", () => put(list("book", "pen"), { after, via: entry("us") }), (write) =>
-        [`America is available too: Ben’s write succeeded${took(write)}`, waited(write), lesson("Neither region is the leader, so no failover was needed. The two writes are concurrent.")]),
+        [`America is available too: Ben’s write succeeded${took(write)}`, waited(write), lesson("Neither region depends on the other. The two writes are concurrent.")]),
 
       step(() => "Reconnect the regions", async () => { await press(false); await spread(); }, () => (behind().length
         ? [`${who(behind(), "lacks", "lack")} a write`, "It has not been delivered yet."]

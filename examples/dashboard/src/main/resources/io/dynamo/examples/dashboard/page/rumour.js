@@ -90,7 +90,7 @@ export function rumourTour(ui) {
     idea: "Changes spread without a central server.",
     tab: "gossip",
     title: "One node learns of a change. How do all the others find out?",
-    text: "All nodes must agree on the members and the settings of the cluster, but there is no configuration server to ask. In this story, the change is a new value of R.",
+    text: "Every node must eventually learn about new members and, in this library, new settings, but there is no configuration server to ask. In this story, the change is a new value of R.",
     lacks: () => (cluster.ids.length > 2 ? "" : "This story needs at least 3 nodes."),
     steps: [
       {
@@ -98,14 +98,14 @@ export function rumourTour(ui) {
         subject: "panel",
         run: async () => { news = await rumours.announce(); },
         caption: () => [`${first()} notified ${toldBy(first()).length} of the ${news.of.length - 1} others directly`,
-          lesson("A *broadcast* is quick, but one node has to send every message. A node that it cannot reach at that moment would never learn of the change.")],
+          lesson("A *broadcast* is quick, but one node has to send every message. Without retries, a node that is unreachable at that moment misses the change.")],
       },
       {
         button: () => "Use gossip instead",
         subject: "panel",
         run: tell,
         caption: () => [reach(news), growth(news),
-          lesson("Every second, each node exchanges its state with one random other node. This is *gossip*: the number of nodes that know roughly doubles in each round.")],
+          lesson("Every second, each node exchanges its state with one random other node. This is *gossip*. In a large cluster, the number of nodes that know roughly doubles in each round.")],
       },
       {
         button: () => `Cut the link ${first()}–${last()}, and repeat`,

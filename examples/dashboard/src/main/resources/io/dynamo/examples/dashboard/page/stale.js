@@ -43,7 +43,7 @@ export function staleRead(ui) {
 
   const waited = (write, read) => `The write waited for ${and(quorum(write))}, and the read waited for ${and(quorum(read))}.`;
   const missed = (write, read) => [`The read found ${found(read)}, and missed ${write.version?.name ?? "the write"}`, waited(write, read), "This is a *stale read*.",
-    lesson("When the two quorums have no replica in common, a read can return old data although the write has succeeded.")];
+    lesson("Each write creates a numbered version of the key. When the two quorums have no replica in common, a read can return old data although the write has succeeded.")];
 
   return {
     id: "stale",
@@ -52,7 +52,7 @@ export function staleRead(ui) {
     key: "cart_3",
     tab: "quorum",
     title: "How many replicas should a request wait for?",
-    text: "Each key has N replicas. A write waits for W of them, and a read waits for R; these numbers are the *quorums*. Small quorums are faster, and this story shows what they cost.",
+    text: "Each key has N = 3 replicas. A write waits for W of them, and a read waits for R; these numbers are the *quorums*. Small quorums are faster, and this story shows what they cost.",
     lacks: () => (cluster.ids.length < 3 ? "This story needs at least 3 nodes." : ""),
     steps: [
       step(() => "Write with W = 1", async () => {
@@ -60,8 +60,8 @@ export function staleRead(ui) {
         await cluster.hold(ui.key);
         await ui.configure({ r: 1, w: 1 });
         await put(cart(1), { via: writer });
-      }, (write) => [`The write waited for ${and(quorum(write))} only`, `By now it is on ${where()}.`,
-        lesson("The node that handles a request is its *coordinator*. It sends a write to all N replicas, but reports success as soon as W of them have *acknowledged* it.")]),
+      }, (write) => [`With W = ${write.config.w}, the write waited for ${and(quorum(write))} only`, `It has since reached ${where()}.`,
+        lesson("The node that handles a request is its *coordinator*. It sends a write to all N replicas, but reports success as soon as W of them have confirmed, or *acknowledged*, it.")]),
 
       step(() => `Slow the links to ${reader}`, async () => {
         await ui.slow(reader, cluster.ids.filter((id) => id !== reader && id !== between), DELAY * 1000);
@@ -72,7 +72,7 @@ export function staleRead(ui) {
         const far = cluster.faults.filter(({ to, from }) => to === writer && from !== reader).map(({ from }) => from);
         return slow.length
           ? [`Messages from ${some(slow.map(({ from }) => from))} to ${reader} take ${DELAY} s`,
-            `Ada will change her cart through ${writer}, and read it through ${reader}.`, far.length > 0 && `Messages from ${some(far)} to ${writer} are slightly delayed too.`,
+            `A shopper will change the cart through ${writer}, and read it through ${reader}.`, far.length > 0 && `Messages from ${some(far)} to ${writer} are slightly delayed too.`,
             lesson("The read will start before the write has reached every replica.")]
           : [`No link to ${reader} is slow`, lesson("Reset starts the story again.")];
       }),
@@ -82,9 +82,9 @@ export function staleRead(ui) {
 
       step(() => "Repeat with R = 2", () => race({ r: 2, w: 1 }, 3), (write, read) => {
         if (!has(read.found, write)) return missed(write, read);
-        return [`The read asked ${and(quorum(read))}, and found ${found(read)}`,
+        return [`The read waited for ${and(quorum(read))}, and found ${found(read)}`,
           wasBehind && has(held(reader), write) && `${reader} was stale, so the coordinator updated it, which is called *read repair*.`,
-          `Finding the write was luck, because it had waited for ${and(quorum(write))} only.`, lesson("R + W is still not greater than N, so the quorums need not overlap.")];
+          `The read was lucky, because the write had waited for ${and(quorum(write))} only.`, lesson("R + W is still not greater than N, so the quorums need not overlap.")];
       }),
 
       step(() => "Repeat with R = W = 2", () => race({ r: 2, w: 2 }, 4), (write, read) => {

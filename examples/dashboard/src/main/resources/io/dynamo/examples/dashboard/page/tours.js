@@ -43,7 +43,7 @@ function welcome({ cluster, work }) {
       return window.playback ? "This is a recording of five real Dynamo nodes. One is killed, and no write is lost."
         : `${count()} real Dynamo nodes are running on your computer. Try to make them lose a write.`;
     },
-    text: "Dynamo is the key-value store that Amazon designed to keep its shopping cart *available* when servers fail. It has no leader, and stores each key on several nodes. "
+    text: "Dynamo is the key-value store that Amazon designed to keep its shopping cart *available* when servers fail. This Java implementation stores each key on several equal servers, called *nodes*. "
       + (window.playback ? "The tour shows how it works, one idea at a time." : "Kill a node, click a line to cut a network link, or take the tour."),
     begin: () => work(true, false),
     steps: [],
@@ -60,7 +60,7 @@ function summary() {
     tab: "tour",
     title: "Dynamo stays writeable, and repairs itself afterwards.",
     text: "*Consistent hashing* places the replicas, *sloppy quorums* and *hinted handoff* keep writes available, and *vector clocks* detect the conflicts that this allows. "
-      + "*Merkle trees* and *gossip* bring all nodes back into agreement.",
+      + "*Merkle trees* repair stale replicas, and *gossip* spreads membership changes.",
     links: ["Continue with ", link("the paper", "https://www.allthingsdistributed.com/files/amazon-dynamo-sosp2007.pdf"), ", ",
       link("the guide to this Java library", `${repository}docs/guide.md`), ", or ", link("the shopping cart example", `${repository}examples/shopping-cart/README.md`), "."],
     steps: [],
@@ -84,7 +84,7 @@ function failure(ui) {
     key: "cart_42",
     tab: "versions",
     title: "Can a write succeed while most of its replicas are down?",
-    text: "A strict quorum would reject it, and the shopper could not add to the cart. Dynamo lets other nodes hold the write until the replicas return.",
+    text: "If only the replicas counted towards W, it would be rejected, and the shopper could not add to the cart. Dynamo lets other nodes hold the write until the replicas return.",
     lacks: needs(cluster, 3),
     steps: [
       step(() => "Write the cart", async () => { victims = cluster.ids.length > 3 ? [at(0), at(1)] : [at(0)]; await put(list("laptop")); }, (write) => [
@@ -112,7 +112,7 @@ function failure(ui) {
       }, () => {
         if (down().length) return [`${who(down(), "is", "are")} down`, lesson(SEE_LOG)];
         if (stale().length) return [`${who(stale(), "lacks", "lack")} a write`, "It has not been delivered yet."];
-        const title = `${who(victims, "has", "have")} missed nothing`;
+        const title = `${who(victims, "has", "have")} caught up`;
         return fallbacks.length && areDelivered()
           ? [title, `The write was delivered from ${and(fallbacks)}, and its hints were dropped.`,
             lesson("A fallback node delivers its hints as soon as it can reach the replica again. This is *hinted handoff*. Until it has finished, reads may be stale.")]
@@ -138,7 +138,7 @@ function conflict(ui) {
     key: "cart_1",
     tab: "versions",
     title: "Ada and Ben change their shared cart at the same time. Which change wins?",
-    text: "Dynamo takes no locks and accepts both writes, so it must be able to tell a *conflict* from an ordinary update. This story follows Figure 3 of the paper.",
+    text: "Dynamo takes no locks and accepts both writes, so it must be able to tell a *conflict* from an ordinary update. This story follows Figure 3 of the Dynamo paper.",
     lacks: needs(ui.cluster, 3),
     steps: [
       step(() => "Create a cart, and add a book", async () => {
@@ -146,7 +146,7 @@ function conflict(ui) {
         const { version } = await put(list("book"));
         after = version ? [version.name] : [];
       }, (_, write) => [follows(ui, write, "replaces"), clock(write),
-        lesson("A *vector clock* counts, for each coordinator, how many of its writes a version includes. A version replaces another if its clock includes all the writes in the other’s.")], "panel"),
+        lesson("A *vector clock* has one pair for each coordinator: the node, and how many of its writes the version includes. A version replaces another if each of its counters is at least as high.")], "panel"),
 
       step(() => "Ada adds a pen", () => put(list("book", "pen"), { after, via: at(1) }), (write) => [
         follows(ui, write, "descends from"), `Ada added a pen through ${write.coordinator}.`, clock(write),
@@ -154,7 +154,7 @@ function conflict(ui) {
 
       step(() => "Ben adds a mug", () => put(list("book", "mug"), { after, via: at(2) }), (write) => (heads().length > 1
         ? [`${names(heads())} are concurrent`, `Ben added a mug through ${write.coordinator}.`, clock(write),
-          lesson("Neither clock includes the other, so the writes are *concurrent*. This is a conflict, and Dynamo keeps both versions as *siblings*.")]
+          lesson("Each clock has a counter that the other lacks, so the writes are *concurrent*. This is a conflict, and Dynamo keeps both versions as *siblings*.")]
         : [follows(ui, write, "descends from"), heads().length ? `Only ${names(heads())} is left.` : "The key is deleted."]), "panel"),
 
       step(() => "Try last-write-wins", async () => {
@@ -186,7 +186,7 @@ function partition(ui) {
     key: "cart_7",
     tab: "versions",
     title: "The network splits the cluster in two. Can both sides keep selling?",
-    text: "In a *network partition*, all nodes are running, but some cannot reach the others. A store must then either reject writes on one side, or allow conflicts. Dynamo chooses *availability*.",
+    text: "In a *network partition*, all nodes are running, but some cannot reach the others; it is unrelated to the partitions of the ring. A store must then either reject writes on one side, or allow conflicts. Dynamo chooses *availability*.",
     lacks: needs(cluster, 4),
     steps: [
       step(() => "Write the cart", async () => { [side, other] = [[at(0), at(3)], at(1)]; after = [nameOf(await put(list("book")))]; }, () =>
@@ -196,7 +196,7 @@ function partition(ui) {
         (!cluster.isSplit(side)
           ? ["The network is not partitioned", lesson(SEE_LOG)]
           : [`${and(side)} cannot reach the others`, haveNoticed ? "Each side believes that the other one is down." : "Some nodes still believe that the other side is up.",
-            lesson("A store with a leader would now reject writes on the side that cannot reach it.")])),
+            lesson("A store that sends all writes to one leader would now reject them on the side without that leader.")])),
 
       step(() => "Write on both sides", async () => {
         await put(list("book", "lamp"), { after, via: side[0] });
@@ -213,7 +213,7 @@ function partition(ui) {
           lesson("Replicas may differ for a while, but once they can communicate, they end up with the same versions. This is *eventual consistency*.")])),
 
       step(() => "Merge the carts", merge, (write) => (["lamp", "pen"].every((thing) => write.version?.value.includes(thing))
-        ? ["The cart has the lamp and the pen", lesson("The next reader finds both siblings, and merges them. This is why Amazon built Dynamo: adding to a cart must never be rejected, and never be lost.")]
+        ? ["The cart has the lamp and the pen", lesson("The next reader finds both siblings, and merges them. This is why Amazon built Dynamo: a shopper should always be able to add to the cart, and no addition should be overwritten.")]
         : [follows(ui, write, "replaces"), lesson("It has the items of the siblings that were merged.")]), "panel"),
     ],
   };
@@ -247,7 +247,7 @@ function antiEntropy(ui) {
         await ui.idle();
         await ui.kill(replica);
       }, () => [state(replica), holds(),
-        lesson("Each replica keeps a *Merkle tree* over the keys of a partition. A leaf is the hash of one key’s versions, and every hash above it covers all the keys below.")]),
+        lesson("Each replica keeps a *Merkle tree* for each partition of the ring. A leaf is the hash of one key’s versions, and each parent is a hash of its children.")]),
 
       step(() => "Write again", async () => { fallback = hints(await put(list("lamp", "bulb"))).holders[0] ?? fallback; }, (write) => (hints(write).holders.length
         ? [`${fallback} has a hint of ${nameOf(write)} for ${and(hints(write).targets)}`, lesson("Normally, hinted handoff would deliver this write later. This time, the fallback node fails first.")]
@@ -287,7 +287,7 @@ function detection(ui) {
     idea: "Each node judges the others for itself.",
     tab: "gossip",
     title: "Who decides that a node is down?",
-    text: "No central service does. Each node has its own *failure detector*, which suspects another node when it stops responding to requests and heartbeats.",
+    text: "No central service does. Each node has its own *failure detector*, which suspects another node when it stops responding. This library also sends periodic *heartbeats*, so that idle nodes notice too.",
     lacks: needs(cluster, 2),
     steps: [
       step(() => `Isolate ${cluster.ids.at(-1)}`, async () => { isolated = cluster.ids.at(-1); await ui.split([isolated]); await notice((state) => state !== "up"); }, () => (haveNoticed
@@ -296,7 +296,7 @@ function detection(ui) {
         : [`Some links of ${isolated} still appear to work`, lesson(TABLE)]), "panel"),
 
       step(() => "Restore the links", async () => { await ui.heal(); await notice((state) => state === "up"); }, () => (haveNoticed
-        ? ["The nodes can reach each other again", lesson("Each node kept probing the nodes that it suspected, and uses them again as soon as they respond. No operator and no election were needed.")]
+        ? ["The nodes can reach each other again", lesson("Each node kept probing the nodes that it suspected, and uses them again as soon as they respond. No operator had to intervene.")]
         : [`Some links of ${isolated} still appear to be down`, lesson(TABLE)]), "panel"),
     ],
   };
@@ -325,7 +325,7 @@ function join(ui) {
         : ["No node can join now", lesson("Only one membership change runs at a time.")])),
 
       step(() => `Add ${cluster.members.next}`, async () => { joined = (await ui.add())?.node ?? ""; }, () => (isMember()
-        ? [`${joined} has joined`, lesson("The new node first copied its partitions, while the old replicas kept serving them. Only then did the cluster switch to the new ring.")]
+        ? [`${joined} has joined`, lesson("The new node first copied its partitions, while the old replicas kept serving them. Only then did the nodes begin to use the new ring.")]
         : ["No node has joined", lesson(SEE_LOG)])),
 
       step(() => `Write through ${joined || "any node"}`, () => put(list("lamp"), { via: joined }), (write) =>

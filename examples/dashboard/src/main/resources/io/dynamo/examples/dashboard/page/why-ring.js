@@ -54,27 +54,27 @@ export function whyRingTour(ui) {
         run: async () => {},
         caption: () => [`${who(cluster.primaries(ui.key), "is", "are")} responsible for ${ui.key}`,
           lesson("Dynamo hashes the key to a point on a ring, which is divided into equal *partitions*, each assigned to a node. "
-            + `The next N = ${cluster.config.n} different nodes clockwise each store a copy of the key, called a *replica*. This order of nodes is the key’s *preference list*.`)],
+            + `The next N = ${cluster.config.n} different nodes clockwise each store a copy of the key, called a *replica*. The clockwise order of all nodes is the key’s *preference list*.`)],
       },
       {
         button: () => "Add a node without the ring",
         run: byRemainder,
         caption: () => [`Hash mod ${cluster.ids.length + 1} would move ${share()}`,
           lesson("A simpler scheme divides the hash by the number of nodes, and uses the remainder. But when a node joins, almost every remainder changes, as the highlighted partitions show."),
-          `${betweenOld()} of them would only move from one existing node to another.`],
+          `${betweenOld()} of them would move needlessly from one existing node to another.`],
       },
       {
         button: () => "Add a node to the ring",
         run: byRing,
         caption: () => [`The ring would move ${share()}`, `${betweenOld() ? moving().length - betweenOld() : "All"} of them go to the new node, ${newcomer}.`,
-          lesson("A new node takes over only its own share of the ring, and the other partitions stay where they are. This is *consistent hashing*.")],
+          lesson("It takes over a few partitions from each node, and all others stay where they are. This is *consistent hashing*.")],
       },
       {
         button: () => `Show the share of ${first()}`,
         run: async () => imagine(undefined, first()),
-        caption: () => [`${first()} has ${cluster.nodes.get(first()).partitions} virtual nodes`,
+        caption: () => [`Node ${first()} has ${cluster.nodes.get(first()).partitions} virtual nodes`,
           lesson("A node appears at many positions on the ring, which are called *virtual nodes*. Here, each of them is one partition."),
-          `That is why ${newcomer} can take a little load from ${new Set(moving().map(({ from }) => from)).size} nodes, instead of half the load of one neighbour.`],
+          `That is why ${newcomer} can take a little load from ${new Set(moving().map(({ from }) => from)).size} nodes.`, lesson("With one position per node, it could relieve only one neighbour.")],
       },
     ],
   };
