@@ -44,7 +44,7 @@ public interface Dynamo extends AutoCloseable {
 
     /**
      * Finishes the accepted calls, and then releases threads, ports and files. New calls fail with
-     * {@link UnavailableException}, also in callbacks, and a running {@code putAll} takes no more entries. The wait
+     * {@link UnavailableException}, also in callbacks. A running {@code putAll} or {@code getAll} continues. The wait
      * lasts at most {@code request.timeout} on a node and {@code client.timeout} on a client, and an interrupt ends it.
      * Calls that are still running then fail. If the function of an update calls this method, that update and those
      * queued behind it fail. A second call returns at once.

@@ -263,8 +263,8 @@ final class Bulk<R> {
         long collectedNanos = runtime.nanoTime();
         while (!isAbandoned.getAsBoolean() && mayBegin()) {
             long startNanos = runtime.nanoTime();
-            // A stream may be endless, so closing finishes only the entries that were taken from it.
-            if (needsEntry() && !(verb == Verb.PUT_ALL && store.environment().isClosing())) {
+            // A stream may be endless.
+            if (needsEntry() && !(verb == Verb.PUT_ALL && store.environment().isClosed())) {
                 isExhausted = !source.hasNext();
                 held = isExhausted ? null : new Attempt<>(source.next(), options, false);
             }

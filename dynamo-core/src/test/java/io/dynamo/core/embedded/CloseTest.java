@@ -133,18 +133,18 @@ class CloseTest {
     }
 
     @Test
-    void close_duringBulkCalls_writesTheEntriesTaken_andReadsAllKeys() {
+    void close_duringBulkCalls_writesAndReadsAllKeys() {
         DynamoNode node = DynamoNode.open(PATIENT);
         Store<String> store = store(node);
         CompletableFuture<Void> running = new CompletableFuture<>();
-        var endless = Stream.iterate(0, i -> i + 1).map(i -> {
+        var entries = Stream.iterate(0, i -> i + 1).limit(100).map(i -> {
             if (i == 20) {
                 running.complete(null);
                 awaitRefusal(store);
             }
             return Map.entry("k" + i, "v");
         });
-        var written = store.async().putAll(endless).toCompletableFuture();
+        var written = store.async().putAll(entries).toCompletableFuture();
         running.join();
         var keys = IntStream.range(0, 500).mapToObj(i -> "r" + i).toList();
         var read = store.async().getAll(keys).toCompletableFuture();
@@ -152,11 +152,18 @@ class CloseTest {
         node.close();
 
         assertThat(read.join().reads()).hasSameSizeAs(keys);
-        assertThatThrownBy(written::join)
-                .cause()
-                .isInstanceOfSatisfying(
-                        BulkWriteException.class,
-                        stopped -> assertThat(stopped.result()).isEqualTo(new BulkWriteResult(21, Map.of())));
+        assertThat(written.join()).isEqualTo(new BulkWriteResult(100, Map.of()));
+    }
+
+    @Test
+    void close_duringAnEndlessPutAll_endsItAfterTheRequestTimeout() {
+        DynamoNode node = DynamoNode.open(PATIENT.with("request.timeout", "100ms"));
+        var endless = Stream.iterate(0, i -> i + 1).map(i -> Map.entry("k" + i, "v"));
+        var written = store(node).async().putAll(endless).toCompletableFuture();
+
+        node.close();
+
+        assertThatThrownBy(() -> written.get(1, TimeUnit.MINUTES)).hasCauseInstanceOf(BulkWriteException.class);
     }
 
     @Test
