@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Checks at startup that a library whose version the application chooses is usable (ADR 0071). The check fails if a jar
@@ -74,20 +73,16 @@ public enum Dependency {
             }
         }
         if (isTooOld || cause != null) {
-            throw refusal(found, cause);
+            String[] id = remedy.split(":", -1);
+            throw new IllegalStateException(
+                    "Dynamo needs " + needed + ", but found "
+                            + (found.isEmpty() ? "no usable version" : String.join(", ", found))
+                            + ". Add this as the first entry of <dependencyManagement><dependencies> in your POM, and remove"
+                            + " the version from your own dependencies on that library: <dependency><groupId>" + id[0]
+                            + "</groupId><artifactId>" + id[1] + "</artifactId><version>" + id[2] + "</version>"
+                            + (id[1].endsWith("-bom") ? "<type>pom</type><scope>import</scope>" : "") + "</dependency>",
+                    cause);
         }
         isUsable = true;
-    }
-
-    private IllegalStateException refusal(List<String> found, @Nullable Throwable cause) {
-        String[] id = remedy.split(":", -1);
-        return new IllegalStateException(
-                "Dynamo needs " + needed + ", but found "
-                        + (found.isEmpty() ? "no usable version" : String.join(", ", found))
-                        + ". Add this as the first entry of <dependencyManagement><dependencies> in your POM, and remove"
-                        + " the version from your own dependencies on that library: <dependency><groupId>" + id[0]
-                        + "</groupId><artifactId>" + id[1] + "</artifactId><version>" + id[2] + "</version>"
-                        + (id[1].endsWith("-bom") ? "<type>pom</type><scope>import</scope>" : "") + "</dependency>",
-                cause);
     }
 }

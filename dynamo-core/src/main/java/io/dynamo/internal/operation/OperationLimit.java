@@ -68,7 +68,11 @@ public final class OperationLimit {
     /** Counts a value if there is room, or if it is the only one; {@link #release} must follow. */
     public boolean reserve(int bytes) {
         LongPredicate fits = reserved -> reserved == 0 || reserved + bytes <= BYTES_MAX;
-        return fits.test(reservedBytes.getAndUpdate(now -> fits.test(now) ? now + bytes : now));
+        if (fits.test(reservedBytes.getAndUpdate(now -> fits.test(now) ? now + bytes : now))) {
+            return true;
+        }
+        shed.run();
+        return false;
     }
 
     public void release(int bytes) {
