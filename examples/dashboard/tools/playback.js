@@ -10,10 +10,10 @@
   const { stories, repository } = document.currentScript.dataset;
   const address = new URLSearchParams(location.hash.slice(1));
   const story = stories.split(" ").find((id) => id === address.get("story")) ?? "start";
-  const firstStep = Math.max(0, parseInt(address.get("step")) || 0);
+  const firstStep = ["start", "summary"].includes(story) ? 0 : Math.max(0, parseInt(address.get("step")) || 0);
   history.scrollRestoration = "manual";
   history.replaceState(null, "", `#story=${story}&step=${firstStep}`);
-  document.documentElement.classList.toggle("skipping", firstStep > 1 && story !== "start" && story !== "summary");
+  document.documentElement.classList.toggle("skipping", firstStep > 1);
 
   const loaded = fetch(`recordings/${story}.json`).then((response) => response.json());
   const [realNow, realTimeout] = [Date.now, setTimeout];

@@ -1,7 +1,7 @@
 // Records the stories from real nodes, assembles the static site, and checks that it shows the same captions:
 //   node examples/dashboard/tools/site.mjs DIRECTORY [STORY...]
 // Needs target/dashboard.jar and Chromium. With REPOSITORY_URL, the tour links to documents there instead of to copies.
-import { deepEqual, doesNotMatch, equal } from "node:assert/strict";
+import { deepEqual, doesNotMatch, equal, ok } from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -13,6 +13,18 @@ import { fileURLToPath } from "node:url";
 import { openPage, pause } from "./browser.mjs";
 
 const STORIES = ["start", "ring", "stale", "failure", "versions", "split", "repair", "detection", "rumour", "join", "regions", "summary"];
+/** A story takes another course if the nodes are slow. Such a recording must not be published. */
+const LESSONS = {
+  stale: ["This is a stale read", "called read repair", "always share a replica"],
+  failure: ["sloppy quorum", "This is hinted handoff"],
+  versions: ["are concurrent", "would lose the pen", "has the pen and the mug"],
+  split: ["Each side believes", "eventual consistency", "the lamp and the pen"],
+  repair: ["has a hint of", "but stale", "followed the differing hashes"],
+  detection: ["cannot tell a crashed node", "can reach each other again"],
+  rumour: ["All 5 nodes learned", "learned of the change from"],
+  join: ["has joined", "has left"],
+  regions: ["Both regions have v2 and v3", "the book, the lamp and the pen"],
+};
 const [site, ...chosen] = process.argv.slice(2);
 const stories = chosen.length ? chosen : STORIES;
 const here = (path) => fileURLToPath(new URL(path, import.meta.url));
@@ -72,7 +84,8 @@ const record = (story) => withDashboard(story === "regions" ? ["--regions"] : []
     await showTrees();
     if (story === "start") await breakANode(api);
     const captions = await play(page, showTrees);
-    doesNotMatch(captions.join("\n"), /trace of a request is missing|was refused|log shows the reason|undefined/);
+    doesNotMatch(captions.join("\n"), /trace of a request is missing|was rejected\n|log shows the reason|undefined/);
+    for (const lesson of LESSONS[story] ?? []) ok(captions.join().includes(lesson), `the story ${story} did not get to "${lesson}": ${captions.join("\n")}`);
     writeFileSync(join(site, "recordings", `${story}.json`), JSON.stringify(await page.evaluate("playback.finish()")));
     if (story === "start") {
       await api("DELETE", "workload");

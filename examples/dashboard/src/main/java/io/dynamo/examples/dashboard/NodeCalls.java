@@ -124,7 +124,7 @@ final class NodeCalls {
 
     private ProblemException silent() {
         return Problem.failed(
-                        503, "Node not running", "node " + NodeIds.format(node) + " does not answer", Outcome.UNKNOWN)
+                        503, "Node not running", "node " + NodeIds.format(node) + " does not respond", Outcome.UNKNOWN)
                 .exception();
     }
 

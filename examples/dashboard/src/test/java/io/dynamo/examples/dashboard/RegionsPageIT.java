@@ -115,7 +115,7 @@ class RegionsPageIT extends PageFixture {
         TestBrowser.chooseStory(page, story);
         for (int steps = page.locator("#dots li").count(); steps > 0; steps--) {
             next(page);
-            assertThat(page.locator("body")).not().containsText(Pattern.compile("was refused|undefined"));
+            assertThat(page.locator("body")).not().containsText(Pattern.compile("request was rejected|undefined"));
         }
         assertThat(page.locator("#caption h2")).containsText(end);
     }

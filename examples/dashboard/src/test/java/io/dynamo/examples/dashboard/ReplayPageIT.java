@@ -102,7 +102,7 @@ class ReplayPageIT extends PageFixture {
 
         assertThat(page.locator("#said h2")).containsText("An earlier get");
         assertThat(page.locator("#key")).hasValue("recalled");
-        page.locator(".sent[aria-label*='holds this']").first().press("Enter");
+        page.locator(".sent[aria-label*='responds with these']").first().press("Enter");
         assertThat(page.locator("#message .carried")).hasText(Pattern.compile("^v1\"old\"\\[\\([A-E],1\\)]$"));
         Accessibility.assertSuitsASmallDarkScreen(page);
     }

@@ -230,7 +230,7 @@ class StoriesPageIT extends PageFixture {
             assertThat(Accessibility.seriousFaults(page)).isEmpty();
 
             page.getByLabel("Kill B").click();
-            assertThat(page.locator("#score")).containsText("heal to check");
+            assertThat(page.locator("#score")).containsText("not checked yet");
             page.click("#next");
 
             assertThat(page.locator("#caption h2")).hasText("Where does a key live?");
@@ -358,7 +358,9 @@ class StoriesPageIT extends PageFixture {
             TestBrowser.chooseStory(page, story);
             for (int steps = page.locator("#dots li").count(); steps > 0; steps--) {
                 next(page);
-                assertThat(page.locator("#caption")).not().containsText(Pattern.compile("was refused|undefined"));
+                assertThat(page.locator("#caption"))
+                        .not()
+                        .containsText(Pattern.compile("request was rejected|undefined"));
             }
             assertThat(page.locator("#caption h2")).hasText(Pattern.compile(end));
         }

@@ -122,7 +122,7 @@
     "Median latency: {n} ms": (s, millis) => measured(s, (one) => isInForce(s, { n: one.n, r: one.r, w: one.w }) && Math.abs(one.readMicros.median / 1000 - millis) <= 0.5),
     "{n} writes accepted": (s, n) => s.workload.running && n <= s.workload.acknowledged,
     "{n} lost": (s, n) => n === s.workload.lost,
-    "lost: heal to check": (s) => !isWhole(s) || s.nodes.some(({ diskDelayMillis }) => diskDelayMillis),
+    "lost: not checked yet": (s) => !isWhole(s) || s.nodes.some(({ diskDelayMillis }) => diskDelayMillis),
     "{n} accepted(?:, {n} rejected)?, (?:{n} found, {n} lost|checked after healing)": (s, n, _refused, _found, lost) =>
       (s.workload.running ? n <= s.workload.acknowledged : n === s.workload.acknowledged) && (!lost || user.mayHaveLost()),
     "Setting {n} {n} {n}": (s, n, r, w) => n === s.n && r === s.r && w === s.w,
@@ -135,7 +135,7 @@
     "The key has changed meanwhile|Nothing was written: .+": () => justAnswered(({ siblings }) => siblings.length),
     "Enough nodes have acknowledged it|The (?:write|tombstone) is stored": () => answered(({ replicas }) => replicas.length >= 0),
     "The (?:write|tombstone) has reached no primary replica": () => answered((answer) => !copies(answer, false).length),
-    "A request was refused": wasRefused,
+    "A request was rejected": wasRefused,
     "{nodes} (?:will store|stores?|(?:is|are) responsible for) {key}": (s, ids, key) => s.key.startsWith(key) && ids.every((id) => s.owners.includes(id)),
     "(?:The tombstone )?{versions} is stored on {nodes}": (s, [name], ids) => written(name, (answer) => same(ids, copies(answer, false))) || s.haveNewest(ids),
     "(?:The tombstone )?{versions} has reached no primary replica": (s, [name]) => written(name, (answer) => !copies(answer, false).length),
@@ -339,7 +339,7 @@
 
     // The menu of a node.
     "Menu {node}: . is {key}": (s, id, state) => state === (s.node(id).up ? "up" : s.node(id).paused ? "paused" : "down"),
-    "Menu {node}: Owns {n} of 256 partitions": (s, id, n) => s.node(id).partitions === n,
+    "Menu {node}: Has {n} virtual nodes, out of 256 partitions": (s, id, n) => s.node(id).partitions === n,
     "Menu {node}: Holds {n} hints? for other nodes": (s, id, n) => counts(s, sum(Object.values(s.node(id).hints)), n),
     "Menu {node}: Its disk needs {n} ms more for each write": (s, id, millis) => s.node(id).diskDelayMillis === millis,
 
@@ -351,21 +351,21 @@
     "{node}: no response": (s, id) => traced(({ messages }) => messages.some(({ to, lost }) => to === id && lost)),
     "{node}: (?:waiting for its disk|no response yet)": (s, id) =>
       traced((trace) => trace.messages.some(({ to, what }) => to === id && what === "write") && !replied(trace, [id])),
-    "{node}: refused|{node} refuses": (s, id, other) => sent(id ?? other, "", "refused"),
+    "{node}: rejected it|{node} rejects the request": (s, id, other) => sent(id ?? other, "", "refused"),
     "{node}: unreachable": (s, id) => traced(({ messages }) => messages.some(({ hintFor }) => hintFor.includes(id))),
     "{node}: stale, repaired|Read repair: {node} had returned stale data": (s, id, other) => sent("", id ?? other, "repair"),
     "{node}: in sync again": (s, id) => logged(/compared/, [id]),
     "{node}: (?:copied {n} keys?|sent the partition)": (s, id) => logged(/copied/, [id]),
     "you: response after {n} ms": (s, millis) => traced((trace) => took(trace, millis)),
-    "you: refused|The request has failed|Refused": () => traced(({ ok }) => !ok) || answered(({ status }) => status >= 400),
+    "you: rejected|The request has failed|Rejected": () => traced(({ ok }) => !ok) || answered(({ status }) => status >= 400),
     "you: succeeded|The result of the read|The write has succeeded": () => traced(({ ok }) => ok) || answered(({ status }) => status === 404),
     "Your {key} request|This was another client’s {key}": (s, own, other) => (own ? user.calls.some(({ url }) => url.startsWith("api/data/")) : traced(({ operation }) => operation === other)),
     "{node} forwards the request to its coordinator, {node}": (s, from, to) => sent(from, to, "forward"),
     "{node} asks for the versions that {node} holds": (s, from, to) => sent(from, to, "read"),
     "{node} is asked to store this(?: as a hint for {nodes})?": (s, id, targets = []) =>
       traced(({ messages }) => messages.some(({ to, what, hintFor }) => to === id && what === "write" && same(hintFor, targets))),
-    "{node} (?:has responded|holds this)": (s, id) => sent(id, "", "answer"),
-    "{node} holds nothing of this key": (s, id) => traced(({ messages }) => messages.some(({ from, what, versions }) => from === id && what === "answer" && !versions.length)),
+    "{node} (?:has responded|responds with these versions)": (s, id) => sent(id, "", "answer"),
+    "{node} has no version of this key": (s, id) => traced(({ messages }) => messages.some(({ from, what, versions }) => from === id && what === "answer" && !versions.length)),
     "{node} acknowledges the write": (s, id) => sent(id, "", "ack"),
     "{node} delivers its hint of {key} to {node}": (s, holder, key, target) => handed(holder, target, key),
     "{node} has stored {key}, so {node} can drop its hint": (s, target, key, holder) => handed(holder, target, key),
@@ -403,7 +403,7 @@
   const sentences = (list) => list.flatMap((words) => words.split(/[.;?](?: |$)/)).map((sentence) => sentence.trim()).filter(Boolean);
   const isEarlier = () => texts("#said > h2")[0].startsWith("An earlier");
   /** The server's own words, which the page passes on: a refusal, or the line in the log of an earlier request. */
-  const isQuoted = (sentence) => answered(({ title, detail, problem = detail }) => title === sentence || problem.includes(sentence.replace("The nodes say: ", "")))
+  const isQuoted = (sentence) => answered(({ title, detail, problem = detail }) => title === sentence || problem.includes(sentence.replace("Reason: ", "")))
     || (isEarlier() && events.some((event) => event.text.includes(sentence)));
   let states = [];
   let judged = new Set();

@@ -73,7 +73,7 @@ public final class InspectedCluster implements ClusterBackend {
         fetch(feeds.values().stream());
         if (feeds.values().stream().allMatch(feed -> feed.view.isEmpty())) {
             close();
-            throw Problem.of(503, "No answer", feeds.isEmpty() ? "no node answers" : whyUnseen(feeds.firstKey()))
+            throw Problem.of(503, "No response", feeds.isEmpty() ? "no node responds" : whyUnseen(feeds.firstKey()))
                     .exception();
         }
         var unusedMembers = threads.scheduleWithFixedDelay(
@@ -109,7 +109,7 @@ public final class InspectedCluster implements ClusterBackend {
         private final String member;
         private final long id = ThreadLocalRandom.current().nextLong();
         private volatile Optional<NodeStatus> view = Optional.empty();
-        private volatile String problem = "it has not answered yet";
+        private volatile String problem = "it has not responded yet";
         private CompletableFuture<?> fetched = CompletableFuture.completedFuture(null);
         private long received;
         private long answeredNanos;
@@ -176,7 +176,7 @@ public final class InspectedCluster implements ClusterBackend {
 
     static String reason(Throwable failure) {
         Throwable cause = Failures.unwrap(failure);
-        return Objects.requireNonNullElse(cause.getMessage(), "it does not answer");
+        return Objects.requireNonNullElse(cause.getMessage(), "it does not respond");
     }
 
     List<String> watched() {

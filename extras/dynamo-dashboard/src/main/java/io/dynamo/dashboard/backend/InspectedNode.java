@@ -41,7 +41,7 @@ record InspectedNode(InspectedCluster cluster, NodeStatus view) implements NodeA
         } catch (CompletionException e) {
             throw Problem.of(
                             e.getCause() instanceof SecurityException ? 403 : 503,
-                            "No answer",
+                            "No response",
                             InspectedCluster.reason(e))
                     .exception();
         }

@@ -76,10 +76,6 @@ public record Version(
         return union(covered().map(entry -> entry.range(1, entry.counter())));
     }
 
-    Version named(String other) {
-        return new Version(id, other, value, coordinator, dot, seen, parents, at, context);
-    }
-
     Version by(String node) {
         return new Version(id, name, value, node, dot, seen, parents, at, context);
     }

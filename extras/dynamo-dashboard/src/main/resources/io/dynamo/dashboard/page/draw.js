@@ -30,7 +30,7 @@ export const colour = (id) => `var(--node-${hue(id)})`;
 export const onColour = (id) => `var(--on-${hue(id)})`;
 /** A name that fits into a disc: "dynamo-12.shop.svc" becomes "d12". */
 export const initials = (id) => (id.length <= 2 ? id : id[0] + /(\d{1,2}|.)(?=\.\D|$)/.exec(id.slice(1))?.[0]);
-export const token = (id, extra = "", label = initials(id)) => h("span", { class: `token ${extra}`, title: id !== initials(id) && id, style: `--c:${colour(id)};--on:${onColour(id)}` }, label);
+export const token = (id, extra = "") => h("span", { class: `token ${extra}`, title: id !== initials(id) && id, style: `--c:${colour(id)};--on:${onColour(id)}` }, initials(id));
 
 export const polar = (x, y, radius, turn) => [x + radius * Math.sin(turn * 2 * Math.PI), y - radius * Math.cos(turn * 2 * Math.PI)];
 const at = (x, y, radius, turn) => polar(x, y, radius, turn).map((value) => value.toFixed(2)).join(" ");

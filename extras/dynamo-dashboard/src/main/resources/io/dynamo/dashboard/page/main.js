@@ -69,7 +69,7 @@ const openKey = (key) => (page.opening = attempt(async () => {
 /** Said again if the owners change before anything else is said. */
 function sayOwners() {
   say(`${and(cluster.primaries(page.key))} ${!cluster.keys.has(page.key) ? "will store" : cluster.config.n === 1 ? "stores" : "store"} ${page.key}`,
-    lesson(cluster.showsValues ? "The key is hashed to a point on the ring. The next N nodes clockwise each store a replica."
+    lesson(cluster.showsValues ? "The key is hashed to a point on the ring. The first N nodes of its preference list store it."
       : "Type a key to see its versions. This dashboard is not allowed to list the keys of this store, and shows only the sizes of values."));
   page.ownersSaid = cluster.primaries(page.key).join();
 }
@@ -230,7 +230,7 @@ const concerns = ({ keys, partition }) => keys?.includes(page.key) || partition 
 /** Requests of others have no answer here: the trace alone has to say it. */
 function words(story) {
   const did = story.acks.map(({ id }) => id);
-  return { ...story, summary: story.ok ? { title: `${and([...new Set(did)])} ${story.kind === "get" ? "responded" : "stored it"}`, text: `This was another client’s ${story.kind}.` } : { title: "Refused", text: story.problem } };
+  return { ...story, summary: story.ok ? { title: `${and([...new Set(did)])} ${story.kind === "get" ? "responded" : "stored it"}`, text: `This was another client’s ${story.kind}.` } : { title: "Rejected", text: story.problem } };
 }
 
 /** Many events within a moment are one drawing. */
@@ -391,7 +391,7 @@ function renderWorkload() {
   $("score").hidden = !running;
   if (!running) return;
   const isUnknown = cluster.isBroken && !lost;
-  $("score").replaceChildren(h("span", {}, h("b", {}, count(acknowledged)), " writes accepted"), " ", h("span", {}, h("b", {}, isUnknown ? "?" : count(lost)), isUnknown ? " lost: heal to check" : " lost"));
+  $("score").replaceChildren(h("span", {}, h("b", {}, count(acknowledged)), " writes accepted"), " ", h("span", {}, h("b", {}, isUnknown ? "?" : count(lost)), isUnknown ? " lost: not checked yet" : " lost"));
 }
 
 /** A put can replace a version whose context is known here, or all that are there. */
@@ -631,7 +631,6 @@ async function start() {
   address.onChange(() => followAddress(usualKey));
   setInterval(tick, 1000);
   guide?.start(tab);
-  if (guide && isFirstVisit && !cluster.workload.running) work(true, false);
   document.body.dataset.ready = "";
 }
 

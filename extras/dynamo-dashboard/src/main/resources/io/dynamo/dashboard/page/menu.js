@@ -12,7 +12,7 @@ const situation = (cluster, id) => JSON.stringify([cluster.isUp(id), cluster.isP
 function about(cluster, id) {
   const { partitions, hints, diskDelayMillis: slow } = cluster.nodes.get(id);
   const kept = Object.values(hints).reduce((a, b) => a + b, 0);
-  return [`Owns ${partitions} of ${cluster.partitions} partitions.`, cluster.isUnseen(id) && `The dashboard cannot reach it: ${cluster.nodes.get(id).unseen}.`,
+  return [`Has ${partitions} virtual nodes, out of ${cluster.partitions} partitions.`, cluster.isUnseen(id) && `The dashboard cannot reach it: ${cluster.nodes.get(id).unseen}.`,
     kept && `Holds ${kept} ${kept === 1 ? "hint" : "hints"} for other nodes.`, slow && `Its disk needs ${slow} ms more for each write.`].filter(Boolean).join(" ");
 }
 

@@ -18,8 +18,8 @@ export function purpose({ kind }, { from, to, what, sent, hint, key, text, lost 
   if (sent?.what === "repair") return `Read repair: ${to} had returned stale data.`;
   if (what === "read") return `${from} asks for the versions that ${to} holds.`;
   if (what === "write") return hint ? `${to} is asked to store this as a hint for ${hint}.` : `${to} is asked to store this.`;
-  if (what === "answer") return lost ? `${from} has responded.` : sent.versions.length ? `${from} holds this.` : `${from} holds nothing of this key.`;
-  return what === "ack" ? `${from} acknowledges the write.` : `${from} refuses.`;
+  if (what === "answer") return lost ? `${from} has responded.` : sent.versions.length ? `${from} responds with these versions.` : `${from} has no version of this key.`;
+  return what === "ack" ? `${from} acknowledges the write.` : `${from} rejects the request.`;
 }
 
 function timing({ sent, lost, isLate }) {

@@ -73,7 +73,7 @@ function outcomes(trace, messages) {
     if (what === "forward") outcome[from] = "forwarded it";
     if ((what === "write" || what === "read") && lost) outcome[to] ??= "no response";
     if (what === "write" && !lost) outcome[to] ??= from === to ? "waiting for its disk" : "no response yet";
-    if (what === "refused") outcome[from] = "refused";
+    if (what === "refused") outcome[from] = "rejected it";
     if (what === "ack") outcome[from] = hintFor.length ? `hint for ${hintFor.join(", ")}` : `stored after ${millis(at + took)}`;
     if (what === "answer" && isRead) outcome[from] ??= lost ? "responded too late" : `responded after ${millis(at + took)}`;
   }
@@ -87,7 +87,7 @@ function outcomes(trace, messages) {
 export function named(story, answer, problem, versions, latest) {
   const byName = (name) => versions.find((version) => version.name === name);
   if (problem) {
-    const title = problem.status === 503 ? "Refused" : problem.title;
+    const title = problem.status === 503 ? "Rejected" : problem.title;
     return { ...story, ok: false, problem: problem.detail, summary: { title, text: problem.detail } };
   }
   if (story.kind === "get") {
@@ -125,7 +125,7 @@ function readTitle(count, found, seen, missed) {
 }
 
 function writeWords(story, { version, replicas, detail }) {
-  if (!replicas) return { title: "There is nothing to delete", text: `The nodes say: ${detail}.` };
+  if (!replicas) return { title: "There is nothing to delete", text: `Reason: ${detail}.` };
   const inLine = (ids) => distinct(ids).sort((a, b) => story.list.indexOf(a) - story.list.indexOf(b));
   const done = replicas.filter(({ ok, late }) => ok || late);
   const stored = inLine(done.filter(({ hintFor }) => !hintFor).map(({ node }) => node));

@@ -53,7 +53,7 @@ export function createTrace(root, inspect) {
   }
 
   function said(id) {
-    if (id === "you") return story.kind === "handoff" || story.kind === "repair" ? "" : !story.ok ? "refused" : story.micros ? `response after ${millis(story.micros)}` : "succeeded";
+    if (id === "you") return story.kind === "handoff" || story.kind === "repair" ? "" : !story.ok ? "rejected" : story.micros ? `response after ${millis(story.micros)}` : "succeeded";
     const text = story.outcome?.[id] ?? "";
     return id === story.coordinator ? text.replace(/^stored/, "coordinates, stored").replace(/ after.*/, "") : text;
   }

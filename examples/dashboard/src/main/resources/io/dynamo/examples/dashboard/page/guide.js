@@ -22,7 +22,7 @@ import { h, hurry, isStill, lesson, sentences, terms } from "./draw.js";
  * @property {string} [tab] the tab that it opens
  * @property {() => string} [lacks] why this cluster cannot play it, if it cannot
  * @property {() => Promise<unknown>} [undo] takes back what healing does not, before this or another story starts
- * @property {() => Promise<unknown>} [begin] runs when the cluster has been prepared
+ * @property {() => Promise<unknown>} [begin] starts what runs in the background while it is shown
  * @property {Step[]} steps
  */
 
@@ -143,6 +143,8 @@ export function createGuide(ui, tours) {
     const tour = tours.find(({ id }) => id === address.get("story"));
     const step = !tour || lacks(tour) ? 0 : Math.min(Math.max(0, parseInt(address.get("step")) || 0), tour.steps.length);
     const now = goal ?? at;
+    // However the reader gets to the first screen, it is alive.
+    if (!playback && !cluster.workload.running) tour?.begin?.();
     if (!tour || (tour === now.tour && (!address.get("step") || step === now.step))) return;
     const tab = address.get("tab");
     await go(tour, step, false);

@@ -93,7 +93,7 @@ export function staleRead(ui) {
         const { n, r, w } = cluster.config;
         return both.length && r + w > n
           ? [`The read found ${found(read)}: ${and(both)} took part in both quorums`, waited(write, read), "With *R + W > N*, the two quorums always share a replica.",
-            lesson("So a read sees the last acknowledged write, unless a fault makes other nodes step in, as in the next story.")]
+            lesson("So a read sees the last acknowledged write, unless fallback nodes take the place of replicas, as in the next story.")]
           : [`The read found ${found(read)}`, waited(write, read)];
       }),
     ],
