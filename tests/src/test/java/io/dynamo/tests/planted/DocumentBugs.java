@@ -44,7 +44,8 @@ final class DocumentBugs {
             named("a merge of documents keeps a base that was removed")
                     .in("document/Merge", " && !removed.contains(Deduction.hash(path))", ""),
             named("a read ignores the tombstone metadata of a deleted document")
-                    .in("TombstoneMetadata", "!read.tombstoneMetadata().isEmpty() && ", "false && "),
+                    .in("TombstoneMetadata", "!read.tombstoneMetadata().isEmpty() && ", "false && ")
+                    .failsTest("TombstoneMetadataTest", "deleteByToken_ofATombstone_keepsItsTombstoneMetadata"),
             named("a read applies the tombstone metadata to each sibling")
                     .in(
                             "TombstoneMetadata",
