@@ -108,7 +108,7 @@ class ProcessModeIT {
         assertThat(page.locator("#health")).containsText("C is paused");
         assertThat(dashboard.descendants().filter(ProcessModeIT::isStopped)).hasSize(1);
         page.click("[aria-label^='Node A']");
-        page.click("#menu >> text=Cut it off");
+        page.click("#menu >> text=Isolate it");
         assertThat(page.locator("#health")).containsText("2 links are cut");
         page.click("#heal");
         assertThat(page.locator("#health")).hasText("All 3 nodes are up");

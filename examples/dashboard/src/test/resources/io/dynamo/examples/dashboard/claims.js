@@ -256,6 +256,7 @@
     "{versions} (?:replaces|descends from) {versions}": (s, [name], parents) => follows(s, name, parents),
     "(?:Ada|Ben) added a {key} through {node}": (s, thing, id) => s.versions.some(({ coordinator, name }) => coordinator === id && text(s, name).includes(thing)),
     "Every replica now has {versions}": (s, names) => s.owners.every((id) => names.every((name) => s.holding(id).versions.includes(name))),
+    "{node} is no longer a primary replica of {key}": (s, id, key) => key === s.key && !s.owners.includes(id),
     "It has {versions} of .+": (s, names) => s.owners.some((id) => same(names, s.holding(id).versions)),
     "No running node has a hint for {node}": (s, id) => !s.hints.some(({ holder, target }) => target === id && s.up.includes(holder)),
     "The others believe that {node} is down": (s, id) => s.up.every((other) => other === id || s.node(other).beliefs[id].state !== "up"),

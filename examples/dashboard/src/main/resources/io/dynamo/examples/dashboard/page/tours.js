@@ -226,7 +226,9 @@ function antiEntropy(ui) {
   let replica = "";
   let fallback = "";
   let repaired = 0;
-  const holds = () => `It has ${names(held(replica)) || "no version"} of ${ui.key}.`;
+  /** A node may join meanwhile. The dashboard does not know what a former replica stores. */
+  const isReplica = () => cluster.primaries(ui.key).includes(replica);
+  const holds = () => (isReplica() ? `It has ${names(held(replica)) || "no version"} of ${ui.key}.` : `${replica} is no longer a primary replica of ${ui.key}.`);
   const state = (id) => `${id} is ${cluster.isUp(id) ? "still running" : "down"}`;
   return {
     id: "repair",
@@ -259,6 +261,7 @@ function antiEntropy(ui) {
 
       step(() => `Restart ${replica}`, async () => { await ui.revive(replica); await ui.until(() => cluster.compared?.levels.length, 2); }, () => {
         if (!cluster.isUp(replica)) return [state(replica), lesson(SEE_LOG)];
+        if (!isReplica()) return [`${replica} is back`, holds()];
         return isCurrent(replica)
           ? [`${replica} is back, and up to date`, holds()]
           : [`${replica} is back, but stale`, holds(), "Its Merkle tree differs from the others at the root.",
