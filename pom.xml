@@ -838,6 +838,8 @@
               <doclint>all,-missing</doclint>
               <failOnWarnings>true</failOnWarnings>
               <quiet>true</quiet>
+              <!-- Hidden types would get pages of their uses. -->
+              <use>false</use>
               <excludePackageNames>io.dynamo.internal:io.dynamo.internal.*:io.dynamo.core.*:io.dynamo.dashboard.*:*.internal:*.proto</excludePackageNames>
             </configuration>
             <executions>
