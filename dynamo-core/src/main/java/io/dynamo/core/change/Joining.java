@@ -53,6 +53,7 @@ public final class Joining implements Transport.Receiver {
     private static final int GREETINGS_MAX = 1_000;
 
     private static final int FRAMES_MAX = 256;
+    private static final int BYTES_MAX = 4 << 20;
 
     private final NodeRuntime runtime;
     private final NodeSettings settings;
@@ -207,14 +208,18 @@ public final class Joining implements Transport.Receiver {
 
     @Override
     public void receive(Frame frame) {
-        var unused = lane.offer(() -> handle(frame, sender -> true), FRAMES_MAX);
+        offer(frame, sender -> true);
     }
 
     @Override
     public Transport.Receiver from(String node) {
-        return frame -> {
-            var unused = lane.offer(() -> handle(frame, node::equals), FRAMES_MAX);
-        };
+        return frame -> offer(frame, node::equals);
+    }
+
+    /** The larger a frame is, the fewer may wait before it. A dropped frame is sent again in the next round. */
+    private void offer(Frame frame, Predicate<String> isCaller) {
+        int pendingMax = Math.min(FRAMES_MAX, 1 + BYTES_MAX / Math.max(1, frame.size()));
+        var unused = lane.offer(() -> handle(frame, isCaller), pendingMax);
     }
 
     private void handle(Frame frame, Predicate<String> isCaller) {
