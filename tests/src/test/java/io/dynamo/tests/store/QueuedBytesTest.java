@@ -64,6 +64,7 @@ class QueuedBytesTest {
                     .isInstanceOfSatisfying(
                             OverloadedException.class,
                             refusal -> assertThat(refusal.outcome()).isEqualTo(Outcome.NOT_APPLIED));
+            assertThat(cluster.node("a").stats().shed()).isPositive();
             cluster.time.run(Duration.ofSeconds(10));
             assertThat(files.put("later", "v").toCompletableFuture()).isNotDone();
         }
