@@ -12,7 +12,7 @@ updates:
       - dependency-name: com.google.errorprone:error_prone_core
       - dependency-name: io.github.ascopes:protobuf-maven-plugin
         versions: ["[4,)"]
-      - dependency-name: io.grpc:protoc-gen-grpc-java
+      - dependency-name: io.grpc:*
   - package-ecosystem: npm
     directory: /examples/node-client
     schedule:

@@ -33,6 +33,11 @@ class Application {
     }
 
     public static void main(String[] args) throws Exception {
+        try {
+            Json.codec(Cart.class);
+        } catch (IllegalStateException refusal) {
+            // Any other failure is a crash. The README's program must now be refused too.
+        }
         Main.main(args);
 
         Cart empty = new Cart(0, Set.of(), List.of());

@@ -41,6 +41,10 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
+      - if: matrix.script == 'nightly compatibility'
+        uses: gradle/actions/setup-gradle@v4
+        with:
+          gradle-version: 9.3.1
       - run: .ci/${{ matrix.script }}
       - if: matrix.script == 'nightly coverage'
         uses: actions/upload-artifact@v4

@@ -15,6 +15,8 @@
   <description>A node as a program, and the command line that manages a cluster.</description>
 
   <properties>
+    <!-- A program does not share its class path, so it uses the latest release. -->
+    <grpc.version>1.85.1</grpc.version>
     <!-- A program may print. -->
     <forbidden.output.skip>true</forbidden.output.skip>
     <!-- It uses the HTTP server of the JDK, which is public but no part of Java SE. -->

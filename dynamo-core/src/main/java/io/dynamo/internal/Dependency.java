@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 
 /**
  * Checks at startup that a library whose version the application chooses is usable (ADR 0071). The check fails if a jar
- * is too old, or if a class cannot be linked. Thread-safe.
+ * is too old, if two jars do not match, or if a class cannot be linked. Thread-safe.
  */
 public enum Dependency {
     PROTOBUF(
@@ -72,7 +72,15 @@ public enum Dependency {
                 cause = e;
             }
         }
-        if (isTooOld || cause != null) {
+        // The first jar is the library's public API. The others use each other's internals, which any release may
+        // change.
+        boolean isMixed = found.stream()
+                        .skip(1)
+                        .map(jar -> jar.split(" ", -1)[1])
+                        .distinct()
+                        .count()
+                > 1;
+        if (isTooOld || isMixed || cause != null) {
             String[] id = remedy.split(":", -1);
             throw new IllegalStateException(
                     "Dynamo needs " + needed + ", but found "
