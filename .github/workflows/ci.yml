@@ -18,7 +18,8 @@ jobs:
         script: >-
           ${{ fromJSON(github.event_name != 'schedule' && '["run"]' || '["setup && .ci/check-release", "nightly library",
           "nightly storage", "nightly network", "nightly simulation", "nightly processes", "nightly examples",
-          "nightly upgrade", "nightly compatibility", "nightly portability", "nightly coverage"]') }}
+          "nightly upgrade", "nightly compatibility", "nightly portability", "nightly coverage",
+          "nightly network -Dgrpc.version=1.85.1"]') }}
     runs-on: ubuntu-latest
     # The scripts install Debian's packages, and start a container engine of their own.
     container:

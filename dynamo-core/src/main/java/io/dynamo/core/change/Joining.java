@@ -53,6 +53,7 @@ public final class Joining implements Transport.Receiver {
     private static final int GREETINGS_MAX = 1_000;
 
     private static final int FRAMES_MAX = 256;
+    /** The limit for waiting frames of one size. Frames of decreasing sizes can take about six times as much. */
     private static final int BYTES_MAX = 4 << 20;
 
     private final NodeRuntime runtime;

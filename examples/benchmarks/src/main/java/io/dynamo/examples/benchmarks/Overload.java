@@ -28,8 +28,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
-import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
+import io.grpc.netty.shaded.io.netty.channel.nio.NioEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.BufferedReader;
@@ -88,8 +87,10 @@ public final class Overload {
     }
 
     // Stubs are called on the thread that sends their calls. Another would outrun it, and they would expire unsent.
-    private final EventLoopGroup loop =
-            new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("clients", true), NioIoHandler.newFactory());
+
+    @SuppressWarnings("deprecation") // gRPC 1.80 lacks the replacement.
+    private final EventLoopGroup loop = new NioEventLoopGroup(1, new DefaultThreadFactory("clients", true));
+
     private final Map<End, Long> ends = new ConcurrentHashMap<>();
     private final AtomicInteger open = new AtomicInteger();
     private final Callers callers;
