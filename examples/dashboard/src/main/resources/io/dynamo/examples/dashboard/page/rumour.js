@@ -105,7 +105,7 @@ export function rumourTour(ui) {
         subject: "panel",
         run: tell,
         caption: () => [reach(news), growth(news),
-          lesson("Every second, each node exchanges its state with one random other node. This is *gossip*. In a large cluster, the number of nodes that know roughly doubles in each round.")],
+          lesson("This is *gossip*: every second, each node exchanges its state with one random other node. In a large cluster, the number of nodes that know roughly doubles in each round.")],
       },
       {
         button: () => `Cut the link ${first()}–${last()}, and repeat`,

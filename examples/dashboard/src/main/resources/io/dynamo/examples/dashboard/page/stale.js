@@ -43,7 +43,7 @@ export function staleRead(ui) {
 
   const waited = (write, read) => `The write waited for ${and(quorum(write))}, and the read waited for ${and(quorum(read))}.`;
   const missed = (write, read) => [`The read found ${found(read)}, and missed ${write.version?.name ?? "the write"}`, waited(write, read), "This is a *stale read*.",
-    lesson("Each write creates a numbered version of the key. When the two quorums have no replica in common, a read can return old data although the write has succeeded.")];
+    lesson("When the two quorums have no replica in common, a read can return an older version of the key although the write has succeeded.")];
 
   return {
     id: "stale",
@@ -93,7 +93,7 @@ export function staleRead(ui) {
         const { n, r, w } = cluster.config;
         return both.length && r + w > n
           ? [`The read found ${found(read)}: ${and(both)} took part in both quorums`, waited(write, read), "With *R + W > N*, the two quorums always share a replica.",
-            lesson("So a read sees the last acknowledged write, unless fallback nodes take the place of replicas, as in the next story.")]
+            lesson("So a read sees the last acknowledged write, unless other nodes stand in for failed replicas, as in the next story.")]
           : [`The read found ${found(read)}`, waited(write, read)];
       }),
     ],

@@ -115,7 +115,7 @@ function failure(ui) {
         const title = `${who(victims, "has", "have")} caught up`;
         return fallbacks.length && areDelivered()
           ? [title, `The write was delivered from ${and(fallbacks)}, and its hints were dropped.`,
-            lesson("A fallback node delivers its hints as soon as it can reach the replica again. This is *hinted handoff*. Until it has finished, reads may be stale.")]
+            lesson("This is *hinted handoff*: a fallback node delivers its hints as soon as it can reach the replica again. Until then, reads may be stale.")]
           : [title, "The last write has arrived."];
       }),
     ],
@@ -150,11 +150,11 @@ function conflict(ui) {
 
       step(() => "Ada adds a pen", () => put(list("book", "pen"), { after, via: at(1) }), (write) => [
         follows(ui, write, "descends from"), `Ada added a pen through ${write.coordinator}.`, clock(write),
-        lesson("A write copies the clock of the version that its client has read, and raises the counter of its coordinator. Ben has not read Ada’s version.")], "panel"),
+        lesson("A write copies the clock of the version that its client has read, and raises the counter of its coordinator.")], "panel"),
 
       step(() => "Ben adds a mug", () => put(list("book", "mug"), { after, via: at(2) }), (write) => (heads().length > 1
         ? [`${names(heads())} are concurrent`, `Ben added a mug through ${write.coordinator}.`, clock(write),
-          lesson("Each clock has a counter that the other lacks, so the writes are *concurrent*. This is a conflict, and Dynamo keeps both versions as *siblings*.")]
+          lesson("Ben had not read Ada’s version, so each clock has a counter that the other lacks: the writes are *concurrent*, and Dynamo keeps both as *siblings*.")]
         : [follows(ui, write, "descends from"), heads().length ? `Only ${names(heads())} is left.` : "The key is deleted."]), "panel"),
 
       step(() => "Try last-write-wins", async () => {
@@ -165,7 +165,7 @@ function conflict(ui) {
         lesson("*Last-write-wins* keeps only the sibling with the latest timestamp. It is simple, but it silently discards writes that were acknowledged.")], "panel"),
 
       step(() => "Merge instead", merge, (write) => [follows(ui, write, "replaces"), `The merged cart has ${and(additions(write.version?.value)) || "neither addition"}.`, clock(write),
-        lesson("A read returns all siblings, and the application merges them and writes the result back. The paper calls this *semantic reconciliation*.")], "panel"),
+        lesson("In this *semantic reconciliation*, the application reads all siblings, merges them, and writes the result back.")], "panel"),
     ],
   };
 }
@@ -204,7 +204,7 @@ function partition(ui) {
       }, (...writes) => {
         const fallbacks = [...new Set(writes.flatMap((write) => hints(write).holders))];
         return ["Both writes succeed", fallbacks.length ? `${who(fallbacks, "holds hints", "hold hints")} for unreachable replicas.` : "No fallback node was involved.",
-          lesson("Each side formed a sloppy quorum of its own, one for Ada’s lamp and one for Ben’s pen. The price of this availability is that the replicas now disagree.")];
+          lesson("Each side reached W on its own, one for Ada’s lamp and one for Ben’s pen. The price of this availability is that the replicas now disagree.")];
       }),
 
       step(() => "Heal the network", async () => { await ui.heal(); await ui.until(() => !stale().length, 3); }, () => (stale().length
@@ -265,7 +265,7 @@ function antiEntropy(ui) {
         return isCurrent(replica)
           ? [`${replica} is back, and up to date`, holds()]
           : [`${replica} is back, but stale`, holds(), "Its Merkle tree differs from the others at the root.",
-            lesson("Equal roots would prove that all keys agree. The story has paused the background repair, so that you can see the difference.")];
+            lesson("Equal roots would prove that all keys agree, but the story has paused the background repair to show you the difference.")];
       }, "panel"),
 
       step(() => "Compare the trees", async () => { repaired = await ui.compare(); }, () => (ui.differs()

@@ -73,7 +73,7 @@ export function whyRingTour(ui) {
         button: () => `Show the share of ${first()}`,
         run: async () => imagine(undefined, first()),
         caption: () => [`Node ${first()} has ${cluster.nodes.get(first()).partitions} virtual nodes`,
-          lesson("A node appears at many positions on the ring, which are called *virtual nodes*. Here, each of them is one partition."),
+          lesson("A node appears at many positions on the ring, which are called *virtual nodes*; here, each of them is one partition."),
           `That is why ${newcomer} can take a little load from ${new Set(moving().map(({ from }) => from)).size} nodes.`, lesson("With one position per node, it could relieve only one neighbour.")],
       },
     ],
