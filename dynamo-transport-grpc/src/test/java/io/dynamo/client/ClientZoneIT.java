@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests which nodes a client with {@code client.zone} asks. In the preference list, us and eu alternate. */
+@Tag("deep")
 class ClientZoneIT {
 
     private static final Option SOON = Option.timeout(Duration.ofMillis(1_600));
@@ -104,7 +105,6 @@ class ClientZoneIT {
     }
 
     @Test
-    @Tag("deep")
     void gets_takeTurnsAmongTheLocalOwners() {
         connect("eu", 4);
         Set<Integer> first = new HashSet<>();
@@ -129,7 +129,6 @@ class ClientZoneIT {
     }
 
     @Test
-    @Tag("deep")
     void deadNodes_areReplacedWithinTheZone_untilItHasNone() {
         Store<String> store = connect("eu", 6);
 
@@ -144,7 +143,6 @@ class ClientZoneIT {
     }
 
     @Test
-    @Tag("deep")
     void silentZone_delaysOneRequestForEachNode_andIsUsedAgainWhenItAnswers() {
         Store<String> store = connect("eu", 6);
         eu.forEach(node -> node.answer(Answer.FROZEN));
@@ -165,7 +163,6 @@ class ClientZoneIT {
     }
 
     @Test
-    @Tag("deep")
     void silentNode_whileTheOtherZoneIsCutOff_isReplacedWithinTheZone() {
         Store<String> store = connect("eu", 6);
         us.forEach(node -> node.answer(Answer.FROZEN));
@@ -177,7 +174,6 @@ class ClientZoneIT {
     }
 
     @Test
-    @Tag("deep")
     void clientThatOnlyScans_leavesASilentZoneToo() {
         Store<String> store = connect("eu", 6);
         eu.forEach(node -> node.answer(Answer.FROZEN));

@@ -41,6 +41,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a client's first contact with a cluster. */
+@Tag("deep")
 class ConnectIT {
 
     private static Clusters nodes;
@@ -75,7 +76,6 @@ class ConnectIT {
     }
 
     @Test
-    @Tag("deep")
     void seedThatIsSlowAtFirst_isAskedAgain_untilItServes() throws IOException {
         ManagedChannel channel = nodes.channel("a");
         RingResponse ring = AdminGrpc.newBlockingStub(channel).ring(RingRequest.getDefaultInstance());

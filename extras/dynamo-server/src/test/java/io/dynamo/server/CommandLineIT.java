@@ -35,6 +35,7 @@ import picocli.CommandLine.Model.CommandSpec;
 
 /** Runs the commands that show and change a cluster, in this JVM. */
 @Timeout(120)
+@Tag("deep")
 class CommandLineIT {
 
     private static final int KEYS = 50;
@@ -112,7 +113,6 @@ class CommandLineIT {
     }
 
     @Test
-    @Tag("deep")
     void leave_isPlannedAndExecuted_andMayBeRepeated() {
         try (CommandLineCluster four = openFilled(4)) {
             assertThat(succeeded(four.run("plan leave d"))).contains("d  ", "COPYING:", "d -> ", " partitions, about ");
@@ -128,7 +128,6 @@ class CommandLineIT {
     }
 
     @Test
-    @Tag("deep")
     void replaceAndRemove_keepTheData() {
         try (CommandLineCluster three = openFilled(3)) {
             CompletableFuture<Run> replaced = beginToReplaceC(three);
@@ -155,7 +154,6 @@ class CommandLineIT {
     }
 
     @Test
-    @Tag("deep")
     void add_printsTheSettings_andEndsWhenTheNewNodeHasItsData() {
         try (CommandLineCluster three = CommandLineCluster.open(3, DEFAULTS)) {
             ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -177,7 +175,6 @@ class CommandLineIT {
     }
 
     @Test
-    @Tag("deep")
     void plan_warnsOfASmallZone_andRefusesAMissingOne() {
         try (CommandLineCluster two = CommandLineCluster.open(2, DEFAULTS.with("node.zone", "eu"))) {
             assertThat(succeeded(two.run("plan add c --zone eu"))).doesNotContain("Warning");
@@ -188,7 +185,6 @@ class CommandLineIT {
 
     /** The client must not mistake this for a node failure and restart the change through another node. */
     @Test
-    @Tag("deep")
     void abort_failsTheCommandThatBeganTheChange() {
         try (CommandLineCluster three = CommandLineCluster.open(3, DEFAULTS)) {
             CompletableFuture<Run> replaced = beginToReplaceC(three);
@@ -201,7 +197,6 @@ class CommandLineIT {
     }
 
     @Test
-    @Tag("deep")
     void quorum_changesOneStoreOrAllOthers() {
         try (CommandLineCluster three = openFilled(3)) {
             assertThat(succeeded(three.run("quorum --store notes 2 1 2"))).contains("notes  n = 2, r = 1, w = 2");

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs put, get, delete and scan in this JVM. Each test has stores of its own. */
 @Timeout(120)
+@Tag("deep")
 class DataCommandsIT {
 
     private static CommandLineCluster cluster;
@@ -70,7 +71,6 @@ class DataCommandsIT {
     }
 
     @Test
-    @Tag("deep")
     void drop_needsForce_freesTheSpace_andLetsARunningClientDefineTheStoreAnew() {
         try (DynamoClient client = DynamoClient.connect(
                 DynamoConfig.empty().with("client.seeds", cluster.seed()).with("client.timeout", "10s"))) {
@@ -143,7 +143,6 @@ class DataCommandsIT {
     }
 
     @Test
-    @Tag("deep")
     void list_showsAsAnArrayInItsOrder() {
         record Rolls(List<Integer> all) {}
         Records.open(node, "rolls", new Rolls(List.of())).put("k", new Rolls(List.of(6, 1, 6)));

@@ -111,6 +111,7 @@ class DynamoAutoConfigurationTest {
 
     /** The build gives this module the versions of gRPC and protobuf that Spring Boot manages. */
     @Test
+    @Tag("deep")
     void client_ofANodeOverGrpc_isUpUntilTheNodeStops() {
         int port = FreePorts.inARow(1);
         application

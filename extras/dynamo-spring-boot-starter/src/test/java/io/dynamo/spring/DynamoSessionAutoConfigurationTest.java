@@ -8,6 +8,7 @@ import io.dynamo.api.document.Document;
 import java.awt.Point;
 import java.nio.charset.StandardCharsets;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.session.autoconfigure.SessionAutoConfiguration;
@@ -22,6 +23,7 @@ import org.springframework.session.MapSessionRepository;
 import org.springframework.session.SessionIdGenerator;
 import org.springframework.session.SessionRepository;
 
+@Tag("deep")
 class DynamoSessionAutoConfigurationTest {
     private final WebApplicationContextRunner application = new WebApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(

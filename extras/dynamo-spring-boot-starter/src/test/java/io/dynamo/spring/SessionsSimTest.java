@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs sessions on five nodes in virtual time. A cut leaves a and b on one side; both sides have a sloppy quorum. */
+@Tag("deep")
 class SessionsSimTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration DETECTION = Duration.ofSeconds(10);
@@ -66,7 +67,6 @@ class SessionsSimTest {
     }
 
     @Test
-    @Tag("deep")
     void logout_onOneSideOfACut_winsWhenTheCutEnds_andForEver() {
         cut();
         left.deleteById(id);
@@ -126,7 +126,6 @@ class SessionsSimTest {
     }
 
     @Test
-    @Tag("deep")
     void indexEntry_livesWhileItsSessionIsUsed_andThenExpires() {
         String entry = "{" + SessionIds.hash("set") + "}" + SessionIds.key(id) + "/" + TIMEOUT;
         for (int i = 0; i < 3; i++) {

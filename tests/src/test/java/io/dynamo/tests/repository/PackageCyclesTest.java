@@ -4,11 +4,13 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
 /** Checks the library modules for package cycles. */
 @AnalyzeClasses(packages = "io.dynamo", importOptions = ImportOption.DoNotIncludeTests.class)
+@ArchTag("deep")
 class PackageCyclesTest {
 
     @ArchTest

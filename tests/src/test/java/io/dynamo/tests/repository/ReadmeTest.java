@@ -8,6 +8,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,6 +60,7 @@ class ReadmeTest {
     }
 
     @Test
+    @Tag("deep")
     void guide_everySnippet_compilesAndRuns() throws Exception {
         String page = document("docs/guide.md");
         Snippets runner = new Snippets(directory, page);
@@ -83,6 +85,7 @@ class ReadmeTest {
     }
 
     @Test
+    @Tag("deep")
     void modelling_twoReleasesOfAClass_readEachOthersChanges() throws Exception {
         String page = document("docs/modelling.md");
 
@@ -92,6 +95,7 @@ class ReadmeTest {
     /** The recipes wait without a limit for their changes. */
     @Test
     @Timeout(value = 50, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    @Tag("deep")
     void modelling_recipesThatWatch_seeTheirChanges() throws Exception {
         String page = document("docs/modelling.md");
         Map<String, String> snippets = Snippets.of(page);

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Version-vector entries of ended incarnations are pruned only when it is proven that no version needs them. */
+@Tag("deep")
 class VectorPruningTest {
 
     /** Covers the lifetime of a session, the clock skew, and a pruning round with its wait. */
@@ -187,7 +188,6 @@ class VectorPruningTest {
     }
 
     @Test
-    @Tag("deep")
     void downMember_blocksPruning_andIsNamed() {
         try (TestCluster cluster = cluster(4)) {
             String key = cluster.keyNotOn("d", 3);
@@ -321,7 +321,6 @@ class VectorPruningTest {
     }
 
     @Test
-    @Tag("deep")
     void recoveryThatCopiesPrunedEntriesFirst_endsOnlyWithTheNewestVersion() {
         try (TestCluster cluster = cluster(3)) {
             String first = firstOwner(cluster, "k");

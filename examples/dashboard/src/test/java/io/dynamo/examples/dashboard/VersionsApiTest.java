@@ -6,9 +6,11 @@ import io.dynamo.examples.dashboard.ApiClient.Answer;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Siblings and tombstones, through the HTTP API. */
+@Tag("deep")
 class VersionsApiTest {
 
     private static DashboardServer server;

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests what the API shows of the whole cluster: gossip, replicas that differ, and the keys on the ring. */
+@Tag("deep")
 class WholeClusterApiTest {
 
     private final InProcessCluster cluster =
@@ -26,7 +27,6 @@ class WholeClusterApiTest {
     }
 
     @Test
-    @Tag("deep")
     void rumour_reachesAllNodes_andIsNewsOnlyOnce() {
 
         Answer rumour = api.post("/api/gossip", "{\"node\": \"B\", \"r\": 3}");
@@ -65,7 +65,6 @@ class WholeClusterApiTest {
     }
 
     @Test
-    @Tag("deep")
     void keyOfTheWorkload_deletedByAnotherClient_isRefused_andNoWriteSeemsLost() {
         api.post("/api/workload", "{}");
         eventually().until(() -> !api.get("/api/data").at("/keys").isEmpty());
@@ -88,7 +87,6 @@ class WholeClusterApiTest {
     }
 
     @Test
-    @Tag("deep")
     void sampleKeys_writtenAgain_makeNoSiblings() {
         SampleKeys.write(cluster.anyNode());
         SampleKeys.write(cluster.anyNode());
