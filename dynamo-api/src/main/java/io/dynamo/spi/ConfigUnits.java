@@ -3,8 +3,10 @@ package io.dynamo.spi;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
 import java.util.Collection;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +64,22 @@ public final class ConfigUnits {
         } catch (ArithmeticException | NumberFormatException e) {
             return null;
         }
+    }
+
+    /** Formats a size in the largest unit that divides it. */
+    static String text(long bytes) {
+        if (bytes < 0) {
+            throw new IllegalArgumentException("size = " + bytes + "; allowed: at least 0");
+        }
+        int unit = bytes == 0 ? 0 : Math.min(3, Long.numberOfTrailingZeros(bytes) / 10);
+        return (bytes >> (10 * unit)) + List.of("B", "KiB", "MiB", "GiB").get(unit);
+    }
+
+    /** Formats a duration in seconds or milliseconds, and in ISO 8601 if neither is exact. */
+    static String text(Duration duration) {
+        String text =
+                duration.getNano() == 0 ? duration.toSeconds() + "s" : TimeUnit.MILLISECONDS.convert(duration) + "ms";
+        return duration.equals(duration(text)) ? text : duration.toString();
     }
 
     /**

@@ -18,9 +18,16 @@ import org.jspecify.annotations.Nullable;
  * Reads one section of the configuration, for example everything under {@code storage.rocksdb}. Plug-ins, the node and
  * the client all read their settings with this class.
  *
- * <p>{@linkplain #declare Declare} a setting, then read it by its key, which is its name without the section. The key
- * {@code advanced.x} stands for {@code advanced.SECTION.x}. An invalid value is read as the default, so that
- * {@link #problems()} can list all mistakes at once. Reading an undeclared key throws {@link IllegalArgumentException}.
+ * <p>One call declares a setting, with its type and limits, and reads it:
+ *
+ * <pre>{@code
+ * int threads = config.number("threads", 1, 64, 4);
+ * }</pre>
+ *
+ * <p>A key is the name of a setting without the section. The key {@code advanced.x} stands for
+ * {@code advanced.SECTION.x}. Limits are inclusive, and a default outside them throws
+ * {@link IllegalArgumentException}. An invalid value is read as the default, so that {@link #problems()} can list all
+ * mistakes at once. A configured key that the plug-in never declares is a problem too, and the node refuses to start.
  *
  * <p>This class is not thread-safe. It is used by one thread while a node or client opens.
  */
@@ -56,6 +63,7 @@ public final class PluginConfig {
      * Selects a section from a whole configuration.
      *
      * @param chosenBy the setting that chose the plug-in, with value and origin, for messages about missing settings
+     * @hidden
      */
     public static PluginConfig select(String section, Map<String, Setting> all, String chosenBy) {
         Map<String, Setting> own = new LinkedHashMap<>();
@@ -64,17 +72,29 @@ public final class PluginConfig {
     }
 
     /**
-     * Declares a setting, and returns this reader.
+     * Declares a setting of the library's reference files, and returns this reader.
      *
-     * @param allowed the allowed values, in the syntax of {@link SettingDeclaration}
-     * @param defaultValue the default; empty for none, null if the setting is required
+     * @hidden
      */
-    public PluginConfig declare(String key, String allowed, @Nullable String defaultValue) {
-        declared.put(key, new SettingDeclaration(key, allowed, defaultValue, "", ""));
+    public PluginConfig declare(SettingDeclaration setting) {
+        declared.put(setting.name(), setting);
         return this;
     }
 
-    /** Declares the settings of a section of the library's reference files, and returns this reader. */
+    private PluginConfig declare(String key, String allowed, @Nullable String defaultValue) {
+        SettingDeclaration setting = new SettingDeclaration(key, allowed, defaultValue, "", "");
+        if (defaultValue != null && !defaultValue.isEmpty() && !setting.allows(defaultValue)) {
+            throw new IllegalArgumentException(
+                    name(key) + " has the default " + defaultValue + "; allowed: " + allowed);
+        }
+        return declare(setting);
+    }
+
+    /**
+     * Declares the settings of a section of the library's reference files, and returns this reader.
+     *
+     * @hidden
+     */
     public PluginConfig declareBuiltIn(String builtInSection) {
         for (SettingDeclaration one : SettingDeclaration.builtIn()) {
             keyIn(builtInSection, one.name()).ifPresent(key -> declare(key, one.allowed(), one.defaultValue()));
@@ -87,7 +107,7 @@ public final class PluginConfig {
         return List.copyOf(settings.keySet());
     }
 
-    /** {@return the configured value; empty if there is none, or if it is invalid} */
+    /** {@return the configured value of a declared setting; empty if there is none, or if it is invalid} */
     public Optional<String> given(String key) {
         return Optional.ofNullable(settings.get(key))
                 .map(Setting::text)
@@ -99,7 +119,40 @@ public final class PluginConfig {
         return declare(key, "text", defaultValue).text(key);
     }
 
-    /** Reads a string; empty if the setting has neither a value nor a default. */
+    /** Declares a setting that allows one of several words, and reads it. */
+    public String choice(String key, List<String> allowed, String defaultValue) {
+        return declare(key, "one of " + String.join(", ", allowed), defaultValue)
+                .text(key);
+    }
+
+    /** Declares an integer, and reads it. */
+    public int number(String key, int min, int max, int defaultValue) {
+        return declare(key, "a whole number from " + min + " to " + max, Integer.toString(defaultValue))
+                .number(key);
+    }
+
+    /** Declares a size, which users write as in {@code 64MiB}, and reads it. All numbers are bytes. */
+    public long bytes(String key, long min, long max, long defaultValue) {
+        String allowed = "a size from " + ConfigUnits.text(min) + " to " + ConfigUnits.text(max);
+        return declare(key, allowed, ConfigUnits.text(defaultValue)).bytes(key);
+    }
+
+    /** Declares a duration, which users write as in {@code 500ms}, and reads it. */
+    public Duration duration(String key, Duration min, Duration max, Duration defaultValue) {
+        String allowed = "a duration from " + ConfigUnits.text(min) + " to " + ConfigUnits.text(max);
+        return declare(key, allowed, ConfigUnits.text(defaultValue)).duration(key);
+    }
+
+    /** Declares a boolean, and reads it. */
+    public boolean flag(String key, boolean defaultValue) {
+        return declare(key, "true or false", Boolean.toString(defaultValue)).flag(key);
+    }
+
+    /**
+     * Reads a declared string; empty if the setting has neither a value nor a default.
+     *
+     * @hidden
+     */
     public String text(String key) {
         SettingDeclaration one =
                 declaration(key).orElseThrow(() -> new IllegalArgumentException(name(key) + " is not declared"));
@@ -109,23 +162,39 @@ public final class PluginConfig {
         return given(key).orElse(Objects.requireNonNullElse(one.defaultValue(), ""));
     }
 
-    /** Reads an integer; 0 if there is none. */
+    /**
+     * Reads a declared integer; 0 if there is none.
+     *
+     * @hidden
+     */
     public int number(String key) {
         String text = text(key).trim();
         return text.isEmpty() ? 0 : Integer.parseInt(text);
     }
 
-    /** Reads a size in bytes; 0 if there is none. */
+    /**
+     * Reads a declared size in bytes; 0 if there is none.
+     *
+     * @hidden
+     */
     public long bytes(String key) {
         return Objects.requireNonNullElse(ConfigUnits.bytes(text(key).trim()), 0L);
     }
 
-    /** Reads a duration; zero if there is none. */
+    /**
+     * Reads a declared duration; zero if there is none.
+     *
+     * @hidden
+     */
     public Duration duration(String key) {
         return Objects.requireNonNullElse(ConfigUnits.duration(text(key).trim()), Duration.ZERO);
     }
 
-    /** Reads a boolean; false if there is none. */
+    /**
+     * Reads a declared boolean; false if there is none.
+     *
+     * @hidden
+     */
     public boolean flag(String key) {
         return text(key).trim().matches("true|yes|on");
     }
@@ -134,6 +203,7 @@ public final class PluginConfig {
      * Reads a setting that may be {@code off}, or have no value. The result is then empty.
      *
      * @param reader a method of this class, such as {@code config::duration}
+     * @hidden
      */
     public <T> Optional<T> optional(String key, Function<String, T> reader) {
         String text = text(key);

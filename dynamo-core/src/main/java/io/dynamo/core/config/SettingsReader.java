@@ -59,7 +59,7 @@ public final class SettingsReader {
             }
         });
         this.config = new PluginConfig("", own);
-        OF_A_NODE.forEach(one -> config.declare(one.name(), one.allowed(), one.defaultValue()));
+        OF_A_NODE.forEach(config::declare);
     }
 
     /**

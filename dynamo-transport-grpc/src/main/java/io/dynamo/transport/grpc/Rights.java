@@ -42,7 +42,7 @@ record Rights(Map<String, Map<Right, Set<String>>> granted) {
                         .computeIfAbsent(right, same -> new LinkedHashSet<>());
                 if (right != Right.ADMIN) {
                     stores.addAll(stores(config, key));
-                } else if (config.declare(key, "true or false", "").flag(key)) {
+                } else if (config.flag(key, false)) {
                     stores.add(ALL);
                 }
             }

@@ -36,17 +36,13 @@ public final class FaultyTransportProvider implements TransportProvider {
             config.refuse("faults", "the name of the faults of a cluster in this process");
         }
         ClusterFaults faults = known.orElseGet(ClusterFaults::new);
-        Regions regions =
-                config.declare("regions", "true or false", "false").flag("regions") ? Regions.TWO : Regions.NONE;
+        Regions regions = config.flag("regions", false) ? Regions.TWO : Regions.NONE;
         return new FaultyTransport(inner(inner, config, identity, faults), identity.node(), faults, regions);
     }
 
     private static Transport inner(String name, PluginConfig config, Identity identity, ClusterFaults faults) {
         if (name.equals(MEMORY)) {
-            return new MemoryTransport(
-                    faults.name(),
-                    config.declare("port", "a whole number from 0 to 65535", "0")
-                            .number("port"));
+            return new MemoryTransport(faults.name(), config.number("port", 0, 65_535, 0));
         }
         return Plugins.load(TransportProvider.class)
                 .filter(provider -> provider.name().equals(name) && !name.equals(NAME))

@@ -38,7 +38,7 @@ public final class CuttableNetwork implements TransportProvider {
 
     @Override
     public Transport create(PluginConfig config, Identity identity) {
-        config.declare("port", "a whole number from 0 to 65535", "0").number("port");
+        config.number("port", 0, 65_535, 0);
         String id = identity.node();
         return new Transport() {
             @Override
