@@ -24,8 +24,9 @@ public interface Dynamo extends AutoCloseable {
      * @param name the name of the store, which does not have to appear in the configuration
      * @throws IllegalStateException if the store was opened before with another codec or reconciler, and not dropped
      *     since
-     * @throws IllegalArgumentException if the name is not valid, or if the store's mode or N in the cluster conflicts
-     *     with the reconciler or this node's configuration
+     * @throws IllegalArgumentException if the name is not valid, if the node's {@code stores.NAME.reconciler} names
+     *     another reconciler, or if the store's mode or N in the cluster conflicts with the reconciler or this node's
+     *     configuration
      */
     <V> Store<V> store(String name, Codec<V> codec, Reconciler<V> reconciler);
 

@@ -97,8 +97,9 @@ public interface DynamoNode extends Dynamo {
      * Opens a store with the reconciler that is configured as {@code stores.NAME.reconciler}. A store whose mode is
      * {@code lww} does not need that setting.
      *
-     * @param codec encodes the values; its type must be the one that the named reconciler merges
-     * @throws IllegalArgumentException if the configuration names no reconciler for this store
+     * @param codec encodes the values; for a cart reconciler, the {@code CODEC} of that cart
+     * @throws IllegalArgumentException if the configuration names no reconciler for this store, or one that does not
+     *     fit the codec or the store's mode
      */
     <V> Store<V> store(String name, Codec<V> codec);
 

@@ -1,6 +1,7 @@
 package io.dynamo.api.cart;
 
 import io.dynamo.api.Codec;
+import io.dynamo.api.Reconciler;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -35,6 +36,9 @@ public final class UnionCart {
      * <p>Decoding throws {@link IllegalArgumentException} if the bytes are not an encoded cart.
      */
     public static final Codec<UnionCart> CODEC = Codec.of(UnionCart::encode, UnionCart::decode);
+
+    /** Merges concurrent carts. */
+    public static final Reconciler<UnionCart> RECONCILER = UnionCart::merge;
 
     private static final int FORMAT = 1;
 

@@ -101,7 +101,8 @@ public final class StoreDefinitions {
                 throw new IllegalArgumentException("cannot create store " + name + ": the limit is " + STORES_MAX
                         + " stores, dropped ones included");
             }
-            StoreMode mode = expected == StoreMode.LWW ? expected : StoreMode.SIBLINGS;
+            boolean isCallersChoice = settings.store(name).reconciler().isEmpty();
+            StoreMode mode = expected == StoreMode.LWW && isCallersChoice ? expected : StoreMode.SIBLINGS;
             define(
                     name,
                     settings.store(name).definition().orElse(new StoreDefinition(mode, StoreDefinition.DEFAULT_N)));
@@ -110,7 +111,11 @@ public final class StoreDefinitions {
         if (expected != StoreMode.UNDECIDED && now.mode() != StoreMode.UNDECIDED && expected != now.mode()) {
             throw new IllegalArgumentException("store " + name + " is defined with mode = " + text(now.mode())
                     + (expected == StoreMode.LWW ? ", so its reconciler cannot be" : ", so its reconciler must be")
-                    + " Reconciler.lastWriteWins()");
+                    + " Reconciler.lastWriteWins()"
+                    + settings.store(name)
+                            .reconciler()
+                            .map(one -> "; stores." + name + ".reconciler = " + one + " is configured")
+                            .orElse(""));
         }
     }
 

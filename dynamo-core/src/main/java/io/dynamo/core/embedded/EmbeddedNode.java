@@ -7,8 +7,6 @@ import io.dynamo.api.Store;
 import io.dynamo.api.admin.ClusterAdmin;
 import io.dynamo.api.admin.Health;
 import io.dynamo.api.admin.StoreMode;
-import io.dynamo.api.cart.AddWinsCart;
-import io.dynamo.api.cart.UnionCart;
 import io.dynamo.api.inspect.EventSubscription;
 import io.dynamo.api.inspect.Inspectable;
 import io.dynamo.api.inspect.NodeEvent;
@@ -21,6 +19,7 @@ import io.dynamo.core.node.NodeCore;
 import io.dynamo.core.versioning.ContextTokens;
 import io.dynamo.internal.operation.CallerTimeout;
 import io.dynamo.internal.runtime.NodeRuntime;
+import io.dynamo.internal.store.ConfiguredReconciler;
 import io.dynamo.internal.store.Stores;
 import io.dynamo.proto.NodeStatus;
 import io.dynamo.spi.ByteStore;
@@ -28,6 +27,7 @@ import io.dynamo.spi.ClientService;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
@@ -68,6 +68,13 @@ public final class EmbeddedNode implements DynamoNode, Inspectable {
 
     @Override
     public <V> Store<V> store(String name, Codec<V> codec, Reconciler<V> reconciler) {
+        Objects.requireNonNull(name, "name");
+        Objects.requireNonNull(reconciler, "reconciler");
+        // Before the check of the store's mode, whose message cannot name the caller's reconciler.
+        core.settings()
+                .store(name)
+                .reconciler()
+                .ifPresent(one -> ConfiguredReconciler.check(name, one, codec, reconciler));
         return stores.open(name, codec, reconciler);
     }
 
@@ -94,31 +101,23 @@ public final class EmbeddedNode implements DynamoNode, Inspectable {
     }
 
     @Override
-    @SuppressWarnings("unchecked") // a wrong codec shows up as a ValueException that names the store
     public <V> Store<V> store(String name, Codec<V> codec) {
         Objects.requireNonNull(name, "name");
         Objects.requireNonNull(codec, "codec");
-        if (core.stores().of(name).mode() == StoreMode.LWW
-                || core.settings().store(name).definition().mode() == StoreMode.LWW) {
-            return store(name, codec, Reconciler.lastWriteWins());
-        }
-        String shipped = core.settings()
+        boolean isLww = core.stores()
+                        .of(name)
+                        .orElse(core.settings().store(name).definition())
+                        .mode()
+                == StoreMode.LWW;
+        String configured = core.settings()
                 .store(name)
                 .reconciler()
+                .or(() -> Optional.of("lww").filter(lww -> isLww))
                 .orElseThrow(() -> new IllegalArgumentException("stores." + name
                         + ".reconciler is not configured; allowed: siblings, lww, add-wins-cart,"
                         + " union-cart; or give your own to store(name, codec, reconciler)"));
-        Reconciler<?> reconciler = switch (shipped) {
-            case "siblings" -> Reconciler.siblings();
-            case "add-wins-cart" -> AddWinsCart.RECONCILER;
-            case "union-cart" -> UNION;
-            default -> throw new IllegalArgumentException("unknown reconciler " + shipped);
-        };
-        return store(name, codec, (Reconciler<V>) reconciler);
+        return store(name, codec, ConfiguredReconciler.of(name, configured, codec));
     }
-
-    // A constant, so that opening a store twice passes the same object.
-    private static final Reconciler<UnionCart> UNION = UnionCart::merge;
 
     @Override
     public Health health() {

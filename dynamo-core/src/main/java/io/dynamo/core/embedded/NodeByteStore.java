@@ -94,6 +94,11 @@ final class NodeByteStore implements ByteStore {
     }
 
     @Override
+    public String reconciler() {
+        return settings.store(store).reconciler().orElse("");
+    }
+
+    @Override
     public long generation() {
         return openedGeneration;
     }

@@ -26,6 +26,11 @@ import java.util.function.Supplier;
 record ServedStore(Environment environment, ByteStore bytes, String name, Executor answers) implements ByteStore {
 
     @Override
+    public String reconciler() {
+        return bytes.reconciler();
+    }
+
+    @Override
     public long generation() {
         return bytes.generation();
     }

@@ -63,12 +63,13 @@ public final class Stores {
         Objects.requireNonNull(codec, "codec");
         Objects.requireNonNull(reconciler, "reconciler");
         StoreMode mode = reconciler == Reconciler.<V>lastWriteWins() ? StoreMode.LWW : StoreMode.SIBLINGS;
-        boolean isRaw = codec == Codec.bytes() && (mode == StoreMode.LWW || reconciler == Reconciler.<V>siblings());
-        String handle = isRaw ? name + "/" + mode : codec == RESTORED_DOCUMENTS ? name + "/restore" : name;
+        String handle =
+                isRaw(codec, reconciler) ? name + "/" + mode : codec == RESTORED_DOCUMENTS ? name + "/restore" : name;
         TypedStore<?> typed = opened.get(handle);
         if (typed == null || typed.store.codec() != codec || typed.store.reconciler() != reconciler) {
             // A client waits for a node here, so the map must not be locked.
             ByteStore bytes = byName.apply(name, mode);
+            ConfiguredReconciler.check(name, bytes.reconciler(), codec, reconciler);
             // A store that was dropped since may have another codec and reconciler.
             typed = opened.compute(
                     handle,
@@ -81,6 +82,12 @@ public final class Stores {
                     + " is open with another codec or reconciler; keep them in constants and pass the same objects");
         }
         return (Store<V>) typed;
+    }
+
+    /** Returns whether values are neither decoded nor merged, as by backups and the command line. */
+    static boolean isRaw(Codec<?> codec, Reconciler<?> reconciler) {
+        return codec == Codec.bytes()
+                && (reconciler == Reconciler.lastWriteWins() || reconciler == Reconciler.siblings());
     }
 
     private <V> TypedStore<V> create(ByteStore bytes, String name, Codec<V> codec, Reconciler<V> reconciler) {

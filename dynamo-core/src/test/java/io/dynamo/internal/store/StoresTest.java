@@ -6,6 +6,9 @@ import io.dynamo.api.Codec;
 import io.dynamo.api.Reconciler;
 import io.dynamo.internal.operation.OperationLimit;
 import io.dynamo.internal.runtime.SystemRuntime;
+import io.dynamo.spi.ByteStore;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -24,7 +27,10 @@ class StoresTest {
                             asked.complete(null);
                             answered.join();
                         }
-                        return null;
+                        return (ByteStore) Proxy.newProxyInstance(
+                                getClass().getClassLoader(),
+                                new Class<?>[] {ByteStore.class},
+                                InvocationHandler::invokeDefault);
                     });
             CompletableFuture<?> slow = openOnANewThread(stores, "Aa");
             asked.join();

@@ -54,8 +54,10 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
     public void open(OpenRequest request, StreamObserver<OpenResponse> answer) {
         services.admit(request, 0, answer, call -> {
             ByteStore store = services.store(request.getCluster(), request.getStore(), request.getMode());
-            return CompletableFuture.completedFuture(
-                    OpenResponse.newBuilder().setGeneration(store.generation()).build());
+            return CompletableFuture.completedFuture(OpenResponse.newBuilder()
+                    .setGeneration(store.generation())
+                    .setReconciler(store.reconciler())
+                    .build());
         });
     }
 

@@ -57,6 +57,7 @@ class ReadmeTest {
         String page = document("docs/guide.md");
 
         assertPrintsItsComments(page, Snippets.of(page).get("strategies"));
+        assertPrintsItsComments(page, Snippets.of(page).get("configured"));
     }
 
     @Test
@@ -66,7 +67,8 @@ class ReadmeTest {
         Snippets runner = new Snippets(directory, page);
         Map<String, String> snippets = Snippets.of(page);
 
-        assertThat(snippets).containsOnlyKeys("embed", "strategies", "watch", "group", "bulk", "cluster", "events");
+        assertThat(snippets)
+                .containsOnlyKeys("embed", "strategies", "configured", "watch", "group", "bulk", "cluster", "events");
         int number = 0;
         for (String snippet : snippets.values()) {
             runner.run("Snippet" + number++, snippet);

@@ -8,7 +8,6 @@ import io.dynamo.api.DynamoNode;
 import io.dynamo.api.LocalCluster;
 import io.dynamo.api.Option;
 import io.dynamo.api.ReadResult;
-import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.cart.AddWinsCart;
@@ -33,7 +32,6 @@ class CartTest {
     // Generous: these tests are not about time, and the machine may be busy.
     private static final DynamoConfig PATIENT =
             DynamoConfig.empty().with("request.timeout", "60s").with("write-id.retention", "60s");
-    private static final Reconciler<UnionCart> UNION = UnionCart::merge;
     private static final int THREADS = 64;
     private static final int CARTS = 20;
 
@@ -112,8 +110,8 @@ class CartTest {
     @Test
     void unionCart_bringsARemovedItemBack_asThePaperSays() {
         try (TestCluster cluster = TestCluster.of(3)) {
-            Store<UnionCart> a = cluster.node("a").store("carts", UnionCart.CODEC, UNION);
-            Store<UnionCart> b = cluster.node("b").store("carts", UnionCart.CODEC, UNION);
+            Store<UnionCart> a = cluster.node("a").store("carts", UnionCart.CODEC, UnionCart.RECONCILER);
+            Store<UnionCart> b = cluster.node("b").store("carts", UnionCart.CODEC, UnionCart.RECONCILER);
             Context seen = a.put("alice", UnionCart.EMPTY.add("pen", 1), Context.none())
                     .context();
             ReadResult<UnionCart> result = b.get("alice");

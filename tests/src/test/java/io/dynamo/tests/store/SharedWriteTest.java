@@ -205,6 +205,7 @@ class SharedWriteTest {
                 attempts.add(((ByteStore.Write) arguments[1]).attempt());
                 yield CompletableFuture.failedFuture(new SecurityException());
             }
+            case "reconciler" -> "";
             default -> TestCluster.SECOND.toNanos();
         };
         var bytes = (ByteStore)
