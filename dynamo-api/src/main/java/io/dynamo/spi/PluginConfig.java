@@ -33,6 +33,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PluginConfig {
 
+    /**
+     * The origin of the {@code path} and {@code port} that a local cluster offers. A plug-in need not declare them.
+     *
+     * @hidden
+     */
+    public static final String LOCAL_CLUSTER = "DynamoNode.local";
+
     private static final int SHOWN_MAX = 100;
     private static final String ADVANCED = "advanced.";
     private static final Pattern SECRET = Pattern.compile("(secret|password)$");
@@ -237,9 +244,9 @@ public final class PluginConfig {
         List<String> all = new ArrayList<>();
         settings.forEach((key, setting) -> {
             SettingDeclaration one = declaration(key).orElse(null);
-            if (one == null) {
+            if (one == null && !setting.origin().equals(LOCAL_CLUSTER)) {
                 all.add(describe(key) + ": unknown key; nearest known: " + name(nearest(key)));
-            } else if (!one.allows(setting.text())) {
+            } else if (one != null && !one.allows(setting.text())) {
                 all.add(describe(key) + "; allowed: " + one.allowedInsteadOf(setting.text()));
             }
         });
@@ -284,16 +291,23 @@ public final class PluginConfig {
         boolean endsInSetting = declared.keySet().stream().anyMatch(key -> key.endsWith("." + given[given.length - 1]));
         int names = endsInSetting ? given.length - 1 : given.length;
         Set<String> known = new LinkedHashSet<>();
-        for (String key : declared.keySet()) {
-            String[] parts = key.split("\\.", -1);
+        for (SettingDeclaration setting : declared.values()) {
+            String[] parts = setting.name().split("\\.", -1);
             StringBuilder name = new StringBuilder();
             for (int i = 0; i < parts.length; i++) {
+                // A forgotten segment, such as "grpc", is far away by edit distance. Before NAME, any word would fit.
+                List<String> completed = new ArrayList<>(List.of(given));
+                completed.add(Math.min(i, given.length - 1), parts[i]);
+                if (setting.matches(String.join(".", completed))
+                        && !setting.name().contains(parts[i] + ".NAME")) {
+                    return String.join(".", completed);
+                }
                 boolean wild = parts[i].equals("NAME") || parts[i].equals("INDEX");
                 name.append(i == 0 ? "" : ".").append(wild && i < names && !given[i].isEmpty() ? given[i] : parts[i]);
                 known.add(name.toString());
             }
         }
         known.remove(unknown); // a section that was given a value
-        return known.contains(ADVANCED + unknown) ? ADVANCED + unknown : ConfigUnits.nearest(unknown, known);
+        return ConfigUnits.nearest(unknown, known);
     }
 }

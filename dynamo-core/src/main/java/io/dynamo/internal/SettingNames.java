@@ -16,6 +16,9 @@ public final class SettingNames {
     /** The prefix of environment variables that are settings. */
     public static final String VARIABLE_PREFIX = "DYNAMO_";
 
+    /** Matches the system properties of the testkit, without {@code dynamo.}. An application's tests may set them. */
+    public static final String OF_TESTS = "(seed|docs\\.write|test\\..*)";
+
     /** Matches {@code NAME=VALUE} of the variables that Kubernetes sets for each Service, also for one named dynamo. */
     private static final Pattern OF_A_SERVICE =
             Pattern.compile("\\w+_(SERVICE_HOST|SERVICE_PORT\\w*|PORT_\\d+_\\w+)=.*|\\w+_PORT=\\w+://.*");
@@ -53,12 +56,6 @@ public final class SettingNames {
     /** Returns whether a name is that of a setting. */
     public static boolean isKnown(String name) {
         return SPELLINGS.values().stream().anyMatch(known -> known.matcher(name).matches());
-    }
-
-    /** Returns whether a name begins as that of some setting does, for example with {@code cluster.}. */
-    public static boolean isInKnownSection(String name) {
-        return SPELLINGS.keySet().stream()
-                .anyMatch(known -> name.startsWith(known.substring(0, known.indexOf('.') + 1)));
     }
 
     /** A hyphen may also be a dot, because each underscore in an environment variable is read as one. */

@@ -4,7 +4,9 @@ import io.dynamo.api.ConfigException;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoConfig.Setting;
 import io.dynamo.spi.Address;
+import io.dynamo.spi.ConfigUnits;
 import io.dynamo.spi.PluginConfig;
+import io.dynamo.spi.SettingDeclaration;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -37,6 +39,10 @@ record ClientSettings(
         Tls tls) {
 
     private static final String PREFIX = "client";
+    private static final List<String> NAMES = SettingDeclaration.builtIn().stream()
+            .map(SettingDeclaration::name)
+            .filter(name -> name.startsWith(PREFIX + "."))
+            .toList();
     private static final int PORT_MAX = 65_535;
 
     /**
@@ -64,8 +70,8 @@ record ClientSettings(
             if (name.startsWith(PREFIX + ".")) {
                 own.put(name.substring(PREFIX.length() + 1), setting);
             } else {
-                problems.add(name + " (" + setting.origin() + "): not a client setting; allowed: names that begin with "
-                        + PREFIX + ".");
+                problems.add(name + " (" + setting.origin() + "): not a client setting; nearest known: "
+                        + ConfigUnits.nearest(name, NAMES));
             }
         });
         PluginConfig client = new PluginConfig(PREFIX, own).declareBuiltIn(PREFIX);

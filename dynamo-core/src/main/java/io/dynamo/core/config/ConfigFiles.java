@@ -86,6 +86,8 @@ public final class ConfigFiles {
     private static void flatten(Path file, String name, ConfigValue value, Map<String, Setting> settings) {
         if (value instanceof ConfigObject object) {
             inOrder(object).forEach((key, child) -> flatten(file, below(name, quoted(key)), child, settings));
+        } else if (value instanceof ConfigList list && list.isEmpty()) {
+            settings.put(name, new Setting("", origin(file, value.origin())));
         } else if (value instanceof ConfigList list) {
             for (int i = 0; i < list.size(); i++) {
                 flatten(file, below(name, Integer.toString(i)), list.get(i), settings);

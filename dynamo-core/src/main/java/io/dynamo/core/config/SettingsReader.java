@@ -2,6 +2,7 @@ package io.dynamo.core.config;
 
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoConfig.Setting;
+import io.dynamo.api.Plugins;
 import io.dynamo.core.config.NodeSettings.AntiEntropy;
 import io.dynamo.core.config.NodeSettings.Cluster;
 import io.dynamo.core.config.NodeSettings.Detector;
@@ -12,6 +13,8 @@ import io.dynamo.spi.Address;
 import io.dynamo.spi.ConfigUnits;
 import io.dynamo.spi.PluginConfig;
 import io.dynamo.spi.SettingDeclaration;
+import io.dynamo.spi.StorageProvider;
+import io.dynamo.spi.TransportProvider;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -19,7 +22,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Converts flat settings to typed ones, and collects all problems. */
 public final class SettingsReader {
@@ -28,18 +33,23 @@ public final class SettingsReader {
     private static final long HINTS_ON_DISK = 1 << 30;
     private static final long FIXED_HEAP_BYTES = 256L << 20;
 
-    /** Matches the settings of plug-ins. The selected plug-in checks its own, and the others are ignored. */
-    private static final Pattern OF_A_PLUGIN =
-            Pattern.compile("(advanced\\.)?(storage\\.(?!engine\\.)|transport\\.(?!type\\.))[^.]*\\..*");
+    /** Splits the name of a plug-in's setting into tier, section and key. */
+    private static final Pattern OF_A_PLUGIN = Pattern.compile("(advanced\\.|)((?:storage|transport)\\.[^.]+)(\\..+)");
+
+    /** The name in a certificate may contain dots, and its stores may be a list. */
+    private static final String PERMISSION = "transport\\.grpc\\.access\\..+\\.(read|write|admin)(\\.\\d+)?";
+
+    private static final List<String> BUILT_IN =
+            List.of("storage.memory", "storage.rocksdb", "transport.in-process", "transport.grpc");
 
     private static final List<SettingDeclaration> OF_A_NODE = SettingDeclaration.builtIn().stream()
-            .filter(one ->
-                    !OF_A_PLUGIN.matcher(one.name()).matches() && !one.name().matches("(client|http-session)\\..*"))
+            .filter(one -> !one.name().matches("(client|http-session)\\..*"))
             .toList();
 
     private final PluginConfig config;
     private final List<String> problems = new ArrayList<>();
     private final Map<String, Setting> settings;
+    private final Map<String, Setting> ofPlugins = new LinkedHashMap<>();
     private final String engine;
     private final long heapBytes;
 
@@ -54,12 +64,47 @@ public final class SettingsReader {
             } else if (name.matches("seeds?")) {
                 problems.add(new PluginConfig("", settings).describe(name)
                         + ": unknown key; nearest known: cluster.seeds for a member, client.seeds for a client");
-            } else if (!OF_A_PLUGIN.matcher(name).matches()) {
-                own.put(name, setting);
+            } else {
+                (isOfAPlugin(name) ? ofPlugins : own).put(name, setting);
             }
         });
         this.config = new PluginConfig("", own);
         OF_A_NODE.forEach(config::declare);
+        // Makes the sections of other plug-ins candidates for the nearest known name.
+        own.keySet().stream()
+                .map(OF_A_PLUGIN::matcher)
+                .filter(Matcher::matches)
+                .forEach(name ->
+                        otherPlugins().forEach(section -> config.text(name.group(1) + section + name.group(3), "")));
+    }
+
+    /** Returns whether a known plug-in has this setting. The plug-in checks the value if it is selected. */
+    private boolean isOfAPlugin(String name) {
+        Matcher parts = OF_A_PLUGIN.matcher(name);
+        if (!parts.matches()) {
+            return false;
+        }
+        String section = parts.group(2);
+        boolean isKnown = BUILT_IN.contains(section)
+                ? name.matches(PERMISSION)
+                        || OF_A_NODE.stream().anyMatch(one -> one.name().equals(name))
+                : otherPlugins().anyMatch(other -> name.startsWith(parts.group(1) + other + "."));
+        // The data would go to the default engine, which may not be persistent.
+        if (isKnown
+                && !settings.containsKey("storage.engine")
+                && section.matches("storage\\.(?!(memory|" + engine + ")$).*")) {
+            problems.add(new PluginConfig("", settings).describe(name) + " has no effect, because storage.engine = "
+                    + engine + " (default); set storage.engine = " + section.substring("storage.".length()));
+        }
+        return isKnown;
+    }
+
+    /** Returns the sections of the plug-ins on the class path that are not part of this library. */
+    private static Stream<String> otherPlugins() {
+        return Stream.concat(
+                        Plugins.load(StorageProvider.class).map(one -> "storage." + one.name()),
+                        Plugins.load(TransportProvider.class).map(one -> "transport." + one.name()))
+                .filter(section -> !BUILT_IN.contains(section));
     }
 
     /**
@@ -131,7 +176,7 @@ public final class SettingsReader {
         String name = config.given(choice).orElse(defaultName);
         String section = choice.substring(0, choice.indexOf('.') + 1) + name;
         String chosenBy = settings.containsKey(choice) ? config.describe(choice) : choice + " = " + name + " (default)";
-        return new PluginSelection(name, PluginConfig.select(section, settings, chosenBy), chosenBy);
+        return new PluginSelection(name, PluginConfig.select(section, ofPlugins, chosenBy), chosenBy);
     }
 
     /** Returns the listening address of the transport. The transport itself reports wrong values. */

@@ -1,6 +1,7 @@
 package io.dynamo.core.embedded;
 
 import io.dynamo.api.DynamoConfig;
+import io.dynamo.api.DynamoConfig.Setting;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.LocalCluster;
 import io.dynamo.api.admin.Health;
@@ -15,6 +16,7 @@ import io.dynamo.core.storage.CloseShieldStorageEngine;
 import io.dynamo.core.storage.MemoryStorageProvider;
 import io.dynamo.core.transport.InProcessNetwork;
 import io.dynamo.spi.Address;
+import io.dynamo.spi.PluginConfig;
 import io.dynamo.spi.StorageEngine;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -172,10 +174,17 @@ final class EmbeddedCluster implements LocalCluster {
         }
         String port = "transport." + transport() + ".port";
         String path = "storage." + config.storageEngine() + ".path";
-        own = isInProcess() || firstPort().isEmpty() ? own : own.with(port, portOf(number));
+        own = isInProcess() || firstPort().isEmpty() ? own : own.with(port, portOf(number), originOf(port));
         // An empty path stays empty, so that the node refuses it.
         String parent = config.get(path).orElse("data");
-        return isInMemory() ? withMemory(own, nodes) : own.with(path, parent.isBlank() ? parent : parent + "/" + id);
+        return isInMemory()
+                ? withMemory(own, nodes)
+                : own.with(path, parent.isBlank() ? parent : parent + "/" + id, originOf(path));
+    }
+
+    private String originOf(String name) {
+        Setting given = config.settings().get(name);
+        return given == null ? PluginConfig.LOCAL_CLUSTER : given.origin();
     }
 
     /** All nodes are in one heap. */
@@ -254,7 +263,9 @@ final class EmbeddedCluster implements LocalCluster {
         }
 
         NodeOpener opener = NodeOpener.prepare(configOf(name, members.size(), numberOf(name)), network, members.size());
-        EmbeddedNode node = start(opener, opener.bind());
+        BoundTransport endpoint = opener.bind();
+        members.set(numberOf(name), member(opener, endpoint)); // a transport without a port may have a new address
+        EmbeddedNode node = start(opener, endpoint);
         awaitReady(node);
         return node;
     }

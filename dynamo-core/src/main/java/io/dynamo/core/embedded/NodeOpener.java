@@ -312,12 +312,15 @@ final class NodeOpener {
                 .map(path -> " at " + new File(path).getAbsolutePath())
                 .orElse(engine.equals("memory") ? " (not persistent)" : "");
         LOG.info(
-                "node {}: starting Dynamo {}, storage {}, transport {}, address {}",
+                "node {}: starting Dynamo {}, storage {}, transport {}, address {}{}",
                 settings.nodeId(),
                 Library.VERSION,
                 engine + place,
                 loaded.transport().name(),
-                address);
+                address,
+                settings.stores().isEmpty()
+                        ? ""
+                        : ", configured stores " + settings.stores().keySet());
     }
 
     private static boolean needsSeeds(StorageEngine engine, NodeSettings settings) {

@@ -143,9 +143,9 @@ final class SettingsReaderTest {
     }
 
     @Test
-    void read_subtreesOfOtherPlugins_areIgnored() throws IOException {
+    void read_valuesOfUnselectedPlugins_areIgnored() throws IOException {
         LoadedConfig read = parse("""
-            storage { engine = memory, memory.max-bytes = 1MiB, rocksdb { path = p, nonsense = 1 } }
+            storage { engine = memory, memory.max-bytes = 1MiB, rocksdb { path = p, block-cache = nonsense } }
             transport { type = in-process, grpc { port = nonsense } }
             """);
 
@@ -158,15 +158,15 @@ final class SettingsReaderTest {
 
     @Test
     void read_subtreeOfTheChosenPlugin_isValidatedByThePlugin() throws IOException {
-        LoadedConfig read = parse("storage { engine = rocksdb, rocksdb { path = p, pth = q } }");
+        LoadedConfig read = parse("storage { engine = rocksdb, rocksdb { path = p, block-cache = q } }");
 
-        read.storage().config().text("path", null);
+        read.storage().config().declareBuiltIn("storage.rocksdb");
 
         assertThat(read.problems()).isEmpty();
         assertThat(read.storage().config().problems())
                 .singleElement()
                 .asString()
-                .contains("storage.rocksdb.pth = q", "dynamo.conf: 2", "nearest known: storage.rocksdb.path");
+                .contains("storage.rocksdb.block-cache = q", "dynamo.conf: 2", "allowed: a size");
     }
 
     @Test
@@ -191,7 +191,7 @@ final class SettingsReaderTest {
     void read_secretOfAPlugin_isNotShown() throws IOException {
         LoadedConfig read = parse("storage { engine = other, other { password = hunter, key-secret = hunter } }");
 
-        assertThat(read.storage().config().problems())
+        assertThat(read.problems())
                 .hasSize(2)
                 .allMatch(problem -> problem.contains(" = *** (") && !problem.contains("hunter"));
     }

@@ -51,7 +51,8 @@ record Rights(Map<String, Map<Right, Set<String>>> granted) {
     }
 
     private static List<String> stores(PluginConfig config, String key) {
-        List<String> stores = List.of(config.text(key, "").trim().split("\\s*,\\s*", -1));
+        String text = config.text(key, "").trim();
+        List<String> stores = text.isEmpty() ? List.of() : List.of(text.split("\\s*,\\s*", -1));
         try {
             stores.stream().filter(store -> !store.equals(ALL)).forEach(Stores::checkName);
         } catch (IllegalArgumentException e) {

@@ -23,15 +23,16 @@ class StartupLogIT {
             .with("transport.grpc.port", port);
 
     @Test
-    void firstLine_namesVersionStorageTransportAndAddress() {
+    void firstLine_namesVersionStorageTransportAddressAndStores() {
         try (CapturedLog log = new CapturedLog("io.dynamo")) {
-            DynamoNode.open(config).close();
+            DynamoNode.open(config.with("stores.crats.r", 1)).close();
 
             assertThat(log.lines())
                     .filteredOn(line -> line.contains("starter"))
                     .first()
                     .isEqualTo("node starter: starting Dynamo " + Library.VERSION
-                            + ", storage memory (not persistent), transport grpc, address 127.0.0.1:" + port);
+                            + ", storage memory (not persistent), transport grpc, address 127.0.0.1:" + port
+                            + ", configured stores [crats]");
         }
     }
 

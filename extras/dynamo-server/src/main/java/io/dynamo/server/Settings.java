@@ -1,23 +1,30 @@
 package io.dynamo.server;
 
+import io.dynamo.api.ConfigException;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoConfig.Setting;
 import io.dynamo.internal.SettingNames;
+import io.dynamo.spi.PluginConfig;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /** Collects the settings of a command: {@code DYNAMO_…} overrides the file, and {@code -Ddynamo.…} overrides both. */
 final class Settings {
 
-    private static final String PREFIX = SettingNames.VARIABLE_PREFIX;
     private static final String CLIENT = "client.";
 
+    /** Matches what only a node can check: its list of seeds, and the settings of its plug-ins. */
+    private static final String OF_A_NODE = "(cluster\\.seeds|(advanced\\.)?(storage|transport))\\..*";
+
+    private final DynamoConfig file;
     private final Map<String, Setting> settings;
 
     Settings(DynamoConfig file, Map<String, String> variables, UnaryOperator<DynamoConfig> withProperties) {
+        this.file = file;
         DynamoConfig config = file;
         for (Map.Entry<String, String> variable : new TreeMap<>(variables).entrySet()) {
             Optional<String> name = SettingNames.ofVariable(variable.getKey(), variable.getValue());
@@ -33,25 +40,28 @@ final class Settings {
         return new Settings(file, System.getenv(), DynamoConfig::withSystemProperties);
     }
 
-    /** Returns all settings but those of a client: in a container, a node and the commands share their variables. */
+    /** Omits the variables and properties of a client: in a container, a node and the commands share them. */
     DynamoConfig ofNode() {
-        return select((name, setting) -> !name.startsWith(CLIENT));
+        List<String> problems = PluginConfig.select("client", settings, "")
+                .declareBuiltIn("client")
+                .problems();
+        if (!problems.isEmpty()) {
+            throw new ConfigException(problems);
+        }
+        return select(name -> !name.startsWith(CLIENT) || file.get(name).isPresent());
     }
 
-    /**
-     * Returns the settings of a client. Includes variables that are not node settings either, so that the client
-     * rejects unknown ones.
-     */
+    /** Omits the settings of a node and of the testkit. Unknown names remain, so that the client refuses them. */
     DynamoConfig ofClient() {
-        return select((name, setting) -> name.startsWith(CLIENT)
-                || (setting.origin().startsWith(PREFIX) && !SettingNames.isInKnownSection(name)));
+        return select(name -> name.startsWith(CLIENT)
+                || !(SettingNames.isKnown(name) || name.matches(OF_A_NODE) || name.matches(SettingNames.OF_TESTS)));
     }
 
-    private DynamoConfig select(BiPredicate<String, Setting> isWanted) {
+    private DynamoConfig select(Predicate<String> isWanted) {
         DynamoConfig config = DynamoConfig.empty();
         for (Map.Entry<String, Setting> entry : settings.entrySet()) {
             Setting setting = entry.getValue();
-            if (isWanted.test(entry.getKey(), setting)) {
+            if (isWanted.test(entry.getKey())) {
                 config = config.with(entry.getKey(), setting.text(), setting.origin());
             }
         }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.client.DynamoClient;
+import io.dynamo.tests.repository.Typo;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -77,6 +78,38 @@ class SettingsTest {
 
         assertThatThrownBy(() -> DynamoNode.open(settings.ofNode())).hasMessageContainingAll(variable, "nearest known");
         assertThatThrownBy(() -> DynamoClient.connect(settings.ofClient())).hasMessageContaining(variable);
+    }
+
+    @Test
+    void everyTypo_inAVariable_isRefusedByANode() {
+        assertThat(Typo.allRelaxed())
+                .allMatch(typo -> Typo.isRefused(
+                        typo.variable(),
+                        () -> DynamoNode.open(
+                                        variables(Map.of(typo.variable(), "1")).ofNode())
+                                .close()));
+    }
+
+    @Test
+    void everyTypo_inAVariableOrPropertyOfAClient_isRefusedByTheCommands() {
+        assertThat(Typo.allRelaxed())
+                .filteredOn(Typo::isOfAClient)
+                .allMatch(typo -> Typo.isRefused(
+                        typo.variable(),
+                        () -> DynamoClient.connect(
+                                variables(Map.of(typo.variable(), "1")).ofClient())))
+                .allMatch(typo -> Typo.isRefused(
+                        "-Ddynamo",
+                        () -> DynamoClient.connect(
+                                new Settings(NONE, Map.of(), given -> given.with(typo.written(), "1", "-Ddynamo"))
+                                        .ofClient())));
+    }
+
+    @Test
+    void clientSetting_inTheFileOfANode_isRefused() {
+        Settings settings = new Settings(NONE.with("client.tls.cert", "a.pem", "my.conf"), Map.of(), given -> given);
+
+        assertThatThrownBy(() -> DynamoNode.open(settings.ofNode()).close()).hasMessageContaining("my.conf");
     }
 
     @Test

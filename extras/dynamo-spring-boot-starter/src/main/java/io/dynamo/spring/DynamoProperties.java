@@ -34,9 +34,6 @@ final class DynamoProperties {
 
     private static final String SESSIONS = "http-session";
 
-    /** Matches the system properties of the testkit, which an application's tests may set. */
-    private static final String OF_TESTS = "dynamo\\.(seed|docs\\.write|test\\..*)";
-
     private final List<IterableConfigurationPropertySource> sources;
     private final Map<String, Setting> settings = new LinkedHashMap<>();
     private final Map<String, Setting> sessionSettings = new LinkedHashMap<>();
@@ -50,6 +47,9 @@ final class DynamoProperties {
                 .toList();
         for (IterableConfigurationPropertySource source : sources) {
             propertiesOf(source).forEach((name, elements) -> addIfAbsent(name, elements, environment));
+        }
+        if (!sessions().problems().isEmpty()) {
+            throw new ConfigException(sessions().problems());
         }
         // Spring cannot unset a property, so a profile turns the client off with empty seeds.
         Setting seeds = settings.get("client.seeds");
@@ -104,7 +104,8 @@ final class DynamoProperties {
         source.stream().filter(ROOT::isAncestorOf).sorted().forEach(property -> {
             ConfigurationProperty value = source.getConfigurationProperty(property);
             if (value != null
-                    && !(isSystemProperties(source) && property.toString().matches(OF_TESTS))) {
+                    && !(isSystemProperties(source)
+                            && property.toString().matches("dynamo\\." + SettingNames.OF_TESTS))) {
                 nameOf(value)
                         .ifPresent(name -> found.computeIfAbsent(name, absent -> new ArrayList<>())
                                 .add(value));

@@ -1,6 +1,5 @@
 package io.dynamo.spring;
 
-import io.dynamo.api.ConfigException;
 import io.dynamo.api.Dynamo;
 import io.dynamo.api.document.Document;
 import io.dynamo.spi.PluginConfig;
@@ -63,9 +62,6 @@ public final class DynamoSessionAutoConfiguration {
         PluginConfig settings = new DynamoProperties(context.getEnvironment()).sessions();
         String store = settings.text("store");
         String allowed = settings.text("allowed-classes");
-        if (!settings.problems().isEmpty()) {
-            throw new ConfigException(settings.problems());
-        }
         ConversionService own = conversion.getIfAvailable();
         return new DynamoSessionRepository(
                 dynamo.store(store, Document.CODEC, Document.RECONCILER),

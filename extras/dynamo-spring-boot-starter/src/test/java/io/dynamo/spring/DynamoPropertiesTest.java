@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.entry;
 
 import io.dynamo.api.ConfigException;
 import io.dynamo.api.DynamoNode;
+import io.dynamo.tests.repository.Typo;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -30,6 +31,22 @@ class DynamoPropertiesTest {
         yaml("dynamo.cluster." + spelling + ": 3s");
 
         assertThat(settings()).containsExactly(entry("cluster.ready-timeout", "3s"));
+    }
+
+    @Test
+    void everyTypo_inAPropertyOrVariable_isRefused() {
+        assertThat(Typo.allRelaxed())
+                .allMatch(typo -> isRefused(new MapPropertySource("my.yaml", Map.of("dynamo." + typo.written(), "1"))))
+                .allMatch(typo -> isRefused(
+                        new SystemEnvironmentPropertySource("systemEnvironment", Map.of(typo.variable(), "1"))));
+    }
+
+    private static boolean isRefused(MapPropertySource source) {
+        ConfigurableEnvironment own = new AbstractEnvironment() {};
+        own.getPropertySources().addLast(source);
+        return Typo.isRefused(
+                source.getName(),
+                () -> new DynamoAutoConfiguration().dynamo(own).close());
     }
 
     @Test

@@ -48,8 +48,6 @@ public final class HeldStorageProvider implements StorageProvider {
 
     @Override
     public Opener configure(PluginConfig config) {
-        // A local cluster gives a directory to every engine but its own memory.
-        config.text("path", "");
         return () -> {
             StorageEngine memory = new MemoryStorageProvider()
                     .configure(new PluginConfig("storage.memory", Map.of()))

@@ -8,12 +8,87 @@ import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.client.DynamoClient;
 import io.dynamo.spi.SettingDeclaration;
+import io.dynamo.tests.repository.Typo;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Settings that could be read in a way that their author did not mean are refused. */
 class MistakenSettingsTest {
+    @ParameterizedTest
+    @CsvSource({"node.id, a", "storage.engine, memory", "transport.type, grpc"})
+    void everyTypo_isRefusedByANode_whicheverPlugInsAreSelected(String name, String value) {
+        DynamoConfig config = DynamoConfig.empty().with(name, value).with("transport.grpc.port", 0);
+
+        assertThat(Typo.all())
+                .hasSizeGreaterThan(1_500)
+                .allMatch(typo -> Typo.isRefused(
+                        "my.conf",
+                        () -> DynamoNode.open(config.with(typo.written(), "1", "my.conf"))
+                                .close()));
+    }
+
+    @Test
+    void everyTypo_isRefusedByAClient() {
+        DynamoConfig config = DynamoConfig.empty().with("client.seeds", "127.0.0.1:1");
+
+        assertThat(Typo.all())
+                .allMatch(typo -> Typo.isRefused(
+                        "my.conf", () -> DynamoClient.connectIfRunning(config.with(typo.written(), "1", "my.conf"))));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "storage.rockdb.path, storage.rocksdb.path",
+        "storage.ROCKSDB.path, storage.rocksdb.path",
+        "storage.path, storage.rocksdb.path",
+        "storage.helt.size, storage.held.size",
+        "transport.tls.cert, transport.grpc.tls.cert",
+        "transport.access.shop.read, transport.grpc.access.shop.read"
+    })
+    void typo_isAnsweredWithTheNameThatWasMeant(String written, String meant) {
+        assertThatThrownBy(() ->
+                        DynamoNode.open(DynamoConfig.empty().with(written, "x")).close())
+                .hasMessageEndingWith("nearest known: " + meant);
+    }
+
+    @Test
+    void settingsOfKnownPlugIns_mayStay_whileAnotherIsSelected() {
+        DynamoConfig config = DynamoConfig.empty()
+                .with("storage.held.size", 1)
+                .with("transport.lossy.rate", 1)
+                .with("transport.grpc.access.\"shop.example.com\".read.0", "carts");
+        for (SettingDeclaration setting : SettingDeclaration.builtIn()) {
+            if (setting.name().matches(".*(rocksdb|grpc).*")) {
+                config = config.with(setting.name(), ""); // as from an environment variable that is not set
+            }
+        }
+
+        DynamoNode.open(config.with("storage.engine", "memory")).close();
+    }
+
+    @Test
+    void settingsOfAnEngine_withoutSelectingAny_doNotLeaveTheDataInMemory() {
+        assertThatThrownBy(() -> DynamoNode.open(DynamoConfig.empty().with("storage.held.path", "data"))
+                        .close())
+                .hasMessageContainingAll("storage.held.path = data (code)", "storage.engine = held");
+    }
+
+    @Test
+    void emptyListOfStores_stillTurnsAccessControlOn(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(
+                directory.resolve("my.conf"),
+                "dynamo.transport { type = grpc, grpc.port = 0, grpc.access.shop.write = [] }");
+
+        assertThatThrownBy(() -> DynamoNode.open(file).close())
+                .hasMessageContaining("access needs them")
+                .hasMessageNotContaining("shop.write =");
+    }
+
     @Test
     void everyDuration_needsAUnit() {
         assertThat(SettingDeclaration.builtIn())
