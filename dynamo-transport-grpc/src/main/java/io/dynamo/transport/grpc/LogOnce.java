@@ -26,10 +26,12 @@ final class LogOnce {
     private final Map<String, Long> logged = new LinkedHashMap<>();
 
     void once(Level level, String peer, String text) {
-        if (isDue(peer, System.nanoTime())) {
-            LOG.atLevel(level).log(text);
-        } else {
-            LOG.debug(text);
+        // SLF4J 1.7, which Kafka brings, has no atLevel.
+        switch (isDue(peer, System.nanoTime()) ? level : Level.DEBUG) {
+            case ERROR -> LOG.error(text);
+            case WARN -> LOG.warn(text);
+            case INFO -> LOG.info(text);
+            case DEBUG, TRACE -> LOG.debug(text);
         }
     }
 
