@@ -79,6 +79,7 @@ final class NativeDatabase {
             readOptions = own(new ReadOptions().setVerifyChecksums(true));
             synced = own(new WriteOptions().setSync(true));
             buffered = own(new WriteOptions().setSync(false));
+            DBOptions options = own(options(settings, create));
             BloomFilter bloom = own(new BloomFilter(BLOOM_BITS_PER_KEY, false));
             List<ColumnFamilyDescriptor> families = new ArrayList<>();
             families.add(new ColumnFamilyDescriptor(
@@ -87,7 +88,6 @@ final class NativeDatabase {
                 byte[] name = nameOf(space).getBytes(StandardCharsets.UTF_8);
                 families.add(new ColumnFamilyDescriptor(name, own(familyOptions(settings, space, bloom))));
             }
-            DBOptions options = own(options(settings, create));
             db = RocksDB.open(options, settings.database().toString(), families, opened);
             // RocksDB returns the handles in the order of the descriptors; the first is the default family.
             int next = 1;
@@ -162,8 +162,8 @@ final class NativeDatabase {
         notInTheJavaApi.setProperty("track_and_verify_wals", "true");
         DBOptions options = DBOptions.getDBOptionsFromProps(notInTheJavaApi);
         if (options == null) {
-            throw new RocksDBException(
-                    "this version of RocksDB has no option track_and_verify_wals: use the version of dynamo-storage-rocksdb");
+            // The node cannot check the version if the application has merged its jars.
+            throw new RocksDBException("this RocksDB is too old: use org.rocksdb:rocksdbjni 10.1 or newer");
         }
         return options.setCreateIfMissing(create)
                 .setCreateMissingColumnFamilies(create)
@@ -188,6 +188,8 @@ final class NativeDatabase {
 
     private ColumnFamilyOptions familyOptions(RocksDbSettings settings, KeySpace space, BloomFilter bloom) {
         BlockBasedTableConfig table = new BlockBasedTableConfig()
+                // The newest format that every supported version of RocksDB can read (ADR 0071).
+                .setFormatVersion(6)
                 .setBlockCache(cache)
                 .setChecksumType(ChecksumType.kXXH3)
                 // In the block cache, so that its size limits them too.

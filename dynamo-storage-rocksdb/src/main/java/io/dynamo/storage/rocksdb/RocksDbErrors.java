@@ -20,6 +20,10 @@ final class RocksDbErrors {
     // The system's part of a message is translated, so this relies on the part that RocksDB writes.
     private static final Pattern OPENING = Pattern.compile("While open a file for random read: (.+\\.(?:sst|blob)): ");
 
+    // RocksDB reports these as corruption. Only a table format from 7 to 99 is plausible; any other number is damage.
+    private static final Pattern NEWER_FORMAT = Pattern.compile(
+            "unsupported format_version:? (?:[7-9]|\\d\\d)\\b|VersionEdit: (?:unknown tag|.*field not supported)");
+
     private RocksDbErrors() {}
 
     static StorageException closed(Path path) {
@@ -27,6 +31,13 @@ final class RocksDbErrors {
     }
 
     static StorageException failed(String action, Path path, Throwable cause) {
+        Matcher newer = NEWER_FORMAT.matcher(String.valueOf(cause.getMessage()));
+        if (newer.find()) {
+            return new StorageException(
+                    action + " failed in " + path + ": a file has the format of a newer RocksDB (" + newer.group()
+                            + "); keep the directory, and use the version of org.rocksdb:rocksdbjni that wrote it",
+                    cause);
+        }
         String advice = cause instanceof RocksDBException e
                 ? advice(e)
                 : cause instanceof AccessDeniedException ? NOT_PERMITTED : "";
