@@ -74,7 +74,7 @@
 
     <!-- library -->
     <caffeine.version>3.3.1</caffeine.version>
-    <!-- The oldest supported version: a newer grpc-api that an application brings runs on it, but not the reverse. -->
+    <!-- Not the latest version: a newer grpc-api that an application brings runs on it, but not the reverse. -->
     <grpc.version>1.80.0</grpc.version>
     <!-- That of Spring Boot 4. Its packages differ from those of Jackson 2, which the shopping cart uses; both share the annotations. -->
     <jackson3.version>3.1.10</jackson3.version>

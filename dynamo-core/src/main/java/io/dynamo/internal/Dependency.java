@@ -16,16 +16,19 @@ public enum Dependency {
             "com.google.protobuf:protobuf-bom:4.33.6",
             "io.dynamo.proto.Common com.google.protobuf.Message"),
     GRPC(
-            "gRPC 1.80 or newer, with the same version of all its jars",
+            "gRPC 1.71 or newer, with the same version of all its jars",
             "io.grpc:grpc-bom:1.85.1",
             "io.grpc.Status io.grpc.internal.ManagedChannelImplBuilder io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder"),
+    // Not the class RocksDB, whose initialization may load the native library.
+    ROCKSDB("rocksdbjni 10.1 or newer", "org.rocksdb:rocksdbjni:11.8.1", "org.rocksdb.Status"),
     JACKSON(
             "jackson-annotations 2.20 or newer for Jackson 3.0, and 2.21 or newer for Jackson 3.1",
             "com.fasterxml.jackson.core:jackson-annotations:2.22",
             "com.fasterxml.jackson.annotation.JsonValue tools.jackson.databind.introspect.JacksonAnnotationIntrospector");
 
     /** Manifests do not help: protobuf's has no standard version, and the module path ignores them. */
-    private static final Pattern JAR = Pattern.compile("/((?:protobuf|grpc|jackson)-[a-z-]+)-(\\d[\\d.]*)\\.jar");
+    private static final Pattern JAR =
+            Pattern.compile("/((?:protobuf|grpc|jackson)-[a-z-]+|rocksdbjni)-(\\d[\\d.]*)(?:-\\w+)*\\.jar");
 
     private final String needed;
     private final String remedy;
@@ -57,13 +60,13 @@ public enum Dependency {
         ClassLoader loader = user.getClassLoader();
         Version oldest = Version.parse(needed.replaceFirst("\\D*([\\d.]+).*", "$1"));
         List<String> found = new ArrayList<>();
-        boolean isTooOld = false;
+        List<Version> versions = new ArrayList<>();
         Throwable cause = null;
         for (String name : classes.split(" ", -1)) {
             Matcher jar = JAR.matcher(String.valueOf(loader.getResource(name.replace('.', '/') + ".class")));
             if (jar.find()) {
                 found.add(jar.group(1) + " " + jar.group(2));
-                isTooOld |= Version.parse(jar.group(2)).compareTo(oldest) < 0;
+                versions.add(Version.parse(jar.group(2)));
             }
             try {
                 // Listing the methods also loads the types in their signatures, which exposes jars that do not match.
@@ -72,14 +75,12 @@ public enum Dependency {
                 cause = e;
             }
         }
+        boolean isTooOld = versions.stream().anyMatch(version -> version.compareTo(oldest) < 0);
         // The first jar is the library's public API. The others use each other's internals, which any release may
         // change.
-        boolean isMixed = found.stream()
-                        .skip(1)
-                        .map(jar -> jar.split(" ", -1)[1])
-                        .distinct()
-                        .count()
-                > 1;
+        boolean isMixed = versions.stream().skip(1).distinct().count() > 1;
+        // A newer grpc-api runs on an older grpc-core, but not the reverse.
+        isMixed |= this == GRPC && versions.stream().anyMatch(version -> version.compareTo(versions.get(0)) > 0);
         if (isTooOld || isMixed || cause != null) {
             String[] id = remedy.split(":", -1);
             throw new IllegalStateException(

@@ -17,6 +17,7 @@ import io.dynamo.core.node.Founders;
 import io.dynamo.core.node.NodeCore;
 import io.dynamo.core.storage.MemoryStorageProvider;
 import io.dynamo.core.transport.InProcessNetwork;
+import io.dynamo.internal.Dependency;
 import io.dynamo.internal.Library;
 import io.dynamo.internal.runtime.NodeRuntime;
 import io.dynamo.internal.runtime.SystemRuntime;
@@ -123,6 +124,9 @@ final class NodeOpener {
         List<String> problems = new ArrayList<>();
         SystemRuntime runtime = new SystemRuntime(read.node().nodeId());
         Optional<StorageProvider> engine = storageProvider(read.storage(), problems);
+        // The engine's module depends only on the API, so it cannot run this check itself.
+        engine.filter(found -> found.name().equals("rocksdb"))
+                .ifPresent(found -> Dependency.ROCKSDB.check(found.getClass()));
         StorageProvider.Opener opener =
                 engine.map(found -> found.configure(read.storage().config())).orElse(null);
         Transport transport = transport(read, network, runtime, problems);
