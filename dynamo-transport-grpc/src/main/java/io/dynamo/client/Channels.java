@@ -1,5 +1,7 @@
 package io.dynamo.client;
 
+import io.dynamo.api.ConfigException;
+import io.dynamo.client.tls.PemFiles;
 import io.dynamo.client.tls.TrustFile;
 import io.dynamo.internal.runtime.Threads;
 import io.dynamo.spi.Address;
@@ -17,13 +19,11 @@ import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.grpc.netty.shaded.io.netty.util.NetUtil;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.grpc.util.AdvancedTlsX509KeyManager;
-import java.io.File;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -76,40 +76,43 @@ final class Channels {
     /**
      * Reads the certificates, and then again every minute.
      *
-     * @throws IllegalStateException if they cannot be read
+     * @throws ConfigException if they cannot be read
      */
     Channels(ClientSettings settings, ScheduledExecutorService timer) {
         this.settings = settings;
         GrpcProviders.register();
         try {
             ClientSettings.Tls files = settings.tls();
-            trust = files.enabled() ? new TrustFile(Path.of(files.trust()), (subject, why) -> {}) : null;
+            trust = files.enabled() ? new TrustFile("client.tls.trust", files.trust(), (subject, why) -> {}) : null;
             credentials = trust == null ? InsecureChannelCredentials.create() : tls(files, trust, timer);
-        } catch (IOException | GeneralSecurityException | RuntimeException e) {
+        } catch (GeneralSecurityException e) {
             var unused = loop.shutdownGracefully();
-            throw new IllegalStateException(
-                    "cannot read the certificates of " + settings.tls() + ": " + e.getMessage(), e);
+            throw new ConfigException(List.of(String.valueOf(e.getMessage())));
         }
     }
 
     private static ChannelCredentials tls(ClientSettings.Tls files, TrustFile trust, ScheduledExecutorService timer)
-            throws IOException, GeneralSecurityException {
+            throws GeneralSecurityException {
         AdvancedTlsX509KeyManager key = new AdvancedTlsX509KeyManager();
 
-        var unusedKey = key.updateIdentityCredentials(
-                new File(files.cert()), new File(files.key()), RELOAD_MINUTES, TimeUnit.MINUTES, timer);
-        var unusedTrust =
-                timer.scheduleWithFixedDelay(() -> reload(trust), RELOAD_MINUTES, RELOAD_MINUTES, TimeUnit.MINUTES);
+        PemFiles.loadKey(key, "client.tls", files.cert(), files.key());
+        var unused = timer.scheduleWithFixedDelay(
+                () -> reload(files, key, trust), RELOAD_MINUTES, RELOAD_MINUTES, TimeUnit.MINUTES);
         return TlsChannelCredentials.newBuilder()
                 .keyManager(key)
                 .trustManager(trust)
                 .build();
     }
 
-    private static void reload(TrustFile trust) {
+    private static void reload(ClientSettings.Tls files, AdvancedTlsX509KeyManager key, TrustFile trust) {
+        try {
+            PemFiles.loadKey(key, "client.tls", files.cert(), files.key());
+        } catch (GeneralSecurityException | RuntimeException e) {
+            LOG.warn("cannot reload the client's certificate, the previous one stays in use: {}", e.toString());
+        }
         try {
             trust.reload();
-        } catch (IOException | GeneralSecurityException | RuntimeException e) {
+        } catch (GeneralSecurityException | RuntimeException e) {
             LOG.warn("cannot reload client.tls.trust, its previous content stays in use: {}", e.toString());
         }
     }

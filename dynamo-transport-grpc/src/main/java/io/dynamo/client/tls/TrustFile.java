@@ -11,8 +11,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CRL;
@@ -51,7 +49,8 @@ public final class TrustFile extends X509ExtendedTrustManager {
         void by(X509ExtendedTrustManager authorities) throws CertificateException;
     }
 
-    private final Path file;
+    private final String setting;
+    private final String file;
     private final BiConsumer<String, String> onRefusal;
     private final ChannelGroup connections = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
     private volatile Content content;
@@ -61,10 +60,12 @@ public final class TrustFile extends X509ExtendedTrustManager {
      *
      * @param onRefusal receives the subject of each refused certificate of a caller, and the reason; neither is safe for a log
      */
-    public TrustFile(Path file, BiConsumer<String, String> onRefusal) throws IOException, GeneralSecurityException {
+    public TrustFile(String setting, String file, BiConsumer<String, String> onRefusal)
+            throws GeneralSecurityException {
+        this.setting = setting;
         this.file = file;
         this.onRefusal = onRefusal;
-        this.content = read(file);
+        this.content = read();
     }
 
     /** Returns the connection, which is checked again at each {@link #reload} for as long as it is open. */
@@ -77,9 +78,9 @@ public final class TrustFile extends X509ExtendedTrustManager {
      * Reads the file again; if that fails, its previous content stays in use. Then closes each connection whose certificate
      * has expired or is no longer trusted.
      */
-    public void reload() throws IOException, GeneralSecurityException {
+    public void reload() throws GeneralSecurityException {
         try {
-            content = read(file);
+            content = read();
         } finally {
             connections.forEach(this::closeIfUntrusted);
         }
@@ -112,12 +113,16 @@ public final class TrustFile extends X509ExtendedTrustManager {
         }
     }
 
-    private static Content read(Path file) throws IOException, GeneralSecurityException {
+    private Content read() throws GeneralSecurityException {
+        return PemFiles.read(setting, file, "CA certificates and optional CRLs in PEM format", TrustFile::parse);
+    }
+
+    private static Content parse(InputStream file) throws IOException, GeneralSecurityException {
         CertificateFactory parser = CertificateFactory.getInstance("X.509");
         KeyStore authorities = KeyStore.getInstance(KeyStore.getDefaultType());
         authorities.load(null, null);
         List<CRL> revocations = new ArrayList<>();
-        for (MatchResult block : BLOCK.matcher(Files.readString(file, StandardCharsets.ISO_8859_1))
+        for (MatchResult block : BLOCK.matcher(new String(file.readAllBytes(), StandardCharsets.ISO_8859_1))
                 .results()
                 .toList()) {
             InputStream pem = new ByteArrayInputStream(block.group().getBytes(StandardCharsets.ISO_8859_1));
@@ -128,7 +133,7 @@ public final class TrustFile extends X509ExtendedTrustManager {
             }
         }
         if (authorities.size() == 0) {
-            throw new CertificateException(file + " contains no certificate in PEM format");
+            throw new CertificateException("the file contains no certificate in PEM format");
         }
         TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
         factory.init(authorities);

@@ -1,6 +1,8 @@
 package io.dynamo.transport.grpc;
 
+import io.dynamo.api.ConfigException;
 import io.dynamo.client.tls.ConnectionErrors;
+import io.dynamo.client.tls.PemFiles;
 import io.dynamo.client.tls.TrustFile;
 import io.grpc.Attributes;
 import io.grpc.ChannelCredentials;
@@ -14,10 +16,8 @@ import io.grpc.TlsServerCredentials;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.grpc.util.AdvancedTlsX509KeyManager;
-import java.io.File;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.util.List;
 import java.util.Objects;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +30,7 @@ import org.slf4j.event.Level;
 final class Credentials {
 
     private static final int REASON_CHARS_MAX = 300;
+    private static final String SECTION = "transport.grpc.tls";
 
     private final GrpcSettings.Tls files;
     private final @Nullable AdvancedTlsX509KeyManager key;
@@ -40,7 +41,7 @@ final class Credentials {
     /**
      * Reads the files.
      *
-     * @throws IllegalStateException if one of them cannot be read
+     * @throws ConfigException if one of them cannot be read
      */
     Credentials(GrpcSettings.Tls files, LogOnce log, LogOnce callers) {
         this.files = files;
@@ -54,10 +55,11 @@ final class Credentials {
         }
         try {
             key = new AdvancedTlsX509KeyManager();
-            key.updateIdentityCredentials(new File(files.cert()), new File(files.key()));
-            trust = new TrustFile(Path.of(files.trust()), (subject, why) -> logRefusal(callers, subject, why));
-        } catch (IOException | GeneralSecurityException e) {
-            throw new IllegalStateException("cannot read the certificates of " + files + ": " + e.getMessage(), e);
+            PemFiles.loadKey(key, SECTION, files.cert(), files.key());
+            trust = new TrustFile(
+                    SECTION + ".trust", files.trust(), (subject, why) -> logRefusal(callers, subject, why));
+        } catch (GeneralSecurityException e) {
+            throw new ConfigException(List.of(String.valueOf(e.getMessage())));
         }
     }
 
@@ -123,14 +125,13 @@ final class Credentials {
         }
         try {
             trust.reload();
-            key.updateIdentityCredentials(new File(files.cert()), new File(files.key()));
+            PemFiles.loadKey(key, SECTION, files.cert(), files.key());
             log.recovered("tls");
-        } catch (IOException | GeneralSecurityException | RuntimeException e) {
+        } catch (GeneralSecurityException | RuntimeException e) {
             log.once(
                     Level.WARN,
                     "tls",
-                    "cannot reload the certificates of " + files + ", the previous ones stay in use: "
-                            + e.getMessage());
+                    "cannot reload the certificates, the previous ones stay in use: " + e.getMessage());
         }
     }
 

@@ -138,7 +138,7 @@ class TlsGuideIT {
     void trustFile_cutShort_isNotUsed() throws Exception {
         follow("Withdraw");
         Path trust = folder.resolve("trust.pem");
-        TrustFile read = new TrustFile(trust, (subject, why) -> {});
+        TrustFile read = new TrustFile("tls.trust", trust.toString(), (subject, why) -> {});
         String whole = Files.readString(trust);
 
         for (String rest : List.of("", whole.substring(0, whole.length() - 100))) {

@@ -1,0 +1,66 @@
+package io.dynamo.client.tls;
+
+import io.grpc.util.AdvancedTlsX509KeyManager;
+import io.grpc.util.CertificateUtils;
+import java.io.FileInputStream;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.security.GeneralSecurityException;
+import java.security.InvalidKeyException;
+import java.security.PrivateKey;
+import java.security.Signature;
+import java.security.SignatureException;
+import java.security.cert.X509Certificate;
+
+/** Reads the TLS files of a node or a client. Each failure names the setting, the file and the fix. */
+public final class PemFiles {
+
+    interface Parser<T> {
+        T parse(InputStream content) throws IOException, GeneralSecurityException;
+    }
+
+    private PemFiles() {}
+
+    /** Loads the certificate chain and the key of a section such as {@code client.tls}. A failure leaves the manager unchanged. */
+    public static void loadKey(AdvancedTlsX509KeyManager manager, String section, String cert, String key)
+            throws GeneralSecurityException {
+        X509Certificate[] chain =
+                read(section + ".cert", cert, "certificates in PEM format", CertificateUtils::getX509Certificates);
+        String allowed = "an unencrypted RSA or EC private key in PKCS #8 PEM format; convert a PKCS #1, SEC1 or"
+                + " encrypted key with `openssl pkey -in \"" + key + "\" -out \"" + key
+                + ".pkcs8\"`, and use the new file";
+        PrivateKey privateKey = read(section + ".key", key, allowed, CertificateUtils::getPrivateKey);
+        if (chain.length == 0 || !matches(privateKey, chain[0])) {
+            throw new GeneralSecurityException(section + ".key = " + key + " does not match " + section + ".cert = "
+                    + cert + ": use a PEM file that begins with the certificate that was issued for this key");
+        }
+        manager.updateIdentityCredentials(chain, privateKey);
+    }
+
+    private static boolean matches(PrivateKey key, X509Certificate certificate) throws GeneralSecurityException {
+        Signature signature =
+                Signature.getInstance(key.getAlgorithm().equals("RSA") ? "SHA256withRSA" : "SHA256withECDSA");
+        try {
+            signature.initSign(key);
+            byte[] signed = signature.sign();
+            signature.initVerify(certificate.getPublicKey());
+            return signature.verify(signed);
+        } catch (InvalidKeyException | SignatureException e) {
+            // The keys differ in their algorithm or their size.
+            return false;
+        }
+    }
+
+    static <T> T read(String setting, String file, String allowed, Parser<T> parser) throws GeneralSecurityException {
+        try (InputStream content = new FileInputStream(file)) {
+            return parser.parse(content);
+        } catch (FileNotFoundException e) {
+            // The message is the path, followed by the reason.
+            throw new GeneralSecurityException(
+                    setting + " = " + e.getMessage() + ": correct the path or the permissions", e);
+        } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
+            throw new GeneralSecurityException(setting + " = " + file + " cannot be parsed; allowed: " + allowed, e);
+        }
+    }
+}
