@@ -29,6 +29,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -52,7 +53,7 @@ public final class ClusterStates {
     private static final long CALL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** The last time that another cluster listed this node as a member. */
-    private record Call(String problem, long nanos) {}
+    private record Call(String problem, List<Member> members, long nanos) {}
 
     private final NodeServices services;
     private final MetaStore meta;
@@ -70,7 +71,7 @@ public final class ClusterStates {
     // A state is being installed; the next one waits.
     private boolean isBusy;
     private boolean hasHeardAll;
-    private volatile Call foreignCluster = new Call("", 0);
+    private volatile Call foreignCluster = new Call("", List.of(), 0);
 
     /**
      * Starts with the stored state.
@@ -142,6 +143,11 @@ public final class ClusterStates {
     public String calledByForeignCluster() {
         Call last = foreignCluster;
         return services.runtime().nanoTime() - last.nanos() < CALL_NANOS ? last.problem() : "";
+    }
+
+    /** Returns the members of that cluster, unless their addresses may be outdated. Thread-safe. */
+    public List<Member> foreignMembers() {
+        return calledByForeignCluster().isEmpty() ? List.of() : foreignCluster.members();
     }
 
     /** Returns a digest of the number and the owners of the latest state that this node knows. */
@@ -251,7 +257,7 @@ public final class ClusterStates {
         try {
             ClusterState state = ClusterStateCodec.decode(message.state());
             if (state.id() != current.id() || state.owners().partitions() != services.partitions()) {
-                noteForeignCluster(from, state);
+                noteForeignCluster(from, state, message.hasMoved());
             } else if (link != null && isAfter(latest, state)) {
                 sendTo(link);
             } else {
@@ -267,20 +273,26 @@ public final class ClusterStates {
     }
 
     /** This node may be the one in the wrong cluster, so it must not report that it is ready. */
-    private void noteForeignCluster(String from, ClusterState theirs) {
+    private void noteForeignCluster(String from, ClusterState theirs, boolean hasMoved) {
         if (!theirs.currentIds().contains(services.id()) || !theirs.currentIds().contains(from)) {
             return;
         }
-        String problem =
-                "cluster " + theirs.fullName(services.settings().cluster().name()) + " of "
-                        + theirs.currentIds() + " lists this node as a member, but it belongs to " + cluster()
-                        + ": to join that cluster, restart this node with an empty data directory and that"
-                        + " cluster's seeds; otherwise give this node another address, or remove it from that"
-                        + " cluster";
+        // A sender that has moved may be a copy in a restore drill, whose state has the addresses of the original.
+        String seed = hasMoved
+                ? "HOST:PORT of node " + from
+                : Objects.requireNonNull(theirs.member(from)).address().toString();
+        String other = theirs.fullName(services.settings().cluster().name()) + " of " + theirs.currentIds();
+        String problem = "cluster " + ForeignText.sanitize(other) + " lists this node as a member, but it belongs to "
+                + cluster() + ": to join that cluster and discard this node's data, restart it with an empty data"
+                + " directory, node.id = \"" + services.id() + "\" and cluster.seeds = [\"" + ForeignText.sanitize(seed)
+                + "\"]; otherwise give this node another address, or remove it from that cluster";
         if (calledByForeignCluster().isEmpty()) {
-            LOG.warn("node {}: {}", services.id(), ForeignText.sanitize(problem));
+            LOG.warn("node {}: {}", services.id(), problem);
         }
-        foreignCluster = new Call(problem, services.runtime().nanoTime());
+        foreignCluster = new Call(
+                problem,
+                hasMoved ? List.of() : theirs.members(),
+                services.runtime().nanoTime());
     }
 
     private void follow(ClusterState state, String learnedFrom) {

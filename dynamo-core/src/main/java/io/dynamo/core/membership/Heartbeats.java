@@ -6,6 +6,7 @@ import io.dynamo.core.link.HeartbeatTimes;
 import io.dynamo.core.link.PeerLink;
 import io.dynamo.core.peer.RoutingTable;
 import io.dynamo.core.recovery.StaleDiskDetector;
+import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.wire.Envelope;
 import io.dynamo.core.wire.MembershipProtocol.Handshake;
@@ -15,6 +16,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.BooleanSupplier;
@@ -112,6 +114,19 @@ final class Heartbeats {
         Map<String, Long> clocks =
                 isLinked ? Collections.emptyMap() : services.clock().readings();
         return new HandshakeResponse(verdict, next(to, isLinked), asked.incarnationId(), asked.number(), clocks);
+    }
+
+    /** Answers another cluster that lists this node. Heartbeats of non-members are dropped, which looks like a network fault. */
+    void refuseForeignMembers(Map<String, PeerLink> links) {
+        PeerLink self = Objects.requireNonNull(links.get(services.id()));
+        for (ClusterState.Member member : states.foreignMembers()) {
+            if (!links.containsKey(member.id()) && member.standing() != ClusterState.Standing.REMOVED) {
+                Verdict verdict = Verdict.refused("it belongs to another cluster");
+                self.sendUnlinked(
+                        member.address(),
+                        new HandshakeResponse(verdict, next(self, true), 0, 0, Collections.emptyMap()));
+            }
+        }
     }
 
     /** Creates the heartbeat of a round. It repeats the definitions of stores as long as the receiver has other ones. */

@@ -193,6 +193,7 @@ public final class MembershipService {
             services.control().execute(this::forgetClocks);
             advanceLowWatermark();
             callSeeds();
+            heartbeats.refuseForeignMembers(links);
         }
         long now = services.runtime().nanoTime();
         if (now - roundDueNanos > OVERSLEPT_NANOS) {
@@ -397,7 +398,7 @@ public final class MembershipService {
         if (message instanceof Handshake) {
             link.answer(theirs, heartbeats.answer(link, theirs, Verdict.refused(why), true));
         } else if (!link.isLinked()) {
-            refuse(link, why);
+            refuse(link, why + ": if that node has lost its data, follow the advice in its log");
         }
         return true;
     }

@@ -116,6 +116,9 @@ class FoundingTest {
 
         assertThat(disks.running()).noneMatch(disks::isReady);
         assertThat(disks.node("a").health().problem()).contains("[a, b, c, d] lists this node as a member");
+        for (String old : List.of("c", "d")) {
+            assertThat(disks.node(old).health().problem()).contains("node a of cluster", "node b of cluster");
+        }
         disks.stop("a", "b");
         disks.engines.keySet().removeAll(List.of("a", "b"));
         disks.startAll(2, 1);
