@@ -6,25 +6,32 @@ import java.util.List;
  * Carries frames between nodes, without acknowledgement. A frame may be lost, duplicated or reordered. It is never
  * changed, split, or delivered to another address. Requests, timeouts and retries are handled by the node.
  *
+ * <p>A frame must never reach a node of a cluster with a different name, even if it is sent to that node's address. A
+ * frame may be empty, and a node may send one to itself. The transport reconnects by itself to a peer that restarts.
+ *
  * <p>Implementations must be thread-safe. {@link #send} must not block, and must not call the receiver directly. Frames
  * of one sender normally arrive in order, but the core does not rely on it.
  */
 public interface Transport extends AutoCloseable {
 
     /**
-     * Starts listening and delivering.
+     * Starts listening and delivering. If the configured port is 0, the transport chooses a free one.
      *
      * @return the address for other nodes, with the port that was actually bound
+     * @throws RuntimeException if the transport cannot listen. The message must contain the address, as
+     *     {@link Address#toString} formats it, and {@link #close} must still succeed
      */
     Address start(Receiver receiver);
 
     /**
-     * Sends a frame.
+     * Sends a frame. This method does not throw if the peer is unreachable, and the receiver may call it. The queue to
+     * each peer must be bounded, so that a stalled peer cannot exhaust the heap.
      *
      * @param to the address that {@link #start} returned on the receiving node
-     * @return false if the frame will probably not be delivered: the transport is closed, there is no connection, the
-     *     queue to that node is full, or the frame is too large. Neither answer is certain: an accepted frame may be
-     *     lost, and a broken connection may already have delivered a frame that was reported as failed
+     * @return false if the frame will probably not be delivered: the transport is not started yet or is closed,
+     *     there is no connection, the queue to that node is full, or the frame is too large. Neither answer is certain:
+     *     an accepted frame may be lost, and a broken connection may already have delivered a frame that was reported
+     *     as failed
      */
     boolean send(Address to, Frame frame);
 
@@ -85,7 +92,7 @@ public interface Transport extends AutoCloseable {
      */
     default void serve(ClientService node) {}
 
-    /** Stops delivering and releases ports and threads. Idempotent. */
+    /** Stops delivering and releases ports and threads, so that the address can be reused at once. Idempotent. */
     @Override
     void close();
 

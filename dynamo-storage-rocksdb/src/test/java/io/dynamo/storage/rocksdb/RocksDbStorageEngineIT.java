@@ -10,9 +10,4 @@ class RocksDbStorageEngineIT extends StorageEngineContract {
     protected StorageEngine open(Path directory) {
         return Engines.open(directory);
     }
-
-    @Override
-    protected boolean persistent() {
-        return true;
-    }
 }

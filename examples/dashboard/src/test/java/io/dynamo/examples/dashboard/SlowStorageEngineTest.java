@@ -29,11 +29,6 @@ class SlowStorageEngineTest extends StorageEngineContract {
                 new MemoryStorageProvider().configure(config).open(), () -> delay);
     }
 
-    @Override
-    protected boolean persistent() {
-        return false;
-    }
-
     @Test
     void write_takesLonger() {
         Duration delay = Duration.ofMillis(50);

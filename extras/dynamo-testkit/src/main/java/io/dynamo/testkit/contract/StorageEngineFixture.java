@@ -43,13 +43,6 @@ public abstract class StorageEngineFixture {
      */
     protected abstract StorageEngine open(Path directory);
 
-    /**
-     * Returns whether synced writes survive a close.
-     *
-     * @return false if the engine keeps nothing on disk
-     */
-    protected abstract boolean persistent();
-
     @BeforeEach
     void openEngine() {
         engine = open(temporary.resolve("data"));

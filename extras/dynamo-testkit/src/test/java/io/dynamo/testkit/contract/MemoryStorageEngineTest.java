@@ -24,11 +24,6 @@ class MemoryStorageEngineTest extends StorageEngineContract {
         return engineOf(256 << 20);
     }
 
-    @Override
-    protected boolean persistent() {
-        return false;
-    }
-
     @Test
     void write_pastTheLimit_failsNamingItAndAppliesNothing() {
         try (StorageEngine engine = engineOf(1_024)) {
