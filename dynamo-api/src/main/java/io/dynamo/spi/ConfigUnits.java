@@ -78,7 +78,7 @@ public final class ConfigUnits {
     /** Formats a duration in seconds or milliseconds, and in ISO 8601 if neither is exact. */
     static String text(Duration duration) {
         String text =
-                duration.getNano() == 0 ? duration.toSeconds() + "s" : TimeUnit.MILLISECONDS.convert(duration) + "ms";
+                duration.toNanosPart() == 0 ? duration.toSeconds() + "s" : TimeUnit.MILLISECONDS.convert(duration) + "ms";
         return duration.equals(duration(text)) ? text : duration.toString();
     }
 
