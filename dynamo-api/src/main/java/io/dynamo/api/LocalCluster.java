@@ -40,6 +40,20 @@ public interface LocalCluster extends AutoCloseable {
     DynamoNode restart(String id);
 
     /**
+     * Creates a network partition between some nodes and all others, with any transport. The given nodes can still reach
+     * each other, and remote clients can reach every node. Messages across the partition fail at once, as on a broken
+     * connection; those already sent may still arrive.
+     *
+     * <p>Each call adds a partition, which lasts until {@link #heal}, also if its nodes restart.
+     *
+     * @throws IllegalArgumentException if one of the nodes does not exist
+     */
+    void isolate(String... ids);
+
+    /** Ends all network partitions. The nodes reconnect and synchronize in the background. Killed nodes stay stopped. */
+    void heal();
+
+    /**
      * Starts one more node, which joins the cluster and gets its share of the data. Add one node at a time.
      *
      * @return the new node, whose id is the next unused letter; it serves requests while it copies its data

@@ -34,6 +34,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * Runs a whole cluster in one JVM. All transports are bound before the first node starts, so that each node knows the
@@ -53,6 +54,7 @@ final class EmbeddedCluster implements LocalCluster {
     private final Map<String, StorageEngine> kept = new TreeMap<>();
     private final Map<String, EmbeddedNode> running = new ConcurrentSkipListMap<>();
     private final Set<String> removed = new ConcurrentSkipListSet<>();
+    private final List<List<String>> isolatedGroups = new CopyOnWriteArrayList<>();
 
     private EmbeddedCluster(DynamoConfig config, UnaryOperator<String> zones) {
         this.config = config;
@@ -85,7 +87,7 @@ final class EmbeddedCluster implements LocalCluster {
         List<BoundTransport> endpoints = new ArrayList<>();
         try {
             for (NodeOpener opener : openers) {
-                BoundTransport endpoint = opener.bind();
+                BoundTransport endpoint = bind(opener);
                 endpoints.add(endpoint);
                 members.add(member(opener, endpoint));
             }
@@ -96,6 +98,28 @@ final class EmbeddedCluster implements LocalCluster {
             throw e;
         }
         running.values().forEach(this::awaitReady);
+    }
+
+    private BoundTransport bind(NodeOpener opener) {
+        String id = opener.settings().nodeId();
+        Predicate<Address> reachable = to -> isolatedGroups.isEmpty()
+                || members.stream().anyMatch(other -> other.address().equals(to) && areConnected(id, other.id()));
+        return opener.bind(transport -> new PartitionedTransport(transport, reachable));
+    }
+
+    private boolean areConnected(String id, String other) {
+        return isolatedGroups.stream().allMatch(group -> group.contains(id) == group.contains(other));
+    }
+
+    @Override
+    public void isolate(String... ids) {
+        isolatedGroups.add(
+                Stream.of(Objects.requireNonNull(ids, "ids")).map(this::known).toList());
+    }
+
+    @Override
+    public void heal() {
+        isolatedGroups.clear();
     }
 
     private static Member member(NodeOpener opener, BoundTransport endpoint) {
@@ -263,7 +287,7 @@ final class EmbeddedCluster implements LocalCluster {
         }
 
         NodeOpener opener = NodeOpener.prepare(configOf(name, members.size(), numberOf(name)), network, members.size());
-        BoundTransport endpoint = opener.bind();
+        BoundTransport endpoint = bind(opener);
         members.set(numberOf(name), member(opener, endpoint)); // a transport without a port may have a new address
         EmbeddedNode node = start(opener, endpoint);
         awaitReady(node);
@@ -271,17 +295,20 @@ final class EmbeddedCluster implements LocalCluster {
     }
 
     /**
-     * Waits until a node is ready. While other nodes are stopped it cannot be ready, so this waits only until it
-     * serves. If too few nodes run for a quorum, it does not wait at all.
+     * Waits until a node is ready. While other nodes are stopped or isolated it cannot be ready, so this waits only
+     * until it serves. If it reaches too few nodes for a quorum, it does not wait at all.
      */
     private void awaitReady(EmbeddedNode node) {
         int current = members.size() - removed.size();
-        int missingMax = running.size() == 1 ? Integer.MAX_VALUE : current - 2;
+        long reachable = running.keySet().stream()
+                .filter(other -> areConnected(node.id(), other))
+                .count();
+        int missingMax = reachable == 1 ? Integer.MAX_VALUE : current - 2;
         StoreQuorum quorum = node.core().routing().quorum("");
-        boolean cannotServe = running.size() < Math.max(quorum.r(), quorum.w());
+        boolean cannotServe = reachable < Math.max(quorum.r(), quorum.w());
         Predicate<Health> enough =
                 health -> cannotServe || (health.serving() && health.missing().size() <= missingMax);
-        Readiness.await(node, node.runtime(), READY_LIMIT, running.size() == current ? Health::ready : enough);
+        Readiness.await(node, node.runtime(), READY_LIMIT, reachable == current ? Health::ready : enough);
     }
 
     private String currentId(String id) {
@@ -313,7 +340,7 @@ final class EmbeddedCluster implements LocalCluster {
         int number = members.size();
         String id = String.valueOf((char) ('a' + number));
         NodeOpener opener = NodeOpener.prepare(configOf(id, number + 1, number), network, number + 1);
-        BoundTransport endpoint = opener.bind();
+        BoundTransport endpoint = bind(opener);
         members.add(member(opener, endpoint));
         EmbeddedNode node = start(opener, endpoint);
         Readiness.awaitAllLinks(node, node.runtime(), READY_LIMIT);

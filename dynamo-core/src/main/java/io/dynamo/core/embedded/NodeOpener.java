@@ -37,6 +37,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -249,8 +250,12 @@ final class NodeOpener {
 
     /** Binds the transport. */
     BoundTransport bind() {
+        return bind(UnaryOperator.identity());
+    }
+
+    BoundTransport bind(UnaryOperator<Transport> wrapper) {
         try {
-            return new BoundTransport(transport);
+            return new BoundTransport(wrapper.apply(transport));
         } catch (RuntimeException | Error e) {
             onBindFailure.run();
             throw e;

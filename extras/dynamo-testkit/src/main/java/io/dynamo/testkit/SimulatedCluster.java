@@ -233,9 +233,9 @@ public final class SimulatedCluster {
         cluster.after(delay, task);
     }
 
-    /** Creates a network partition between one node and all others. */
-    public void isolate(String id) {
-        cluster.isolate(id);
+    /** Creates a network partition between some nodes and all others. The given nodes can still reach each other. */
+    public void isolate(String... ids) {
+        cluster.isolate(ids);
     }
 
     /**

@@ -349,11 +349,12 @@ public final class VirtualCluster {
         scheduler.at(scheduler.nowNanos() + delay.toNanos(), null, task);
     }
 
-    public void isolate(String id) {
+    public void isolate(String... ids) {
+        List<String> group = List.of(ids);
         for (String other : machines.keySet()) {
-            if (!other.equals(id)) {
-                disconnect(id, other);
-                disconnect(other, id);
+            if (!group.contains(other)) {
+                group.forEach(id -> disconnect(id, other));
+                group.forEach(id -> disconnect(other, id));
             }
         }
     }
