@@ -21,6 +21,7 @@ public interface DocumentValue<V> {
      *
      * @param write a new id, which the put must get as {@link io.dynamo.api.Option#writeId}
      * @return the value without pending changes
+     * @hidden
      */
     default V stamp(WriteId write) {
         return with(document().stamp(write, 0, null).document());

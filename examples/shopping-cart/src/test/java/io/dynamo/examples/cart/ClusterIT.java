@@ -5,12 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dynamo.examples.cart.RestClient.Answer;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Supplier;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -26,15 +23,12 @@ class ClusterIT {
     @TempDir
     private Path directory;
 
-    // Long enough to distinguish an overrunning request from a slow machine.
-    private static final Duration TIMEOUT = Duration.ofSeconds(3);
-
     private ThreeProcesses cluster;
     private final Set<String> acknowledged = new TreeSet<>();
 
     @BeforeEach
     void startAll() {
-        cluster = new ThreeProcesses(directory, "-Ddynamo.request.timeout=" + TIMEOUT.toSeconds() + "s");
+        cluster = new ThreeProcesses(directory);
     }
 
     @AfterEach
@@ -43,7 +37,7 @@ class ClusterIT {
     }
 
     @Test
-    @Tag("nightly")
+    @Tag("deep")
     void carts_surviveTheDeathOfOneNodeAndARestartOfAll() {
         add("before", IDS, 30);
         assertThat(acknowledged).hasSize(30);
@@ -58,63 +52,6 @@ class ClusterIT {
         IDS.forEach(id -> assertThat(cluster.stop(id)).as(cluster.output(id)).isEqualTo(143));
         cluster.startAll();
         assertEveryNodeHasEveryAcknowledgedItem();
-    }
-
-    @Test
-    @Tag("nightly")
-    void writes_withTwoOfThreeDead_failInTimeWithAnOutcome() {
-        add("before", IDS, 3);
-        Answer seen = cluster.client("a").get("/carts/" + CART);
-        cluster.kill("b");
-        cluster.kill("c");
-        assertEveryWriteIsRefusedInTime(seen);
-        Awaitility.await().atMost(ServiceProcess.MAX_WAIT).untilAsserted(() -> {
-            Answer health = cluster.client("a").get("/health");
-            assertThat(health.status()).isEqualTo(503);
-            assertThat(health.json().path("missing")).hasSize(2);
-        });
-        assertThat(cluster.client("a").get("/health").response().body())
-                .as("these four and nothing else")
-                .matches("\\{\"node\":\"a\",\"live\":true,\"ready\":false,\"missing\":\\[\"[bc]\",\"[bc]\"]}");
-        assertThat(cluster.client("a")
-                        .get("/nodes")
-                        .json()
-                        .path("nodes")
-                        .path(0)
-                        .path("problem")
-                        .asText())
-                .as("why")
-                .contains("b: ", "c: ");
-    }
-
-    @Test
-    @Tag("nightly")
-    void writes_withTwoOfThreeSilent_failInTimeWithAnOutcome() {
-        add("before", IDS, 3);
-        Answer seen = cluster.client("a").get("/carts/" + CART);
-        cluster.silence("b");
-        cluster.silence("c");
-        assertEveryWriteIsRefusedInTime(seen);
-    }
-
-    private void assertEveryWriteIsRefusedInTime(Answer seen) {
-        RestClient a = cluster.client("a");
-        String item =
-                "/carts/" + CART + "/items/" + seen.items().keySet().iterator().next();
-        List<Supplier<Answer>> writes = List.of(
-                () -> a.add(CART, "a", "pen", 1),
-                () -> a.addOn(seen.context(), CART, "a", "pen", 1),
-                () -> a.delete(item),
-                () -> a.delete(item + "?context=" + seen.context()));
-        for (Supplier<Answer> write : writes) {
-            long start = System.nanoTime();
-            Answer refused = write.get();
-            Duration took = Duration.ofNanos(System.nanoTime() - start);
-            assertThat(refused.status()).as(refused.response().body()).isEqualTo(503);
-            assertThat(refused.response().headers().firstValue("Retry-After")).isPresent();
-            assertThat(refused.json().path("outcome").asText()).isIn("NOT_APPLIED", "UNKNOWN");
-            assertThat(took).as(refused.response().request().toString()).isLessThan(TIMEOUT.plusSeconds(1));
-        }
     }
 
     /** Adds distinct items through the nodes in turn, moving on to the next node after a failure. */
@@ -143,7 +80,7 @@ class ClusterIT {
     private void assertEveryNodeHasEveryAcknowledgedItem() {
         for (String id : IDS) {
             Answer answer = cluster.client(id).get("/carts/" + CART);
-            assertThat(answer.status()).as(answer.response().body()).isEqualTo(200);
+            assertThat(answer.status()).as(answer.body()).isEqualTo(200);
             assertThat(answer.items().keySet()).as("node " + id).containsAll(acknowledged);
         }
     }

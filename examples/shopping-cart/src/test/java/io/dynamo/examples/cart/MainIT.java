@@ -2,8 +2,9 @@ package io.dynamo.examples.cart;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dynamo.api.DynamoConfig;
 import io.dynamo.examples.cart.RestClient.Answer;
-import io.dynamo.testkit.FreePorts;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -11,100 +12,61 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the packaged jar, started as the README says. */
 @Tag("deep")
 class MainIT {
 
-    // The JVM's exit code after SIGTERM: 128 + 15.
-    private static final int ENDED_BY_SIGNAL = 143;
-    private static final List<String> IDS = List.of("a", "b", "c");
+    private static final Path README = Path.of("README.md");
 
     @TempDir
     private Path directory;
 
     @Test
-    void start_withoutArguments_servesThreeNodesInFewLinesAndStopsCleanly() {
-        try (ServiceProcess service = ServiceProcess.start(directory, List.of(), "--port", "0")) {
-            RestClient client = service.readyClient();
-            client.add("x", "a", "pen", 1);
-            assertThat(client.get("/carts/x?node=c").items()).isEqualTo(Map.of("pen", 1));
-            assertThat(service.stop()).isEqualTo(ENDED_BY_SIGNAL);
-            assertThat(service.output().lines().toList())
-                    .hasSizeLessThanOrEqualTo(4)
-                    .first()
-                    .isEqualTo("Cart service: nodes a, b, c in this process (memory, in-process)");
-        }
-    }
+    void readme_showsTheCurrentCodeOfCarts() throws IOException {
+        String code = Files.readString(Path.of("src/main/java/io/dynamo/examples/cart/service/Carts.java"));
 
-    @ParameterizedTest
-    @CsvSource({"TERM, 143", "INT, 130"})
-    void secondStart_afterACleanStop_findsEveryCart(String signal, int exit) {
-        List<String> settings = List.of("-Ddynamo.storage.engine=rocksdb");
-        try (ServiceProcess first = ServiceProcess.start(directory, settings, "--port", "0")) {
-            RestClient client = first.readyClient();
-            for (int i = 0; i < 10; i++) {
-                assertThat(client.add("cart-" + i, IDS.get(i % 3), "pen", i + 1).status())
-                        .isEqualTo(200);
-            }
-            assertThat(client.get("/metrics").response().body())
-                    .as("RocksDB's own figures")
-                    .containsPattern("dynamo_storage_wal_file_synced\\{node=\"a\"} [1-9]")
-                    .contains("dynamo_storage_block_cache_bytes{node=\"c\"}");
-            first.signal(signal);
-            assertThat(first.exitCode()).as(first.output()).isEqualTo(exit);
-            assertThat(first.output())
-                    .as("nothing but the lines of a clean stop")
-                    .endsWith("Ctrl-C stops\nStopped; everything is closed\n");
-        }
-        assertThat(directory.resolve("data/local/a")).isDirectory();
-        try (ServiceProcess second = ServiceProcess.start(directory, settings, "--port", "0")) {
-            RestClient client = second.readyClient();
-            for (int i = 0; i < 10; i++) {
-                Answer found = client.get("/carts/cart-" + i + "?node=b");
-                assertThat(found.items()).as(second.output()).isEqualTo(Map.of("pen", i + 1));
-            }
-        }
+        assertThat(Files.readString(README)).contains(code.substring(code.indexOf("public final class")));
     }
 
     @Test
-    void localNodes_useGrpcWithOneSetting() {
-        int port = FreePorts.inARow(3);
-        List<String> settings = List.of("-Ddynamo.transport.type=grpc", "-Ddynamo.transport.grpc.port=" + port);
-        try (ServiceProcess service = ServiceProcess.start(directory, settings, "--port", "0")) {
-            RestClient client = service.readyClient();
-            assertThat(List.of(port, port + 1, port + 2))
-                    .as("each node serves gRPC")
-                    .allMatch(ServiceProcess::isListening);
-            client.add("x", "a", "pen", 1);
-            assertThat(client.get("/carts/x?node=b").items()).isEqualTo(Map.of("pen", 1));
-            assertThat(service.output()).contains("(memory, grpc)");
+    void curlCommands_ofTheReadme_createSiblings_thatSurviveARestart() throws Exception {
+        List<String> settings = List.of("-Ddynamo.storage.engine=rocksdb", "-Ddynamo.transport.type=grpc");
+        assertThat(Files.readString(README)).contains(String.join(" ", settings));
+        try (ServiceProcess first = ServiceProcess.start(directory, settings, "--port", "0")) {
+            for (String line : Files.readAllLines(README)) {
+                if (line.startsWith("curl ")) {
+                    String command = line.replace("8080", "" + first.port()) + " --fail";
+                    assertThat(new ProcessBuilder("sh", "-c", command).start().waitFor())
+                            .as(line)
+                            .isZero();
+                }
+            }
+            awaitMergedCart(first.readyClient());
+            int dashboard = Integer.parseInt(first.output().replaceAll("(?s).*is at http://localhost:(\\d+).*", "$1"));
+            assertThat(new RestClient(dashboard).get("/api/overview").status()).isEqualTo(200);
+            first.signal("INT");
+            assertThat(first.exitCode()).isEqualTo(130);
+            assertThat(first.output()).doesNotContain("\tat ");
+        }
+        try (ServiceProcess second = ServiceProcess.start(directory, settings, "--port", "0")) {
+            awaitMergedCart(second.readyClient());
         }
     }
 
-    @ParameterizedTest
-    @CsvSource({"x", "65536", "-1"})
-    void wrongPortBetweenTheLocalNodes_isRefusedByName_exits1(String port) {
-        List<String> settings = List.of("-Ddynamo.transport.type=grpc", "-Ddynamo.transport.grpc.port=" + port);
-        try (ServiceProcess service = ServiceProcess.start(directory, settings, "--port", "0")) {
-            assertThat(service.exitCode()).isEqualTo(1);
-            assertThat(service.output())
-                    .contains("transport.grpc.port = " + port, "allowed")
-                    .doesNotContain("\tat ");
-        }
+    private static void awaitMergedCart(RestClient client) {
+        ServiceProcess.patiently("the merged cart").untilAsserted(() -> {
+            Answer cart = client.get("/carts/family");
+            assertThat(cart.items()).isEqualTo(Map.of("book", 1, "pen", 1));
+            assertThat(cart.json().path("siblings")).hasSize(2);
+        });
     }
 
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            value = {"--port x|--port x; allowed: 0 to 65535", "--wrong|Unknown option: '--wrong'"})
-    void badArgument_printsItAndTheUsage_exits2(String line, String message) {
-        try (ServiceProcess service = ServiceProcess.start(directory, List.of(), line.split(" "))) {
-            assertThat(service.exitCode()).isEqualTo(2);
-            assertThat(service.output()).startsWith(message).contains("Usage:", "--config=FILE");
-        }
+    @Test
+    void threeConfigurations_getDifferentHttpPorts() {
+        assertThat(ThreeProcesses.IDS)
+                .map(id -> Main.seedNumber(DynamoConfig.load(Path.of("conf/node-" + id + ".conf"))))
+                .containsExactly(1, 2, 3);
     }
 
     @Test

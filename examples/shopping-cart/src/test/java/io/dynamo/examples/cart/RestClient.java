@@ -21,22 +21,10 @@ final class RestClient {
 
     private final String origin;
 
-    /** A response with its JSON body, which is a missing node if the body is not JSON. */
-    record Answer(int status, HttpResponse<String> response, JsonNode json) {
+    /** A response with its JSON body, which is empty if the body is not JSON. */
+    record Answer(int status, String body, JsonNode json) {
         Map<String, Integer> items() {
             return RestClient.items(json.path("items"));
-        }
-
-        String context() {
-            return json.path("context").asText();
-        }
-
-        int siblings() {
-            return json.path("siblings").size();
-        }
-
-        Map<String, Integer> sibling(int i) {
-            return RestClient.items(json.path("siblings").path(i).path("items"));
         }
     }
 
@@ -56,31 +44,21 @@ final class RestClient {
         return send(request(path).DELETE());
     }
 
-    /** Adds without a context. */
     Answer add(String cart, String node, String sku, int quantity) {
-        return post("/carts/" + cart + "/items?node=" + node, body(sku, quantity, null));
+        var item = JSON.createObjectNode().put("sku", sku).put("quantity", quantity);
+        return post("/carts/" + cart + "/items?node=" + node, item.toString());
     }
 
-    /** Adds on top of a context. */
-    Answer addOn(String context, String cart, String node, String sku, int quantity) {
-        return post("/carts/" + cart + "/items?node=" + node, body(sku, quantity, context));
-    }
-
-    private static String body(String sku, int quantity, String context) {
-        var json = JSON.createObjectNode().put("sku", sku).put("quantity", quantity);
-        return (context == null ? json : json.put("context", context)).toString();
-    }
-
-    private HttpRequest.Builder request(String path) {
+    HttpRequest.Builder request(String path) {
         return HttpRequest.newBuilder(URI.create(origin + path)).timeout(Duration.ofSeconds(20));
     }
 
-    private static Answer send(HttpRequest.Builder request) {
+    Answer send(HttpRequest.Builder request) {
         try {
             HttpResponse<String> response = HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString());
             boolean isJson =
                     response.headers().firstValue("Content-Type").orElse("").contains("json");
-            return new Answer(response.statusCode(), response, JSON.readTree(isJson ? response.body() : "{}"));
+            return new Answer(response.statusCode(), response.body(), JSON.readTree(isJson ? response.body() : "{}"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {

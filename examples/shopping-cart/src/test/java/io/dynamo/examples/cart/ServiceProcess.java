@@ -3,8 +3,6 @@ package io.dynamo.examples.cart;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.testkit.ChildProcess;
-import java.io.IOException;
-import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,15 +23,6 @@ final class ServiceProcess extends ChildProcess {
         all.addAll(List.of("-jar", JAR.toString()));
         all.addAll(List.of(arguments));
         return new ServiceProcess(directory, all);
-    }
-
-    /** Returns whether a process accepts connections on the port. */
-    static boolean isListening(int port) {
-        try (Socket socket = new Socket("127.0.0.1", port)) {
-            return socket.isConnected();
-        } catch (IOException e) {
-            return false;
-        }
     }
 
     /** Returns the HTTP port, once the service listens. */

@@ -14,15 +14,12 @@ final class ThreeProcesses implements AutoCloseable {
     private static final Path CONF = Path.of("conf").toAbsolutePath();
 
     private final Path directory;
-    private final List<String> more;
     private final int firstPort = FreePorts.inARow(IDS.size());
     private final Map<String, ServiceProcess> processes = new ConcurrentSkipListMap<>();
     private final Map<String, RestClient> clients = new ConcurrentSkipListMap<>();
 
-    /** Starts all processes; more settings are given as {@code -D...}. */
-    ThreeProcesses(Path directory, String... more) {
+    ThreeProcesses(Path directory) {
         this.directory = directory;
-        this.more = List.of(more);
         try {
             startAll();
         } catch (RuntimeException | AssertionError e) {
@@ -42,7 +39,7 @@ final class ThreeProcesses implements AutoCloseable {
     }
 
     private void launch(String id) {
-        List<String> settings = new ArrayList<>(more);
+        List<String> settings = new ArrayList<>();
         for (int i = 0; i < IDS.size(); i++) {
             settings.add("-Ddynamo.cluster.seeds." + i + "=127.0.0.1:" + (firstPort + i));
         }
@@ -53,11 +50,6 @@ final class ThreeProcesses implements AutoCloseable {
 
     void kill(String id) {
         processes.get(id).close();
-    }
-
-    /** Pauses a process: it keeps its ports and answers nothing. */
-    void silence(String id) {
-        processes.get(id).signal("STOP");
     }
 
     int stop(String id) {

@@ -23,7 +23,7 @@ public record PageFiles(Class<?> owner, String directory) {
     private static final Pattern NAME = Pattern.compile("/([\\w-]+\\.(css|js|html))");
 
     /** The headers of each file. */
-    public static final Map<String, String> HEADERS = Map.of(
+    private static final Map<String, String> HEADERS = Map.of(
             "Content-Security-Policy", POLICY, "Referrer-Policy", "no-referrer", "X-Content-Type-Options", "nosniff");
 
     /** Sends the file that a path names; {@code /} is the file {@code index}. Returns false if there is no such file. */
@@ -39,7 +39,7 @@ public record PageFiles(Class<?> owner, String directory) {
         return true;
     }
 
-    public static String contentType(String file) {
+    private static String contentType(String file) {
         return (file.endsWith(".js") ? "text/javascript" : file.endsWith(".css") ? "text/css" : "text/html")
                 + "; charset=utf-8";
     }

@@ -1,5 +1,5 @@
 /**
- * The HTTP server, with JSON, error responses, input checks and static pages. The shopping cart uses some of them too.
+ * The HTTP server, with JSON, error responses, input checks and static pages.
  *
  * <p>Uses the api, the JDK's HTTP server and Jackson. Thread-safe.
  */

@@ -1,0 +1,32 @@
+package io.dynamo.examples.cart.service;
+
+import io.dynamo.api.ReadResult;
+import io.dynamo.api.cart.AddWinsCart;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A cart as the service returns it.
+ *
+ * @param items the quantities by SKU (product id), after merging
+ * @param siblings the stored versions before merging; there are several after concurrent changes
+ */
+public record Cart(String cartId, Map<String, Integer> items, List<Sibling> siblings) {
+
+    public record Sibling(Map<String, Integer> items) {}
+
+    static Cart of(String id, ReadResult<AddWinsCart> read) {
+        return of(id, read.value(), read.siblings());
+    }
+
+    static Cart of(String id, Optional<AddWinsCart> written) {
+        return of(id, written, written.stream().toList());
+    }
+
+    private static Cart of(String id, Optional<AddWinsCart> merged, List<AddWinsCart> versions) {
+        List<Sibling> siblings =
+                versions.stream().map(version -> new Sibling(version.items())).toList();
+        return new Cart(id, merged.orElse(AddWinsCart.EMPTY).items(), siblings);
+    }
+}

@@ -1,0 +1,56 @@
+package io.dynamo.examples.cart.service;
+
+import io.dynamo.api.DynamoException;
+import io.dynamo.api.UnavailableException;
+import io.dynamo.api.Watch;
+import io.javalin.http.Context;
+import io.javalin.http.NotAcceptableResponse;
+import io.javalin.http.sse.SseClient;
+import io.javalin.http.sse.SseHandler;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.TimeUnit;
+
+/** Streams a watched cart to a browser as server-sent events. Javalin runs each stream on a thread of its own. */
+final class CartEvents {
+    /** Ends a stream within five minutes, in case its browser has stalled. A working browser reconnects. */
+    private static final int EVENTS_MAX = 300;
+
+    private CartEvents() {}
+
+    static void send(Context ctx, Carts carts, String id) {
+        if (!String.valueOf(ctx.header("Accept")).contains("text/event-stream")) {
+            throw new NotAcceptableResponse("send the header Accept: text/event-stream");
+        }
+        new SseHandler(browser -> stream(browser, carts, id)).handle(ctx);
+    }
+
+    private static void stream(SseClient browser, Carts carts, String id) {
+        BlockingQueue<Cart> latest = new ArrayBlockingQueue<>(1);
+        try (Watch watch = carts.watch(id, cart -> replace(latest, cart))) {
+            for (int i = 0; i < EVENTS_MAX && !browser.terminated() && !isNodeGone(watch); i++) {
+                Cart cart = latest.poll(1, TimeUnit.SECONDS);
+                if (cart != null) {
+                    browser.sendData(cart);
+                } else {
+                    // This is also a heartbeat: only a write reveals that the browser has disconnected.
+                    browser.sendEvent("status", watch.problem().isEmpty() ? "current" : "stale");
+                }
+            }
+        } catch (DynamoException e) {
+            browser.sendEvent("status", "stale"); // the first read has failed
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** A slow browser skips to the latest cart. */
+    private static void replace(BlockingQueue<Cart> latest, Cart cart) {
+        latest.clear();
+        latest.add(cart);
+    }
+
+    private static boolean isNodeGone(Watch watch) {
+        return watch.problem().orElse(null) instanceof UnavailableException;
+    }
+}

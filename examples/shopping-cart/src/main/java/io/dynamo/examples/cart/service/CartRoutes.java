@@ -1,0 +1,92 @@
+package io.dynamo.examples.cart.service;
+
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import io.dynamo.api.Dynamo;
+import io.dynamo.api.admin.Health;
+import io.javalin.config.JavalinConfig;
+import io.javalin.http.Context;
+import io.javalin.http.ForbiddenResponse;
+import io.javalin.http.HandlerType;
+import io.javalin.json.JavalinJackson;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves the carts over HTTP.
+ *
+ * <pre>{@code
+ * Javalin.create(new CartRoutes(request -> node)::addTo).start("127.0.0.1", 8080);
+ * }</pre>
+ */
+public final class CartRoutes {
+    private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}][\\p{L}\\p{N} ._-]{0,63}");
+    private static final String NAME_RULE =
+            "must be a letter or digit, followed by at most 63 letters, digits, spaces, dots, hyphens or underscores";
+
+    private record NewItem(String sku, int quantity) {}
+
+    private final Function<Context, Dynamo> dynamo;
+
+    /** Takes a function that returns the node or client for a request. Most applications have only one. */
+    public CartRoutes(Function<Context, Dynamo> dynamo) {
+        this.dynamo = dynamo;
+    }
+
+    public void addTo(JavalinConfig config) {
+        config.http.maxRequestSize = 4_096;
+        config.jsonMapper(
+                new JavalinJackson().updateMapper(json -> json.disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)));
+        config.routes.before(CartRoutes::refuseCrossSiteWrite);
+        config.routes.get("/carts/{id}", ctx -> ctx.json(carts(ctx).get(name(ctx, "id"))));
+        config.routes.delete("/carts/{id}", ctx -> ctx.json(carts(ctx).delete(name(ctx, "id"))));
+        config.routes.post("/carts/{id}/items", this::addItem);
+        config.routes.delete("/carts/{id}/items/{sku}", this::removeItem);
+        config.routes.get("/events/carts/{id}", ctx -> CartEvents.send(ctx, carts(ctx), name(ctx, "id")));
+        config.routes.get("/health", ctx -> health(ctx, Health::ready));
+        config.routes.get("/health/serving", ctx -> health(ctx, Health::serving));
+        ErrorResponses.addTo(config);
+    }
+
+    private void addItem(Context ctx) {
+        NewItem item = ctx.bodyValidator(NewItem.class)
+                .check("sku", it -> isName(it.sku()), NAME_RULE)
+                .check("quantity", it -> it.quantity() >= 1 && it.quantity() <= 1_000_000, "must be from 1 to 1000000")
+                .get();
+        ctx.json(carts(ctx).add(name(ctx, "id"), item.sku(), item.quantity()));
+    }
+
+    private void removeItem(Context ctx) {
+        ctx.json(carts(ctx).remove(name(ctx, "id"), name(ctx, "sku")));
+    }
+
+    private void health(Context ctx, Predicate<Health> check) {
+        Health health = dynamo.apply(ctx).health();
+        ctx.status(check.test(health) ? 200 : 503).json(health);
+    }
+
+    private Carts carts(Context ctx) {
+        return new Carts(dynamo.apply(ctx));
+    }
+
+    private static String name(Context ctx, String parameter) {
+        return ctx.pathParamAsClass(parameter, String.class)
+                .check(CartRoutes::isName, NAME_RULE)
+                .get();
+    }
+
+    private static boolean isName(@Nullable String text) {
+        return text != null && NAME.matcher(text).matches();
+    }
+
+    /** Prevents cross-site request forgery. Browsers send these headers, and other clients do not. */
+    private static void refuseCrossSiteWrite(Context ctx) {
+        String origin = ctx.header("Origin");
+        boolean isCrossSite = "cross-site".equals(ctx.header("Sec-Fetch-Site"))
+                || (origin != null && !origin.endsWith("://" + ctx.host()));
+        if (isCrossSite && !ctx.method().equals(HandlerType.GET)) {
+            throw new ForbiddenResponse("pages of other sites may not write");
+        }
+    }
+}

@@ -1,0 +1,91 @@
+package io.dynamo.examples.cart;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dynamo.api.DynamoConfig;
+import io.dynamo.examples.cart.RestClient.Answer;
+import java.io.ByteArrayInputStream;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests the REST API of a healthy shop. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class ShopTest {
+    private final Shop shop = Shop.local(DynamoConfig.empty().with("request.timeout", "10s"), "127.0.0.1", 0);
+    private final RestClient client = new RestClient(shop.port());
+
+    @AfterAll
+    void stop() {
+        shop.close();
+    }
+
+    @Test
+    void cart_isChangedAndRead_throughAnyNode() {
+        client.add("ada", "a", "pen", 1);
+        client.add("ada", "b", "pen", 2);
+        client.add("ada", "c", "green tea", 1);
+
+        assertThat(client.delete("/carts/ada/items/green%20tea?node=d").items()).isEqualTo(Map.of("pen", 3));
+        assertThat(client.get("/carts/ada").body())
+                .isEqualTo("{\"cartId\":\"ada\",\"items\":{\"pen\":3},\"siblings\":[{\"items\":{\"pen\":3}}]}");
+        client.delete("/carts/ada");
+        assertThat(client.get("/carts/ada").body()).isEqualTo("{\"cartId\":\"ada\",\"items\":{},\"siblings\":[]}");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        bad/items        | {"quantity":1}                      | sku
+        bad/items        | {"sku":"..","quantity":1}           | sku
+        bad/items        | {"sku":[],"quantity":1}             | sku
+        bad/items        | {"sku":"pen"}                       | quantity
+        bad/items        | {"sku":"pen","quantity":1.5}        | quantity
+        bad/items        | {"sku":"pen","quantity":"many"}     | quantity
+        bad/items        | {"sku":"pen","quantity":1000001}    | quantity
+        bad/items        | {"sku":"pen","quantity":4294967297} | quantity
+        bad/items        | {"sku":"pen","quantity":1,"size":2} | size
+        bad/items        | {                                   | body
+        bad/items        | null                                | body
+        bad/items        | ''                                  | body
+        $/items          | {"sku":"pen","quantity":1}          | id
+        bad/items?node=z | {"sku":"pen","quantity":1}          | node
+        """)
+    void badInput_is400_andNamesTheField(String path, String body, String field) {
+        Answer answer = client.post("/carts/" + path, body);
+
+        assertThat(answer.status()).isEqualTo(400);
+        assertThat(answer.json().path("error").asText()).startsWith(field + " ");
+        assertThat(client.get("/carts/bad").items()).isEmpty();
+    }
+
+    @Test
+    void largeBody_isRefused_withOrWithoutItsLength() {
+        var chunked = BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(new byte[5_000]));
+
+        assertThat(client.post("/carts/bad/items", " ".repeat(5_000)).status()).isEqualTo(413);
+        assertThat(client.send(client.request("/carts/bad/items").POST(chunked)).status())
+                .isEqualTo(413);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Origin, http://example.com", "Origin, null", "Origin, http://127.0.0.1:1", "Sec-Fetch-Site, cross-site"
+    })
+    void crossSiteWrite_isRefused(String header, String value) {
+        var delete = client.request("/carts/bad").header(header, value).DELETE();
+        var split = client.request("/network/split").header(header, value).POST(BodyPublishers.noBody());
+
+        assertThat(client.send(delete).status()).isEqualTo(403);
+        assertThat(client.send(split).status()).isEqualTo(403);
+    }
+
+    @Test
+    void page_health_andMetrics_areServed() {
+        assertThat(client.get("/").body()).contains("<html");
+        assertThat(client.get("/health?node=b").json().path("node").asText()).isEqualTo("b");
+        assertThat(client.get("/metrics").body()).contains("dynamo_live{node=\"d\"} 1");
+    }
+}
