@@ -106,7 +106,7 @@ public final class DynamoConfig {
         Map<String, Setting> merged = new LinkedHashMap<>(settings);
         for (String name :
                 System.getProperties().stringPropertyNames().stream().sorted().toList()) {
-            if (name.startsWith("dynamo.")) {
+            if (name.matches("(?i)dynamo\\..*")) {
                 put(merged, plain(name), new Setting(System.getProperty(name), "-D" + name));
             }
         }

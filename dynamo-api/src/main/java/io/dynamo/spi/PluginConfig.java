@@ -42,7 +42,7 @@ public final class PluginConfig {
 
     private static final int SHOWN_MAX = 100;
     private static final String ADVANCED = "advanced.";
-    private static final Pattern SECRET = Pattern.compile("(secret|password)$");
+    private static final Pattern SECRET = Pattern.compile("(?i)secret|password");
 
     private final String section;
     private final Map<String, Setting> settings;
@@ -234,7 +234,8 @@ public final class PluginConfig {
                     declaration(key).map(SettingDeclaration::defaultValue).orElse("");
             return name(key) + (value.isEmpty() ? " (not set" + placeOf(key) + ")" : " = " + value + " (default)");
         }
-        String text = SECRET.matcher(key).find() ? "***" : setting.text();
+        String meant = declaration(key).isPresent() ? key : key + " " + nearest(key);
+        String text = SECRET.matcher(meant).find() ? "***" : setting.text();
         String brief = text.length() <= SHOWN_MAX ? text : text.substring(0, SHOWN_MAX) + "...";
         return name(key) + " = " + brief + " (" + setting.origin() + ")";
     }
@@ -284,7 +285,7 @@ public final class PluginConfig {
         return chosenBy.isEmpty() ? "" : "; asked for by " + chosenBy;
     }
 
-    /** Returns the most similar key or section, with wildcards filled in from the unknown key. */
+    /** Returns the most similar key, with wildcards filled in from the unknown key. */
     private String nearest(String unknown) {
         String[] given = unknown.split("\\.", -1);
         // In stores.durability the name of the store is missing: it is not a store called durability.
@@ -304,10 +305,13 @@ public final class PluginConfig {
                 }
                 boolean wild = parts[i].equals("NAME") || parts[i].equals("INDEX");
                 name.append(i == 0 ? "" : ".").append(wild && i < names && !given[i].isEmpty() ? given[i] : parts[i]);
-                known.add(name.toString());
             }
+            known.add(name.toString());
         }
-        known.remove(unknown); // a section that was given a value
-        return ConfigUnits.nearest(unknown, known);
+        // A section that was given a value stands for its first setting, such as storage.engine.
+        return known.stream()
+                .filter(name -> name.startsWith(unknown + "."))
+                .findFirst()
+                .orElseGet(() -> ConfigUnits.nearest(unknown, known));
     }
 }

@@ -9,10 +9,16 @@ import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigValue;
 import io.dynamo.api.ConfigException;
 import io.dynamo.api.DynamoConfig.Setting;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.Reader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 
 /**
  * Reads HOCON, JSON and properties files into flat settings. The file name extension decides; the default is HOCON.
@@ -55,7 +61,25 @@ public final class ConfigFiles {
                 settings.put(BESIDE + key, new Setting(brief(value), origin(file, value.origin())));
             }
         });
+        if (file.toString().endsWith(".properties")) {
+            addHiddenProperties(file, settings);
+        }
         return settings;
+    }
+
+    /** The parser drops a property such as {@code dynamo.storage} if another one uses that name as its section. */
+    private static void addHiddenProperties(Path file, Map<String, Setting> settings) {
+        Properties all = new Properties();
+        try (Reader in = new InputStreamReader(Files.newInputStream(file), StandardCharsets.UTF_8)) {
+            all.load(in);
+        } catch (IOException e) {
+            throw new ConfigException(List.of(file + ": cannot be read: " + e.getMessage()));
+        }
+        all.stringPropertyNames().stream()
+                .filter(name -> name.startsWith(ROOT + "."))
+                .sorted()
+                .forEach(name -> settings.putIfAbsent(
+                        name.substring(ROOT.length() + 1), new Setting(all.getProperty(name), file.toString())));
     }
 
     /** Shortens the value of a foreign top-level key, which is refused as a whole. */

@@ -9,6 +9,7 @@ import io.dynamo.client.DynamoClient;
 import io.dynamo.tests.repository.Typo;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -81,6 +82,7 @@ class SettingsTest {
     }
 
     @Test
+    @Tag("deep")
     void everyTypo_inAVariable_isRefusedByANode() {
         assertThat(Typo.allRelaxed())
                 .allMatch(typo -> Typo.isRefused(

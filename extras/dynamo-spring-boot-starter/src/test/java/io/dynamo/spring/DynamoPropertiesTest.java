@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,6 +35,7 @@ class DynamoPropertiesTest {
     }
 
     @Test
+    @Tag("deep")
     void everyTypo_inAPropertyOrVariable_isRefused() {
         assertThat(Typo.allRelaxed())
                 .allMatch(typo -> isRefused(new MapPropertySource("my.yaml", Map.of("dynamo." + typo.written(), "1"))))

@@ -12,6 +12,7 @@ import io.dynamo.tests.repository.Typo;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Settings that could be read in a way that their author did not mean are refused. */
 class MistakenSettingsTest {
     @ParameterizedTest
+    @Tag("deep")
     @CsvSource({"node.id, a", "storage.engine, memory", "transport.type, grpc"})
     void everyTypo_isRefusedByANode_whicheverPlugInsAreSelected(String name, String value) {
         DynamoConfig config = DynamoConfig.empty().with(name, value).with("transport.grpc.port", 0);
@@ -45,6 +47,8 @@ class MistakenSettingsTest {
     @CsvSource({
         "storage.rockdb.path, storage.rocksdb.path",
         "storage.ROCKSDB.path, storage.rocksdb.path",
+        "storage.rocksdb, storage.rocksdb.path",
+        "storage.type, storage.engine",
         "storage.path, storage.rocksdb.path",
         "storage.helt.size, storage.held.size",
         "transport.tls.cert, transport.grpc.tls.cert",
@@ -54,6 +58,24 @@ class MistakenSettingsTest {
         assertThatThrownBy(() ->
                         DynamoNode.open(DynamoConfig.empty().with(written, "x")).close())
                 .hasMessageEndingWith("nearest known: " + meant);
+    }
+
+    @Test
+    void everyTypo_ofASecret_keepsItsValueOutOfTheMessage() {
+        assertThat(Typo.all())
+                .filteredOn(typo ->
+                        typo.meant().equals("cluster.secret") && !typo.written().equals("cluster"))
+                .allSatisfy(typo -> assertThatThrownBy(
+                                () -> DynamoNode.open(DynamoConfig.empty().with(typo.written(), "hunter2")))
+                        .hasMessageNotContaining("hunter2"));
+    }
+
+    @Test
+    void property_thatIsAlsoASection_isRefused(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(
+                directory.resolve("my.properties"), "dynamo.storage=rocksdb\ndynamo.storage.accept-snapshot=false");
+
+        assertThatThrownBy(() -> DynamoNode.open(file).close()).hasMessageContainingAll("storage = ", "storage.engine");
     }
 
     @Test
