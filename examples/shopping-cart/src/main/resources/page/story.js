@@ -1,88 +1,105 @@
-// @ts-check
-// Explains siblings and contexts in five steps, each with real requests of the two shoppers.
+// The guided story. Each step sends real requests, and ends when both shoppers see what its text says.
 
-/** @param {{shoppers: any[], read: Function, add: Function, say: Function, isEmpty: () => boolean, fresh: () => Promise<void>}} page */
-export function startStory({ shoppers: [one, two], read, add, say, isEmpty, fresh }) {
+const WAIT_MILLIS = 30_000;
+const INTRODUCTION = {
+  title: "A cart that survives a network partition",
+  text: "Four nodes serve this cart. Follow the story in six steps, or add items, split the network and stop nodes yourself.",
+};
+
+export function createStory(state, shop) {
+  const [one, two] = state.shoppers;
+  const bothSee = (test) => state.shoppers.every(({ cart }) => cart && test(cart));
   const steps = [
     {
-      button: "Both read the cart",
-      title: "Both have read the cart",
-      text: "A read gives the items and a context: a note of the versions this shopper has seen.",
-      run: async () => {
-        if (!isEmpty()) await fresh();
-        return (await read(one)) && (await read(two));
-      },
+      button: "Start the story",
+      title: "Both shoppers see one cart",
+      text: "Shopper 1 put a lamp into a new cart through node a. Shopper 2 sees it through node c.",
+      actions: [reset, () => until(isConnected), () => shop.open(), () => shop.add(one, "lamp")],
+      isShown: () => bothSee(({ items }) => items.lamp),
     },
     {
-      button: "Shopper 1 adds a laptop",
-      title: "Shopper 1 added a laptop",
-      text: "The write carries its context. Nobody else had written, so the new version simply replaces the old one.",
-      run: () => add(one, "laptop", 1),
+      button: "Split the network",
+      title: "The network is split",
+      text: "Nodes a and b cannot reach c and d. Two nodes are enough for a quorum, so both sides still accept changes.",
+      actions: [() => shop.control("/network/split")],
+      isShown: () => state.cluster.isolated.length,
     },
     {
-      button: "Shopper 2 adds coffee",
-      title: "Shopper 2 added coffee, on an old context",
-      text: "Its context does not cover the laptop. The store never guesses who is right: it keeps both versions, as siblings.",
-      run: () => add(two, "coffee", 1),
+      button: "Swap the lamp for a pen",
+      title: "Shopper 1 removed the lamp and added a pen",
+      text: "Only nodes a and b know about it. Shopper 2 still sees the lamp.",
+      actions: [() => shop.remove(one, "lamp"), () => shop.add(one, "pen")],
+      isShown: () => one.cart?.items.pen,
     },
     {
-      button: "Shopper 1 reads again",
-      title: "Shopper 1 read again: one cart",
-      text: "Every read merges the siblings by the cart's own rule. Both items are there, no add is lost.",
-      run: () => read(one),
+      button: "Shopper 2 adds a book",
+      title: "Shopper 2 added a book",
+      text: "Each side now has its own version of the cart, and neither version contains all the changes.",
+      actions: [() => shop.add(two, "book")],
+      isShown: () => two.cart?.items.book,
     },
     {
-      button: "Shopper 1 adds a book",
-      title: "One write, and the siblings are gone",
-      text: "Shopper 1 had seen both siblings, so its write replaces both. Now try it: add on both sides without reading again.",
-      run: () => add(one, "book", 1),
+      button: "Heal the network",
+      title: "Two siblings merge into one cart",
+      text: "The store keeps both versions as siblings, and every read merges them. The pen and the book are there, and the lamp stays removed.",
+      actions: [() => shop.control("/network/heal")],
+      isShown: () => bothSee(({ items }) => items.pen && items.book),
+    },
+    {
+      button: "Shopper 1 adds coffee",
+      title: "The next write replaced the siblings",
+      text: "The cart has one version again. Now try it yourself: split the network, and stop a node on one side.",
+      actions: [() => shop.add(one, "coffee")],
+      isShown: () => bothSee(({ siblings }) => siblings.length === 1),
     },
   ];
-  const title = /** @type {HTMLElement} */ (document.getElementById("story-title"));
-  const text = /** @type {HTMLElement} */ (document.getElementById("story-text"));
-  const next = /** @type {HTMLButtonElement} */ (document.getElementById("story-next"));
-  const dots = /** @type {HTMLElement} */ (document.getElementById("story-dots"));
-  let done = 0;
-  let running = false;
 
-  dots.append(...steps.map((step, i) => {
-    const dot = document.createElement("li");
-    const name = document.createElement("span");
-    name.className = "visually-hidden";
-    name.textContent = `${i + 1}: ${step.button}`;
-    dot.append(name);
-    return dot;
-  }));
-
-  function render() {
-    const step = done === 0
-      ? { title: "Two shoppers, one cart, no lock", text: "Several nodes keep a copy of this cart. Both shoppers write at the same time, through any of them, and no add is lost: see how, in five steps." }
-      : steps[done - 1];
-    title.textContent = step.title;
-    text.textContent = step.text;
-    next.textContent = done < steps.length ? steps[done].button : "Start again";
-    [...dots.children].forEach((dot, i) => {
-      dot.classList.toggle("done", i < done);
-      if (i === done - 1) dot.setAttribute("aria-current", "step");
-      else dot.removeAttribute("aria-current");
-    });
+  async function reset() {
+    shop.connect(one, "a");
+    shop.connect(two, "c");
+    await shop.control("/network/heal");
+    await Promise.all(state.cluster.nodes.filter(({ running }) => !running).map(({ id }) => shop.control(`/nodes/${id}/start`)));
   }
 
-  next.onclick = async () => {
-    if (running) return;
-    running = true;
-    try {
-      if (done === steps.length) {
-        await fresh();
-        done = 0;
-      } else if (await steps[done].run()) {
-        done++;
-        say(`${steps[done - 1].title}. ${steps[done - 1].text}`);
-      }
-    } finally {
-      running = false;
-      render();
+  const isConnected = () => state.cluster.nodes.every(({ serving, others }) => serving && others.every(({ reachable }) => reachable));
+
+  async function until(condition) {
+    for (let waited = 0; !isAbandoned && !condition(); waited += document.hidden ? 0 : 50) {
+      if (waited > WAIT_MILLIS) throw new Error("This step did not finish in time. Start the story again.");
+      await new Promise((resolve) => setTimeout(resolve, 50));
     }
-  };
-  render();
+  }
+
+  let done = 0;
+  let isBusy = false;
+  let isAbandoned = false;
+
+  /** Returns to the introduction, because the texts no longer hold after a failure or a visitor's own change. */
+  function abandon() {
+    done = 0;
+    isAbandoned = true;
+  }
+
+  async function next() {
+    if (isBusy) return;
+    isBusy = true;
+    isAbandoned = false;
+    done %= steps.length;
+    const { actions, isShown } = steps[done];
+    try {
+      for (const action of [...actions, () => until(isShown), () => done++]) if (!isAbandoned) await action();
+    } catch (error) {
+      abandon();
+      throw error;
+    } finally {
+      isBusy = false;
+    }
+  }
+
+  const current = () => ({
+    ...(steps[done - 1] ?? INTRODUCTION),
+    button: isBusy ? "Waiting for the nodes…" : steps[done]?.button ?? "Start again",
+    progress: steps.map((_, i) => i < done),
+  });
+  return { next, abandon, current };
 }
