@@ -44,7 +44,8 @@ public interface LocalCluster extends AutoCloseable {
      * each other, and remote clients can reach every node. Messages across the partition fail at once, as on a broken
      * connection; those already sent may still arrive.
      *
-     * <p>Each call adds a partition, which lasts until {@link #heal}, also if its nodes restart.
+     * <p>Each call adds a partition, which lasts until {@link #heal}, even if its nodes restart. Meanwhile,
+     * {@link #add} and {@link #remove} throw {@link IllegalStateException}.
      *
      * @throws IllegalArgumentException if one of the nodes does not exist
      */

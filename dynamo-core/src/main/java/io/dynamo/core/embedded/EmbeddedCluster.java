@@ -311,6 +311,13 @@ final class EmbeddedCluster implements LocalCluster {
         Readiness.await(node, node.runtime(), READY_LIMIT, reachable == current ? Health::ready : enough);
     }
 
+    private void checkHealed() {
+        if (!isolatedGroups.isEmpty()) {
+            throw new IllegalStateException(
+                    "nodes " + isolatedGroups + " are isolated; call heal() before a membership change");
+        }
+    }
+
     private String currentId(String id) {
         String name = known(id);
         if (removed.contains(name)) {
@@ -330,6 +337,7 @@ final class EmbeddedCluster implements LocalCluster {
 
     @Override
     public DynamoNode add() {
+        checkHealed();
         if (members.size() == NODES_MAX) {
             throw new IllegalStateException("the cluster has had " + NODES_MAX + " nodes; that is the maximum");
         }
@@ -349,6 +357,7 @@ final class EmbeddedCluster implements LocalCluster {
 
     @Override
     public void remove(String id) {
+        checkHealed();
         String name = known(Objects.requireNonNull(id, "id"));
         boolean isRunning = running.containsKey(name);
         EmbeddedNode other = running.values().stream()

@@ -46,7 +46,7 @@ class LocalPartitionTest {
     }
 
     @Test
-    void partitions_addUp_andAWrongIdChangesNothing() {
+    void partitions_addUp_andRefusedCallsChangeNothing() {
         try (LocalCluster cluster = DynamoNode.local(4, PATIENT)) {
             cluster.isolate("c");
             cluster.isolate("d");
@@ -54,6 +54,8 @@ class LocalPartitionTest {
                     .isThrownBy(() -> cluster.isolate("a", "z"))
                     .withMessageContaining("'z'");
 
+            assertThatThrownBy(cluster::add).hasMessageContaining("heal()");
+            assertThatThrownBy(() -> cluster.remove("c")).hasMessageContaining("heal()");
             store(cluster.node("a")).put("k", "v");
             assertThatThrownBy(() -> store(cluster.node("c")).get("k", Option.timeout(Duration.ofMillis(300))))
                     .isInstanceOf(QuorumException.class);
