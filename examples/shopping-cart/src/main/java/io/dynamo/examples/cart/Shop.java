@@ -67,7 +67,10 @@ record Shop(Javalin server, Supplier<Dynamo> anyNode, Runnable closeNodes) imple
     /** Stops the server first, so that no request reaches a closed node. */
     @Override
     public void close() {
-        server.stop();
-        closeNodes.run();
+        try {
+            server.stop();
+        } finally {
+            closeNodes.run();
+        }
     }
 }

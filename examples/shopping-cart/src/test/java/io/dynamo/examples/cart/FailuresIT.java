@@ -8,6 +8,7 @@ import io.dynamo.examples.cart.RestClient.Answer;
 import io.dynamo.examples.cart.controls.Controls;
 import java.io.IOException;
 import java.net.Socket;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -108,7 +109,10 @@ class FailuresIT {
                 assertThat(refused.json().path("outcome").asText()).isEqualTo("NOT_APPLIED");
                 patiently("not serving")
                         .until(() -> client.get("/health/serving?node=" + node).status() == 503);
+                var head = client.request("/health/serving?node=" + node).method("HEAD", BodyPublishers.noBody());
+                assertThat(client.send(head).status()).isEqualTo(503);
             }
+            assertThat(client.get("/carts/x").status()).as("through any node").isEqualTo(200);
             assertThat(events.findWithinHorizon("stale", 0)).isNotNull();
 
             client.add("x", "c", "book", 1);
@@ -126,6 +130,16 @@ class FailuresIT {
         try (Scanner events = openStream()) {
             client.post("/nodes/a/stop", "");
             assertThat(events.findWithinHorizon("never sent", 0)).isNull();
+        }
+    }
+
+    @Test
+    void close_waitsForTheStreamsToEnd() throws IOException {
+        start(DynamoConfig.empty());
+        Scanner events = openStream();
+        try (events) {
+            shop.server().stop();
+            assertThat(isStreaming()).isFalse();
         }
     }
 

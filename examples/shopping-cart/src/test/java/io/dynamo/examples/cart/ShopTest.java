@@ -49,6 +49,7 @@ class ShopTest {
         bad/items        | {"sku":"pen","quantity":4294967297} | quantity
         bad/items        | {"sku":"pen","quantity":1,"size":2} | size
         bad/items        | {                                   | body
+        bad/items        | {"sku":"pen","quantity":1}{}        | body
         bad/items        | null                                | body
         bad/items        | ''                                  | body
         $/items          | {"sku":"pen","quantity":1}          | id

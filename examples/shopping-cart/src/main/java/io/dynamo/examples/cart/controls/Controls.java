@@ -6,6 +6,7 @@ import io.dynamo.api.UnavailableException;
 import io.javalin.config.JavalinConfig;
 import io.javalin.http.Context;
 import io.javalin.http.NotFoundResponse;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -32,9 +33,11 @@ public final class Controls {
         config.routes.post("/network/heal", ctx -> change(ctx, this::heal));
     }
 
-    /** Returns a running node: the given one, or else any. */
+    /** Returns a running node: the given one, or else any, if possible one with a quorum. */
     public DynamoNode node(Optional<String> id) {
-        return (id.isPresent() ? running(id.get()) : cluster.nodes().stream().findFirst())
+        return cluster.nodes().stream()
+                .filter(node -> id.isEmpty() || id.get().equals(node.id()))
+                .max(Comparator.comparing(node -> node.health().serving()))
                 .orElseThrow(
                         () -> new UnavailableException(id.map("node "::concat).orElse("every node") + " is stopped"));
     }

@@ -3,6 +3,7 @@ package io.dynamo.examples.cart.service;
 import io.dynamo.api.DynamoException;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.Watch;
+import io.javalin.config.JavalinConfig;
 import io.javalin.http.Context;
 import io.javalin.http.NotAcceptableResponse;
 import io.javalin.http.sse.SseClient;
@@ -16,19 +17,25 @@ final class CartEvents {
     /** Ends a stream within five minutes, in case its browser has stalled. A working browser reconnects. */
     private static final int EVENTS_MAX = 300;
 
-    private CartEvents() {}
+    private volatile boolean isStopping;
 
-    static void send(Context ctx, Carts carts, String id) {
+    /** Makes the server end its streams, and wait for them, when it stops. */
+    CartEvents(JavalinConfig config) {
+        config.events.serverStopping(() -> isStopping = true);
+        config.jetty.modifyServer(server -> server.setStopTimeout(10_000));
+    }
+
+    void send(Context ctx, Carts carts, String id) {
         if (!String.valueOf(ctx.header("Accept")).contains("text/event-stream")) {
             throw new NotAcceptableResponse("send the header Accept: text/event-stream");
         }
         new SseHandler(browser -> stream(browser, carts, id)).handle(ctx);
     }
 
-    private static void stream(SseClient browser, Carts carts, String id) {
+    private void stream(SseClient browser, Carts carts, String id) {
         BlockingQueue<Cart> latest = new ArrayBlockingQueue<>(1);
         try (Watch watch = carts.watch(id, cart -> replace(latest, cart))) {
-            for (int i = 0; i < EVENTS_MAX && !browser.terminated() && !isNodeGone(watch); i++) {
+            for (int i = 0; i < EVENTS_MAX && !isStopping && !browser.terminated() && !isNodeGone(watch); i++) {
                 Cart cart = latest.poll(1, TimeUnit.SECONDS);
                 if (cart != null) {
                     browser.sendData(cart);

@@ -1,6 +1,7 @@
 package io.dynamo.examples.cart.service;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.dynamo.api.Dynamo;
 import io.dynamo.api.admin.Health;
 import io.javalin.config.JavalinConfig;
@@ -8,6 +9,7 @@ import io.javalin.http.Context;
 import io.javalin.http.ForbiddenResponse;
 import io.javalin.http.HandlerType;
 import io.javalin.json.JavalinJackson;
+import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -21,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  */
 public final class CartRoutes {
-    private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}][\\p{L}\\p{N} ._-]{0,63}");
+    private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}][\\p{L}\\p{M}\\p{N} ._-]{0,63}");
     private static final String NAME_RULE =
             "must be a letter or digit, followed by at most 63 letters, digits, spaces, dots, hyphens or underscores";
 
@@ -34,18 +36,21 @@ public final class CartRoutes {
         this.dynamo = dynamo;
     }
 
+    /** Adds the routes. The size limit, JSON mapper, origin check and error responses apply to the whole server. */
     public void addTo(JavalinConfig config) {
         config.http.maxRequestSize = 4_096;
-        config.jsonMapper(
-                new JavalinJackson().updateMapper(json -> json.disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)));
+        config.jsonMapper(new JavalinJackson().updateMapper(CartRoutes::parseStrictly));
+        CartEvents events = new CartEvents(config);
         config.routes.before(CartRoutes::refuseCrossSiteWrite);
         config.routes.get("/carts/{id}", ctx -> ctx.json(carts(ctx).get(name(ctx, "id"))));
         config.routes.delete("/carts/{id}", ctx -> ctx.json(carts(ctx).delete(name(ctx, "id"))));
         config.routes.post("/carts/{id}/items", this::addItem);
         config.routes.delete("/carts/{id}/items/{sku}", this::removeItem);
-        config.routes.get("/events/carts/{id}", ctx -> CartEvents.send(ctx, carts(ctx), name(ctx, "id")));
-        config.routes.get("/health", ctx -> health(ctx, Health::ready));
-        config.routes.get("/health/serving", ctx -> health(ctx, Health::serving));
+        config.routes.get("/events/carts/{id}", ctx -> events.send(ctx, carts(ctx), name(ctx, "id")));
+        for (HandlerType method : List.of(HandlerType.GET, HandlerType.HEAD)) {
+            config.routes.addHttpHandler(method, "/health", ctx -> health(ctx, Health::ready));
+            config.routes.addHttpHandler(method, "/health/serving", ctx -> health(ctx, Health::serving));
+        }
         ErrorResponses.addTo(config);
     }
 
@@ -78,6 +83,10 @@ public final class CartRoutes {
 
     private static boolean isName(@Nullable String text) {
         return text != null && NAME.matcher(text).matches();
+    }
+
+    private static void parseStrictly(ObjectMapper json) {
+        json.disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT).enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
     }
 
     /** Prevents cross-site request forgery. Browsers send these headers, and other clients do not. */
