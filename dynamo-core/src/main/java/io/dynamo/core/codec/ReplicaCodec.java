@@ -180,6 +180,7 @@ final class ReplicaCodec {
                             .setPartition(list.partition())
                             .setAfter(wrap(list.after()))
                             .setPrefix(wrap(list.prefix()))
+                            .setShareBytes(list.shareBytes())
                             .setDetail(DETAILS.indexOf(list.detail()))),
                     Wire.Envelope::getScan,
                     in -> new ScanRequest(
@@ -187,7 +188,8 @@ final class ReplicaCodec {
                             in.getPartition(),
                             in.getPrefix().toByteArray(),
                             in.getAfter().toByteArray(),
-                            byNumber(DETAILS, in.getDetail(), ScanRequest.Detail.VALUES))),
+                            byNumber(DETAILS, in.getDetail(), ScanRequest.Detail.VALUES),
+                            in.getShareBytes())),
             Row.of(
                     MessageCase.SCAN_RESPONSE,
                     ScanResponse.class,

@@ -92,6 +92,11 @@ public final class LocalPage {
                 } else {
                     addStaged(staged.pollFirstEntry().getValue());
                 }
+                if (request.shareBytes() > 0 && bytes > request.shareBytes()) {
+                    entries.clear();
+                    more = true;
+                    return;
+                }
                 if (order <= 0) {
                     stored = scan.hasNext() ? scan.next() : null;
                 }

@@ -86,7 +86,7 @@ final class PageRequest extends QuorumRequest {
     @Override
     @Nullable
     Status take(ReplicaCall call, Message.Response response) {
-        if (!(response instanceof ScanResponse page)) {
+        if (!(response instanceof ScanResponse page) || (isWithheld(page) && request.shareBytes() == 0)) {
             return null;
         }
         pages.add(page);
@@ -98,6 +98,10 @@ final class PageRequest extends QuorumRequest {
         NavigableMap<byte[], List<ScanResponse.Entry>> copies = new TreeMap<>(Arrays::compareUnsigned);
         NavigableMap<byte[], byte[]> ends = new TreeMap<>(Arrays::compareUnsigned);
         for (ScanResponse page : pages) {
+            if (isWithheld(page)) {
+                result.complete(new PartitionPage(List.of(), request.after()));
+                return;
+            }
             for (ScanResponse.Entry entry : page.entries()) {
                 copies.computeIfAbsent(LocalPage.place(request, entry.key()), place -> new ArrayList<>(3))
                         .add(entry);
@@ -129,6 +133,10 @@ final class PageRequest extends QuorumRequest {
         result.complete(new PartitionPage(entries, end == null ? null : end.getValue()));
     }
 
+    private static boolean isWithheld(ScanResponse page) {
+        return page.more() && page.entries().isEmpty();
+    }
+
     private boolean hasValue(VersionSet set) {
         VersionSet visible = store.lastWriteOnly() ? set.lastWriteOnly() : set;
         return coordinator.clock().earliestMillis() < visible.expiresAtMillis();
@@ -137,7 +145,12 @@ final class PageRequest extends QuorumRequest {
     /** Reads the page again: one replica has a value, another may have deleted it, and only the versions can decide. */
     private void askForVersions() {
         ScanRequest again = new ScanRequest(
-                request.store(), request.partition(), request.prefix(), request.after(), Detail.VERSIONS);
+                request.store(),
+                request.partition(),
+                request.prefix(),
+                request.after(),
+                Detail.VERSIONS,
+                request.shareBytes());
         coordinator.scan(store, again, plan, result);
     }
 

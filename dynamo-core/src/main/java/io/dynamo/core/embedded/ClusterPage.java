@@ -79,22 +79,26 @@ final class ClusterPage {
     }
 
     private CompletableFuture<ClusterPage> gather(int partition, byte[] after) {
-        return Objects.requireNonNullElseGet(ahead.remove(partition), () -> scan(partition, after))
+        return Objects.requireNonNullElseGet(ahead.remove(partition), () -> scan(partition, after, 0))
                 .thenComposeAsync(part -> add(partition, part), node.runtime().answers());
     }
 
-    private CompletableFuture<PartitionPage> scan(int partition, byte[] after) {
-        return node.scan(new ScanRequest(store, partition, prefix, after, detail), plan);
+    private CompletableFuture<PartitionPage> scan(int partition, byte[] after, int shareBytes) {
+        return node.scan(new ScanRequest(store, partition, prefix, after, detail, shareBytes), plan);
     }
 
-    /** Asks for the next partitions at once: as many as the page has room for, if they are like this one. */
+    /**
+     * Asks for the next partitions at once: as many as the page has room for, if they are like this one. They may be
+     * much larger, so they share twice that room. A partition that exceeds its share is read again in its turn.
+     */
     private void readAhead(int partition, int partEntries, long partBytes) {
         long room = Math.min(
                 (LocalPage.RECORDS_MAX - entries.size()) / (partEntries + 1),
                 (LocalPage.BYTES_MAX - bytes) / (partBytes + 1));
         long end = Math.min(last, partition + Math.min(room, PARTITIONS_AT_ONCE - 1));
         for (int following = partition + 1; following <= end; following++) {
-            ahead.put(following, scan(following, NONE));
+            int shareBytes = (int) (2 * (LocalPage.BYTES_MAX - bytes) / (end - partition));
+            ahead.put(following, scan(following, NONE, shareBytes));
         }
     }
 

@@ -211,9 +211,10 @@ public final class ReplicaProtocol {
      *
      * @param prefix the beginning of their keys; empty for all. Only with {@link Detail#VALUES}
      * @param after the last key of the previous page; empty for the first page
+     * @param shareBytes limits a request that reads ahead: a larger page is withheld. 0 for no such limit
      */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
-    public record ScanRequest(String store, int partition, byte[] prefix, byte[] after, Detail detail)
+    public record ScanRequest(String store, int partition, byte[] prefix, byte[] after, Detail detail, int shareBytes)
             implements Message.StoreRequest {
 
         /** What a page shows of each record. The order is part of the protocol: append, never reorder. */
@@ -231,14 +232,11 @@ public final class ReplicaProtocol {
      * Returns a page of records, tombstones included.
      *
      * @param entries the records, in the order that the request's detail defines
-     * @param more whether another page follows
+     * @param more whether another page follows. Without entries, it means that the page exceeds its share
      */
     public record ScanResponse(List<ScanResponse.Entry> entries, boolean more) implements Message.Response {
 
         public ScanResponse {
-            if (more && entries.isEmpty()) {
-                throw new IllegalArgumentException("an empty page cannot have a successor");
-            }
             entries = List.copyOf(entries);
         }
 

@@ -149,7 +149,7 @@ class MessageCodecTest {
                         List.of(answer),
                         Optional.of(DOT),
                         77),
-                new ScanRequest("carts", 255, new byte[] {'c'}, KEY, ScanRequest.Detail.VALUES),
+                new ScanRequest("carts", 255, new byte[] {'c'}, KEY, ScanRequest.Detail.VALUES, 0),
                 new ScanResponse(
                         List.of(
                                 new ScanResponse.Entry(KEY, Optional.of(SET)),

@@ -1,5 +1,8 @@
 package io.dynamo.server;
 
+import java.util.function.Supplier;
+import java.nio.charset.StandardCharsets;
+import io.dynamo.core.ring.Ring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.Codec;
@@ -12,7 +15,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +30,38 @@ class SmallHeapIT {
     private static final Option PATIENTLY = Option.timeout(Duration.ofSeconds(10));
 
     @Test
+    void concurrentScans_ofLargeValues_succeed(@TempDir Path directory) {
+        try (Processes cluster = new Processes(directory, "cluster.partitions=16")) {
+            cluster.found("a", "b", "c");
+            cluster.awaitReady();
+            try (DynamoClient client =
+                    DynamoClient.connect(DynamoConfig.empty().with("client.seeds", cluster.address("a")))) {
+                Store<Integer> sizes = sizes(client);
+                // The first partition is empty, so every scan reads ahead into all the others.
+                var entries = IntStream.range(0, 60).mapToObj(i -> "k" + i)
+                    .filter(key -> Ring.partition(Ring.position(key.getBytes(StandardCharsets.UTF_8)), 16) > 0)
+                    .map(key -> Map.entry(key, VALUE_BYTES / 2));
+                assertThat(sizes.putAll(entries, PATIENTLY).failures()).isEmpty();
+
+Supplier<Long> fiveScans = () -> IntStream.range(0, 5).filter(i -> sizes.scan("", PATIENTLY).findFirst().isPresent()).count();
+ var scans = Stream.generate(() -> CompletableFuture.supplyAsync(
+                                fiveScans, task -> new Thread(task).start()))
+                        .limit(32)
+                        .toList();
+
+                assertThat(scans).map(CompletableFuture::join).containsOnly(5L);
+            }
+            cluster.running()
+                    .forEach(id -> assertThat(cluster.process(id).output()).doesNotContain("OutOfMemoryError"));
+        }
+    }
+
+    private static Store<Integer> sizes(DynamoClient client) {
+        return client.store(
+                "large", Codec.of(size -> new byte[size], bytes -> bytes.length), Reconciler.lastWriteWins());
+    }
+
+    @Test
     void putAllAndGetAll_of200Megabytes_succeedOnHeapsOf192(@TempDir Path directory) {
         List<String> keys = IntStream.range(0, 200).mapToObj(i -> "k" + i).toList();
         // Few partitions make large batches.
@@ -33,8 +70,7 @@ class SmallHeapIT {
             cluster.awaitReady();
             try (DynamoClient client =
                     DynamoClient.connect(DynamoConfig.empty().with("client.seeds", cluster.address("a")))) {
-                Store<Integer> sizes = client.store(
-                        "large", Codec.of(size -> new byte[size], bytes -> bytes.length), Reconciler.lastWriteWins());
+                Store<Integer> sizes = sizes(client);
 
                 var written = sizes.putAll(keys.stream().map(key -> Map.entry(key, VALUE_BYTES)), PATIENTLY);
                 var read = sizes.getAll(keys, PATIENTLY);
