@@ -7,6 +7,10 @@ import java.util.List;
  *
  * <p>To recover, repair the value from {@link #values()}, and put it with {@link #context()}; or delete the key with
  * that context.
+ *
+ * <p>{@code Records} also throws this exception if a stored record does not match its class, or a constructor rejects
+ * it. In that case, {@link #values()} has one element, the merged fields as JSON in UTF-8, and {@link #context()} is
+ * {@link Context#none()}, because the methods of {@code Records} take no context.
  */
 public final class ValueException extends DynamoException {
 
@@ -18,16 +22,12 @@ public final class ValueException extends DynamoException {
     /**
      * Creates the exception.
      *
-     * @param message the store, the key, and whether the codec or the reconciler failed
+     * @param message the store, the key, what failed, and how to recover
      * @param cause the exception of the application's code
      * @param values the encoded values that were read
      */
     public ValueException(String message, Throwable cause, Context context, List<byte[]> values) {
-        super(
-                message + "; the stored bytes are unchanged: to replace the value, delete it first, or put with the"
-                        + " context() of this exception",
-                Outcome.NOT_APPLIED,
-                cause);
+        super(message, Outcome.NOT_APPLIED, cause);
         this.context = context;
         this.values = List.copyOf(values);
     }
@@ -40,7 +40,7 @@ public final class ValueException extends DynamoException {
     /**
      * Returns the values as they are stored.
      *
-     * @return the bytes of each sibling, at least one
+     * @return the bytes of each sibling, at least one; or the JSON of a record that its class cannot read
      */
     public List<byte[]> values() {
         return values.stream().map(byte[]::clone).toList();

@@ -51,7 +51,9 @@ public final class TypedReadResult<V> implements ReadResult<V> {
 
     /** Reports whatever the application's code throws: other languages throw checked exceptions without declaring them. */
     public ValueException failed(String what, Throwable cause) {
-        return new ValueException(what + " key " + key, cause, context(), TombstoneMetadata.applyTo(read));
+        String message = what + " key " + key + "; the stored bytes are unchanged: to replace the value, delete it"
+                + " first, or put with the context() of this exception";
+        return new ValueException(message, cause, context(), TombstoneMetadata.applyTo(read));
     }
 
     @Override

@@ -86,6 +86,11 @@ final class Jackson {
         return tree.treeBuilt();
     }
 
+    /** Reads a text as a type, and writes it again. */
+    static JsonNode roundTrip(String text, JavaType type) {
+        return tree(MAPPER.writerFor(type), MAPPER.readValue(text, type));
+    }
+
     static String text(JsonNode node) {
         // A generator for each element would be most of the cost of a large set.
         if (node.isString()) {

@@ -1,6 +1,7 @@
 package io.dynamo.json;
 
 import io.dynamo.api.BulkReadResult;
+import io.dynamo.api.Context;
 import io.dynamo.api.Entry;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.Store;
@@ -8,6 +9,7 @@ import io.dynamo.api.ValueException;
 import io.dynamo.api.document.Document;
 import io.dynamo.api.document.Node;
 import io.dynamo.internal.update.SizedChange;
+import java.nio.charset.StandardCharsets;
 import java.util.AbstractMap;
 import java.util.Collection;
 import java.util.Collections;
@@ -23,6 +25,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.exc.ValueInstantiationException;
 import tools.jackson.databind.node.MissingNode;
 
 /** Reads the records of one class from documents, and turns a change of a record into changes of its document. */
@@ -69,13 +72,49 @@ final class RecordMapper<R extends Record> {
             }
         }
         try {
-            StringBuilder json = new StringBuilder();
-            shape.read(root, initial, json);
-            return Jackson.MAPPER.readValue(json.toString(), type);
+            return Jackson.MAPPER.readValue(text(root), type);
+        } catch (ValueInstantiationException e) {
+            checkRepairable(key, root);
+            String problem = "concurrent changes may have merged into a value that the constructor of "
+                    + e.getType().getRawClass().getSimpleName() + " rejects; to repair it, put a valid record;"
+                    + " to prevent it, mark that type with @Whole, or move the check out of its constructor";
+            throw unreadable(key, root, problem, e);
         } catch (JacksonException | IllegalArgumentException e) {
-            throw new IllegalStateException(
-                    store + "/" + key + " cannot be read as " + type.getSimpleName() + ": " + e.getMessage(), e);
+            throw mismatch(key, root, e);
         }
+    }
+
+    private String text(Node root) {
+        StringBuilder json = new StringBuilder();
+        shape.read(root, initial, json);
+        return json.toString();
+    }
+
+    /** Refuses a record that is unreadable for any reason other than the constructor of a record. */
+    private void checkRepairable(String key, Node root) {
+        try {
+            Rejections.SKIPPING.readValue(text(root), type);
+        } catch (JacksonException | IllegalArgumentException e) {
+            throw mismatch(key, root, e);
+        }
+    }
+
+    private ValueException mismatch(String key, Node root, RuntimeException cause) {
+        String problem = cause instanceof JacksonException e
+                ? "/" + (e.getPath().isEmpty() ? "" : e.getPath().get(0).getPropertyName()) + " does not match its type"
+                : cause.getMessage();
+        String advice = "; another release may have stored it: to replace the record, delete it first";
+        return unreadable(key, root, problem + advice, cause);
+    }
+
+    /** Omits the message of the cause, because Jackson and constructors quote the stored values. */
+    private ValueException unreadable(String key, Node root, String problem, RuntimeException cause) {
+        byte[] json = StoredForm.text(root, MissingNode.getInstance()).getBytes(StandardCharsets.UTF_8);
+        return new ValueException(cannotRead(key) + problem, cause, Context.none(), List.of(json));
+    }
+
+    private String cannotRead(String key) {
+        return store + "/" + key + " cannot be read as " + type.getSimpleName() + ": ";
     }
 
     Optional<R> read(String key, ReadResult<Document> result) {
@@ -89,7 +128,7 @@ final class RecordMapper<R extends Record> {
     private Map.Entry<String, R> entry(String key, ReadResult<Document> found) {
         try {
             return Map.entry(key, read(key, found).orElseThrow());
-        } catch (IllegalStateException | ValueException e) {
+        } catch (ValueException e) {
             return new Unreadable<>(key, e);
         }
     }
@@ -191,11 +230,10 @@ final class RecordMapper<R extends Record> {
             JsonNode before;
             try {
                 before = stored.isEmpty() ? missing : toJson(read(key, edit.root()));
-            } catch (IllegalStateException unreadable) {
-                throw new IllegalStateException(
-                        "put would erase what another release may have stored; to replace the record, delete it first: "
-                                + unreadable.getMessage(),
-                        unreadable);
+            } catch (ValueException unreadable) {
+                checkRepairable(key, edit.root());
+                before = StoredForm.parse(text(edit.root()));
+                edit.isRepair = true;
             }
             write(key, edit, before, after);
             return Optional.of(edit.changed);
@@ -244,9 +282,10 @@ final class RecordMapper<R extends Record> {
     /** Reads what is about to be written. This runs the constructor on collections that were changed in place. */
     private R readBack(String key, Document changed) {
         try {
-            return read(key, changed);
-        } catch (IllegalStateException e) {
-            throw new IllegalArgumentException("nothing is stored, because the new value of " + e.getMessage(), e);
+            return Jackson.MAPPER.readValue(text(changed.node("")), type);
+        } catch (JacksonException | IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    "nothing is stored, because the new value of " + cannotRead(key) + e.getMessage(), e);
         }
     }
 }

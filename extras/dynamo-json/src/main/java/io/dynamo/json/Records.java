@@ -8,6 +8,7 @@ import io.dynamo.api.Option;
 import io.dynamo.api.QuorumException;
 import io.dynamo.api.RequestOptions;
 import io.dynamo.api.Store;
+import io.dynamo.api.ValueException;
 import io.dynamo.api.Watch;
 import io.dynamo.api.document.Document;
 import io.dynamo.internal.Dependency;
@@ -49,9 +50,12 @@ import java.util.stream.Stream;
  * value from the initial record. A field that is missing from a stored nested record is empty, zero or null.
  *
  * <p>This class is thread-safe, and has the same limits and exceptions as {@link Store}. In addition, a read throws
- * {@link IllegalStateException} if the stored value cannot be mapped to the record class, or if the record's
- * constructor rejects it. To replace such a value, delete it first. An update or put throws the same exception if it
- * changes a list whose elements were stored with another {@link Id}, or without {@link Whole}.
+ * {@link ValueException} if the stored value cannot be mapped to the record class, or if a record's constructor rejects
+ * it. {@link ValueException#values()} then holds the stored fields as JSON. A {@link #put} repairs a record that a
+ * constructor rejects. To replace any other unreadable record, delete it first.
+ *
+ * <p>An update or put throws {@link IllegalStateException} if it changes a list whose elements were stored with
+ * another {@link Id}, or without {@link Whole}.
  */
 public final class Records<R extends Record> {
     private static final Codec<Document> LENIENT = Codec.of(
@@ -92,7 +96,7 @@ public final class Records<R extends Record> {
      * Reads a record.
      *
      * @return the record; empty if the key was never updated, was deleted or has expired
-     * @throws IllegalStateException if the stored value cannot be mapped to the record class
+     * @throws ValueException if the stored value cannot be mapped to the record class, or a constructor rejects it
      * @throws QuorumException if fewer than R replicas respond in time
      * @throws io.dynamo.api.OverloadedException if the node has no capacity for the request; retry after
      *     {@link io.dynamo.api.OverloadedException#retryAfter()}
@@ -113,7 +117,7 @@ public final class Records<R extends Record> {
      * @return the record after this update, excluding concurrent updates
      * @throws IllegalArgumentException if a sum would overflow its range, an {@link Id} is missing or repeated, or the
      *     new record could not be read back; nothing is written
-     * @throws IllegalStateException if the stored value cannot be mapped to the record class
+     * @throws ValueException if the stored value cannot be mapped to the record class, or a constructor rejects it
      * @throws QuorumException if fewer than R replicas respond to the read, or fewer than W acknowledge the write, in
      *     time; if the outcome is {@code UNKNOWN}, retry with {@link Option#retryOf}
      * @throws io.dynamo.api.LimitExceededException if the write would exceed the store's limit on siblings or bytes per
@@ -134,7 +138,7 @@ public final class Records<R extends Record> {
      * @return the record after this update; empty if the key is missing
      * @throws QuorumException if too few replicas respond in time, or no primary replica responds; see
      *     {@link Store#delete(String, Option...)}
-     * @throws IllegalStateException if the stored value cannot be mapped to the record class
+     * @throws ValueException if the stored value cannot be mapped to the record class, or a constructor rejects it
      * @throws io.dynamo.api.LimitExceededException if the write would exceed the store's limit on siblings or bytes per
      *     key
      * @throws io.dynamo.api.OverloadedException if the node has no capacity for the request; retry after
@@ -153,8 +157,10 @@ public final class Records<R extends Record> {
      * not declare are preserved. A {@link Sum} is set rather than incremented: the later of two puts wins, and a
      * concurrent update adds to it.
      *
-     * @throws IllegalStateException if this class cannot read the stored record, which another release may have written;
-     *     to replace it, delete it first
+     * <p>A put also repairs a stored record that a constructor rejects, which can result from concurrent changes.
+     *
+     * @throws ValueException if the stored record has an unknown enum constant or subtype, or a field of another type.
+     *     Another release may have written it; to replace it, delete it first
      * @throws QuorumException if too few replicas respond in time, or no primary replica responds; see
      *     {@link Store#delete(String, Option...)}
      * @throws io.dynamo.api.LimitExceededException if the write would exceed the store's limit on siblings or bytes per
@@ -172,7 +178,7 @@ public final class Records<R extends Record> {
      * Stores many records as fast as the cluster accepts them; see {@link Store#putAll} for throttling, retries and
      * failures. Each entry is written as by {@link #put}, so running the same import again, even at the same time,
      * doubles no {@link Sum} and no list element. A stored record that {@code put} refuses is a failed key, with a
-     * {@link io.dynamo.api.ValueException}. Only new keys are written in batches.
+     * {@link ValueException}. Only new keys are written in batches.
      *
      * @param entries the entries; the stream is consumed lazily on the calling thread, and is not closed
      * @return the number of entries written, and the keys that failed. Always check the result, because a failed key

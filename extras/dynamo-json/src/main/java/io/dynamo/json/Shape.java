@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.exc.ValueInstantiationException;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.NullNode;
@@ -54,6 +55,8 @@ sealed interface Shape {
 
         final long millis;
         Document changed;
+        /** Whether a constructor rejects the old record. Its whole values then still have their undeclared fields. */
+        boolean isRepair;
 
         private final Document original;
         private final LongSupplier random;
@@ -183,6 +186,9 @@ sealed interface Shape {
     record Value(JavaType type) implements Shape {
         @Override
         public boolean write(Edit edit, Node stored, JsonNode before, JsonNode after) {
+            if (edit.isRepair && !before.isMissingNode()) {
+                before = roundTrip(StoredForm.text(stored, before));
+            }
             // Other equal nodes may differ in their text, as 1.0 and 1.00 do, or may be a null that hides a change.
             if (stored.value() != null && (after.isString() || after.isIntegralNumber()) && after.equals(before)) {
                 return false;
@@ -206,7 +212,7 @@ sealed interface Shape {
             }
             String read;
             try {
-                read = asThisClassWrites(text);
+                read = Jackson.text(Jackson.roundTrip(text, type));
             } catch (JacksonException e) {
                 read = "an error: " + e.getOriginalMessage();
             }
@@ -218,9 +224,13 @@ sealed interface Shape {
             return Jackson.text(roundTrip(text));
         }
 
+        /** Leaves a value that a constructor rejects as it is, so that a put can replace it. */
         JsonNode roundTrip(String text) {
-            Object value = Jackson.MAPPER.readValue(text, type);
-            return Jackson.tree(Jackson.MAPPER.writerFor(type), value);
+            try {
+                return Jackson.roundTrip(text, type);
+            } catch (ValueInstantiationException rejected) {
+                return StoredForm.parse(text);
+            }
         }
     }
 
@@ -240,8 +250,7 @@ sealed interface Shape {
         static BigInteger total(Node stored) {
             JsonNode value = StoredForm.read(stored, MissingNode.getInstance());
             if (!StoredForm.isCount(value)) {
-                throw new IllegalArgumentException(
-                        stored.path() + " = " + value + "; allowed for a sum: a whole number");
+                throw new IllegalArgumentException(stored.path() + " is not a whole number, which a sum must be");
             }
             return StoredForm.count(value);
         }
@@ -377,8 +386,8 @@ sealed interface Shape {
             if (after.isNull()) {
                 return edit.replace(stored, before, "null");
             }
-            Set<String> old = texts(before);
-            Set<String> wanted = texts(after);
+            Set<String> old = texts(before, edit.isRepair ? element::asThisClassWrites : text -> text);
+            Set<String> wanted = texts(after, text -> text);
             if (before.isArray() && old.equals(wanted)) {
                 edit.keep(stored, StoredForm.SET);
                 return false;
@@ -411,9 +420,9 @@ sealed interface Shape {
             return isNew || edit.keepAdditions(stored, !wanted.isEmpty());
         }
 
-        private static Set<String> texts(JsonNode elements) {
+        private static Set<String> texts(JsonNode elements, Function<String, String> normalize) {
             Set<String> texts = new LinkedHashSet<>();
-            elements.forEach(element -> texts.add(Jackson.text(element)));
+            elements.forEach(element -> texts.add(normalize.apply(Jackson.text(element))));
             return texts;
         }
 

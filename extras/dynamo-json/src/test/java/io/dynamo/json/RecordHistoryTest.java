@@ -2,6 +2,7 @@ package io.dynamo.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dynamo.api.ValueException;
 import io.dynamo.api.document.Document;
 import io.dynamo.json.RecordClasses.Compiled;
 import io.dynamo.testkit.Tier;
@@ -36,7 +37,7 @@ class RecordHistoryTest {
                 History history = new History(compiled, histories++);
                 try {
                     history.run();
-                } catch (AssertionError | IllegalStateException | IllegalArgumentException e) {
+                } catch (AssertionError | ValueException | IllegalStateException | IllegalArgumentException e) {
                     violations.add(compiled + ": " + e.getMessage() + "\n  " + String.join("\n  ", history.log));
                 }
             }

@@ -2,12 +2,13 @@ package io.dynamo.json;
 
 import static io.dynamo.json.Player.inPlace;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.dynamo.api.ReconcilerLaws;
+import io.dynamo.api.ValueException;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.document.Document;
 import io.dynamo.json.Player.Address;
@@ -289,7 +290,7 @@ class RecordMapperTest {
     @ParameterizedTest
     @CsvSource({"/coins, 1.5", "/coins, '\"7\"'", "/homes, 3", "/badges, 3"})
     void value_ofAnotherType_failsWithKeyAndField(String path, String value) {
-        assertThatIllegalStateException()
+        assertThatExceptionOfType(ValueException.class)
                 .isThrownBy(() -> read(Document.EMPTY.set(path, value), Player.NEW))
                 .withMessageContainingAll("s/k cannot be read as Player", path.substring(1));
     }

@@ -3,6 +3,7 @@ package io.dynamo.json;
 import static io.dynamo.json.FieldType.MISSING;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dynamo.api.ValueException;
 import io.dynamo.api.document.Document;
 import io.dynamo.json.RecordCalls.Kind;
 import io.dynamo.json.RecordClasses.Compiled;
@@ -72,7 +73,7 @@ class SerialOrderTest {
                 JsonNode result;
                 try {
                     result = calls.read(Writers.merge(earlier.get(i), later.get(j)));
-                } catch (IllegalStateException unreadable) {
+                } catch (ValueException unreadable) {
                     result = Jackson.NODES.stringNode("unreadable");
                 }
                 if (!isExplained(start, all.get(i), all.get(j), result)) {

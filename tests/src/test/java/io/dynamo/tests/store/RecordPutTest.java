@@ -84,7 +84,7 @@ class RecordPutTest {
         bytes().put("k", newer);
 
         assertThatThrownBy(() -> players("a").put("k", ALICE))
-                .isInstanceOf(hasNewerFormat ? ValueException.class : IllegalStateException.class)
+                .isInstanceOf(ValueException.class)
                 .hasMessageContaining("delete it first");
         BulkWriteResult result = players("a").putAll(Stream.of("j", "k", "l").map(key -> Map.entry(key, ALICE)));
 

@@ -1,0 +1,23 @@
+package io.dynamo.json;
+
+import com.fasterxml.jackson.annotation.Nulls;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.deser.DeserializationProblemHandler;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Skips the records that their constructors reject, so that a read finds any other problem that follows them. */
+final class Rejections extends DeserializationProblemHandler {
+    static final JsonMapper SKIPPING = Jackson.MAPPER
+            .rebuild()
+            .addHandler(new Rejections())
+            // Some collections, such as a TreeSet, cannot hold null.
+            .changeDefaultNullHandling(nulls -> nulls.withContentNulls(Nulls.SKIP))
+            .build();
+
+    @Override
+    public @Nullable Object handleInstantiationProblem(
+            DeserializationContext context, Class<?> type, @Nullable Object argument, Throwable failure) {
+        return type.isRecord() ? null : NOT_HANDLED;
+    }
+}
