@@ -2,12 +2,15 @@ package io.dynamo.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
+import com.google.protobuf.UnknownFieldSet.Field;
 import io.dynamo.client.proto.AdminGrpc;
 import io.dynamo.client.proto.BatchRequest;
 import io.dynamo.client.proto.BatchesGrpc;
@@ -33,7 +36,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -89,6 +94,44 @@ class ParsingLimitIT {
                 .isThrownBy(() -> ProtoFrame.checkFieldCount(
                         packed.build().toByteString().newInput(), PreferenceList.getDescriptor()))
                 .withMessageContaining("too many fields");
+    }
+
+    @Test
+    void everyField_inEveryWireType_isUnknownIfTheParserSaysSo() throws IOException {
+        Set<Descriptor> types = new LinkedHashSet<>();
+        METHODS.forEach(method -> collect(input(method), types));
+        Stream.of(Call.getDescriptor(), Wire.Envelope.getDescriptor(), PreferenceList.getDescriptor())
+                .forEach(type -> collect(type, types));
+        for (Descriptor type : types) {
+            for (FieldDescriptor field : type.getFields()) {
+                for (Field.Builder value : List.of(
+                        Field.newBuilder().addVarint(0),
+                        Field.newBuilder().addFixed32(0),
+                        Field.newBuilder().addFixed64(0),
+                        Field.newBuilder().addLengthDelimited(ByteString.EMPTY))) {
+                    ByteString one = UnknownFieldSet.newBuilder()
+                            .addField(field.getNumber(), value.build())
+                            .build()
+                            .toByteString();
+                    boolean isUnknown = DynamicMessage.parseFrom(type, one)
+                            .getUnknownFields()
+                            .hasField(field.getNumber());
+
+                    Throwable refusal = catchThrowable(
+                            () -> ProtoFrame.checkFieldCount(repeat(one, 2_000).newInput(), type));
+
+                    assertThat(refusal != null)
+                            .as("%s as %s is refused", field, one)
+                            .isEqualTo(isUnknown);
+                }
+            }
+        }
+    }
+
+    private static void collect(Descriptor type, Set<Descriptor> types) {
+        if (types.add(type)) {
+            messageFields(type).forEach(field -> collect(field.getMessageType(), types));
+        }
     }
 
     @Test

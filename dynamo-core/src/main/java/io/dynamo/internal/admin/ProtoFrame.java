@@ -66,6 +66,12 @@ public final class ProtoFrame implements Frame {
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
             FieldDescriptor field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
             boolean hasLength = WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED;
+            // The parser keeps a field with the wrong wire type as an unknown one.
+            if (field != null
+                    && field.getLiteType().getWireType() != WireFormat.getTagWireType(tag)
+                    && !(hasLength && field.isPackable())) {
+                field = null;
+            }
             int start = in.getTotalBytesRead();
             if (field != null && hasLength && field.getType() == FieldDescriptor.Type.MESSAGE) {
                 int outer = in.pushLimit(in.readRawVarint32());
