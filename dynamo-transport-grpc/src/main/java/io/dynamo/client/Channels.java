@@ -9,13 +9,16 @@ import io.grpc.ChannelCredentials;
 import io.grpc.ConnectivityState;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
-import io.grpc.TlsChannelCredentials;
+import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.grpc.netty.NettySslContextChannelCredentials;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.util.NetUtil;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.grpc.util.AdvancedTlsX509KeyManager;
@@ -23,11 +26,16 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.GeneralSecurityException;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.SSLSessionContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,7 +60,7 @@ final class Channels {
 
     private final ClientSettings settings;
     private final @Nullable TrustFile trust;
-    private final ChannelCredentials credentials;
+    private final @Nullable SslContext tls;
 
     @SuppressWarnings("deprecation") // Its replacement is missing from the Netty 4.1 in gRPC 1.80.
     private final EventLoopGroup loop =
@@ -84,24 +92,21 @@ final class Channels {
         try {
             ClientSettings.Tls files = settings.tls();
             trust = files.enabled() ? new TrustFile("client.tls.trust", files.trust(), (subject, why) -> {}) : null;
-            credentials = trust == null ? InsecureChannelCredentials.create() : tls(files, trust, timer);
-        } catch (GeneralSecurityException e) {
+            tls = trust == null ? null : tls(files, trust, timer);
+        } catch (GeneralSecurityException | SSLException e) {
             var unused = loop.shutdownGracefully();
             throw new ConfigException(List.of(String.valueOf(e.getMessage())));
         }
     }
 
-    private static ChannelCredentials tls(ClientSettings.Tls files, TrustFile trust, ScheduledExecutorService timer)
-            throws GeneralSecurityException {
+    private static SslContext tls(ClientSettings.Tls files, TrustFile trust, ScheduledExecutorService timer)
+            throws GeneralSecurityException, SSLException {
         AdvancedTlsX509KeyManager key = new AdvancedTlsX509KeyManager();
 
         PemFiles.loadKey(key, "client.tls", files.cert(), files.key());
         var unused = timer.scheduleWithFixedDelay(
                 () -> reload(files, key, trust), RELOAD_MINUTES, RELOAD_MINUTES, TimeUnit.MINUTES);
-        return TlsChannelCredentials.newBuilder()
-                .keyManager(key)
-                .trustManager(trust)
-                .build();
+        return GrpcSslContexts.forClient().keyManager(key).trustManager(trust).build();
     }
 
     private static void reload(ClientSettings.Tls files, AdvancedTlsX509KeyManager key, TrustFile trust) {
@@ -151,13 +156,14 @@ final class Channels {
 
     @SuppressWarnings("deprecation") // Its replacement is a registry that all channels of the JVM share.
     private ManagedChannel dial(Address node) {
+        ChannelCredentials credentials =
+                tls == null ? InsecureChannelCredentials.create() : NettySslContextChannelCredentials.create(tls);
         return NettyChannelBuilder.forAddress(node.host(), node.port(), credentials)
                 .nameResolverFactory(NodeResolver.factory(node, reportedIps))
                 .eventLoopGroup(loop)
-                .channelFactory(
-                        () -> trust == null ? new NioSocketChannel() : trust.watch(new NioSocketChannel()),
-                        InetSocketAddress.class)
+                .channelFactory(this::newConnection, InetSocketAddress.class)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS_MAX)
+                .intercept(new RootContextInterceptor())
                 .directExecutor()
                 .disableRetry()
                 .disableServiceConfigLookUp()
@@ -167,6 +173,19 @@ final class Channels {
                 .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
                 .keepAliveTimeout(KEEPALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .build();
+    }
+
+    private Channel newConnection() {
+        if (tls == null || trust == null) {
+            return new NioSocketChannel();
+        }
+        // A resumed session would keep the old certificates of both sides. The JDK's session cache cannot be disabled.
+        SSLSessionContext sessions = tls.sessionContext();
+        Collections.list(sessions.getIds()).stream()
+                .map(sessions::getSession)
+                .filter(Objects::nonNull)
+                .forEach(SSLSession::invalidate);
+        return trust.watch(new NioSocketChannel());
     }
 
     /** Records the IP address at which another node reaches this one. It is used from the next reconnect on. */
