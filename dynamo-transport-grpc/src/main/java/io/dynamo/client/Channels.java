@@ -294,6 +294,8 @@ final class Channels {
             }
             loop.shutdownGracefully(0, CLOSE_SECONDS, TimeUnit.SECONDS).await(CLOSE_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
+            // The waits are short, and the event loop must outlive the channels to fail their calls.
+            close();
             Thread.currentThread().interrupt();
         }
     }

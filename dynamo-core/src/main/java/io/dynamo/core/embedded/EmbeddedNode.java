@@ -222,6 +222,8 @@ public final class EmbeddedNode implements DynamoNode, Inspectable {
         try {
             core.runtime().await(core.drain(leftNanos), CallerTimeout.beyond(leftNanos));
         } catch (InterruptedException e) {
+            // Fail the pending requests now, because the timer stops with the node.
+            core.runtime().awaitUninterruptibly(core.drain(0), CallerTimeout.beyond(0));
             LOG.warn("node {}: interrupted while closing; pending requests were abandoned", id());
         } catch (TimeoutException e) {
             LOG.warn("node {}: pending requests did not end in time, closing without their results", id());

@@ -1,5 +1,6 @@
 package io.dynamo.transport.grpc;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.dynamo.client.proto.KeyValueGrpc;
 import io.dynamo.client.service.RemoteServices;
 import io.dynamo.internal.runtime.Threads;
@@ -180,12 +181,8 @@ final class GrpcEndpoint {
         if (loops.isCurrent()) {
             return;
         }
-        try {
-            // If a receiver blocks its event loop, the remaining steps complete after it returns.
-            closing.join(CLOSE_MILLIS_MAX);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        // If a receiver blocks its event loop, the remaining steps complete after it returns.
+        Uninterruptibles.joinUninterruptibly(closing, CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS);
     }
 
     private Server server() {

@@ -72,7 +72,12 @@ public final class WebServer implements AutoCloseable {
     public void close() {
         // First, as the server cannot stop while it waits for a thread.
         threads.shutdown();
+        // On an interrupted thread, the server would not wait until its port is free.
+        boolean wasInterrupted = Thread.interrupted();
         http.stop(0);
+        if (wasInterrupted) {
+            Thread.currentThread().interrupt();
+        }
         threads.shutdownNow();
         try {
             threads.awaitTermination(GRACE_SECONDS, TimeUnit.SECONDS);
