@@ -30,6 +30,7 @@ final class ClusterPage {
     private static final int SECOND_TRIP_DIVISOR = 3;
 
     private static final int PARTITIONS_AT_ONCE = 16;
+    private static final int LARGE_RECORD_BYTES = LocalPage.BYTES_MAX / 4;
     private static final byte[] NONE = {};
 
     final List<PartitionPage.Entry> entries = new ArrayList<>();
@@ -47,6 +48,8 @@ final class ClusterPage {
     private final int first;
     private final int last;
     private long bytes;
+    // Grows with each partition, and starts again after a large record: a replica has to load one to learn its size.
+    private int window;
     private boolean isFirstPart = true;
     // The first pages of the next partitions.
     private final Map<Integer, CompletableFuture<PartitionPage>> ahead = new TreeMap<>();
@@ -69,7 +72,8 @@ final class ClusterPage {
         int partitions = isGroup ? 1 : node.partitions();
         this.start = position.length > 0
                 ? ScanPosition.parse(position, partitions)
-                : new ScanPosition(0, 1, isGroup || after.length == 0 ? 0 : partitionOf(after), after);
+                : new ScanPosition(0, 1, isGroup || after.length == 0 ? 0 : partitionOf(after), 0, after);
+        this.window = start.window();
         this.first = isGroup ? partitionOf(prefix) : start.offset(partitions);
         this.last = first + start.size(partitions) - 1;
     }
@@ -95,7 +99,7 @@ final class ClusterPage {
         long room = Math.min(
                 (LocalPage.RECORDS_MAX - entries.size()) / (partEntries + 1),
                 (LocalPage.BYTES_MAX - bytes) / (partBytes + 1));
-        long end = Math.min(last, partition + Math.min(room, PARTITIONS_AT_ONCE - 1));
+        long end = Math.min(last, partition + Math.min(room, window));
         for (int following = partition + 1; following <= end; following++) {
             int shareBytes = (int) (2 * (LocalPage.BYTES_MAX - bytes) / (end - partition));
             ahead.put(following, scan(following, NONE, shareBytes));
@@ -104,9 +108,12 @@ final class ClusterPage {
 
     private CompletableFuture<ClusterPage> add(int partition, PartitionPage part) {
         long bytesBefore = bytes;
+        window = Math.min(window + 1, PARTITIONS_AT_ONCE - 1);
         for (PartitionPage.Entry entry : part.entries()) {
             entries.add(entry);
-            bytes += entry.key().length + entry.read().set().encodedBytes();
+            int size = entry.key().length + entry.read().set().encodedBytes();
+            bytes += size;
+            window = size > LARGE_RECORD_BYTES ? 0 : window;
         }
         int following = part.after() == null ? partition + 1 : partition;
         byte[] after = Objects.requireNonNullElse(part.after(), NONE);
@@ -122,7 +129,7 @@ final class ClusterPage {
             if (first < last && hasRoom && (hasTime || ahead.containsKey(following))) {
                 return gather(following, after);
             }
-            next = new ScanPosition(start.slice(), start.slices(), following - first, after).bytes();
+            next = new ScanPosition(start.slice(), start.slices(), following - first, window, after).bytes();
         }
         return CompletableFuture.completedFuture(this);
     }

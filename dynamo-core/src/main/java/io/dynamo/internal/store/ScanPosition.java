@@ -8,16 +8,17 @@ import java.util.Arrays;
  * scan has only one.
  *
  * @param finished the number of partitions of the slice that have been read completely
+ * @param window the number of partitions that the scan may read ahead
  * @param after the last key visited in the following partition; empty if none
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-public record ScanPosition(int slice, int slices, int finished, byte[] after) {
-    private static final int HEADER_BYTES = 3 * Character.BYTES;
+public record ScanPosition(int slice, int slices, int finished, int window, byte[] after) {
+    private static final int HEADER_BYTES = 4 * Character.BYTES;
     /** Fits the highest {@code limits.key}: stored keys may be longer than the current limit. */
     private static final int BYTES_MAX = HEADER_BYTES + (32 << 10);
 
     public static ScanPosition startOf(int slice, int slices) {
-        return new ScanPosition(slice, slices, 0, new byte[0]);
+        return new ScanPosition(slice, slices, 0, 0, new byte[0]);
     }
 
     /** Parses and validates a position in a scan of the given number of partitions. */
@@ -25,7 +26,11 @@ public record ScanPosition(int slice, int slices, int finished, byte[] after) {
         if (bytes.length >= HEADER_BYTES && bytes.length <= BYTES_MAX) {
             ByteBuffer in = ByteBuffer.wrap(bytes);
             ScanPosition position = new ScanPosition(
-                    in.getChar(), in.getChar(), in.getChar(), Arrays.copyOfRange(bytes, HEADER_BYTES, bytes.length));
+                    in.getChar(),
+                    in.getChar(),
+                    in.getChar(),
+                    in.getChar(),
+                    Arrays.copyOfRange(bytes, HEADER_BYTES, bytes.length));
             if (position.slice < position.slices && position.finished < Math.max(1, position.size(partitions))) {
                 return position;
             }
@@ -49,6 +54,7 @@ public record ScanPosition(int slice, int slices, int finished, byte[] after) {
                 .putChar((char) slice)
                 .putChar((char) slices)
                 .putChar((char) finished)
+                .putChar((char) window)
                 .put(after)
                 .array();
     }

@@ -1,8 +1,5 @@
 package io.dynamo.server;
 
-import java.util.function.Supplier;
-import java.nio.charset.StandardCharsets;
-import io.dynamo.core.ring.Ring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.Codec;
@@ -11,11 +8,14 @@ import io.dynamo.api.Option;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.client.DynamoClient;
+import io.dynamo.core.ring.Ring;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -38,14 +38,17 @@ class SmallHeapIT {
                     DynamoClient.connect(DynamoConfig.empty().with("client.seeds", cluster.address("a")))) {
                 Store<Integer> sizes = sizes(client);
                 // The first partition is empty, so every scan reads ahead into all the others.
-                var entries = IntStream.range(0, 60).mapToObj(i -> "k" + i)
-                    .filter(key -> Ring.partition(Ring.position(key.getBytes(StandardCharsets.UTF_8)), 16) > 0)
-                    .map(key -> Map.entry(key, VALUE_BYTES / 2));
+                var entries = IntStream.range(0, 60)
+                        .mapToObj(i -> "k" + i)
+                        .filter(key -> Ring.partition(Ring.position(key.getBytes(StandardCharsets.UTF_8)), 16) > 0)
+                        .map(key -> Map.entry(key, VALUE_BYTES / 2));
                 assertThat(sizes.putAll(entries, PATIENTLY).failures()).isEmpty();
 
-Supplier<Long> fiveScans = () -> IntStream.range(0, 5).filter(i -> sizes.scan("", PATIENTLY).findFirst().isPresent()).count();
- var scans = Stream.generate(() -> CompletableFuture.supplyAsync(
-                                fiveScans, task -> new Thread(task).start()))
+                Supplier<Long> fiveScans = () -> IntStream.range(0, 5)
+                        .filter(i -> sizes.scan("", PATIENTLY).findFirst().isPresent())
+                        .count();
+                var scans = Stream.generate(
+                                () -> CompletableFuture.supplyAsync(fiveScans, task -> new Thread(task).start()))
                         .limit(32)
                         .toList();
 

@@ -11,6 +11,7 @@ import io.dynamo.api.Store;
 import io.dynamo.core.codec.MessageFrame;
 import io.dynamo.core.coordinator.LocalPage;
 import io.dynamo.core.wire.Message;
+import io.dynamo.core.wire.ReplicaProtocol.ScanResponse;
 import io.dynamo.internal.store.ScanPosition;
 import io.dynamo.internal.store.TypedStore;
 import io.dynamo.tests.scripted.TestCluster;
@@ -62,6 +63,11 @@ class ReadTrafficTest {
             long scan = moved(
                     cluster,
                     () -> assertThat(store.scan("").map(Entry::key)).containsExactlyInAnyOrderElementsOf(keys));
+            assertThat(cluster.network.sent(ScanResponse.class))
+                    .as("records that a replica loaded, and then withheld")
+                    .map(sent -> (ScanResponse) sent.message())
+                    .filteredOn(answer -> answer.more() && answer.entries().isEmpty())
+                    .hasSizeLessThan(2 * KEYS);
             long page = moved(cluster, () -> store.scan("").findFirst());
             long listing = moved(cluster, () -> assertThat(store.keys()).hasSize(KEYS));
             long getAll =
