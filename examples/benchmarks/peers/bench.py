@@ -9,6 +9,7 @@ import time
 from dataclasses import replace
 from pathlib import Path
 
+import chart
 import plan
 import report
 from cluster import TARGET, Cluster, Failure
@@ -84,6 +85,7 @@ def parse_options():
     parser.add_argument("--keys", type=int, default=200_000, help="most keys of a case")
     parser.add_argument("--results", type=Path, default=TARGET / "results.jsonl", help="samples are appended; the last run of each cell is printed")
     parser.add_argument("--print", action="store_true", help="measure nothing, and print the tables")
+    parser.add_argument("--chart", type=Path, metavar="FILE", help="also draw the throughput of the suite basics, as SVG")
     parser.add_argument("--without-compilers", action="store_true", help="print the CPU time without that of the JVMs' compiler threads")
     return parser.parse_args()
 
@@ -103,6 +105,8 @@ def main():
     results = report.Results(options.results, options.without_compilers)
     for suite in options.suites:
         report.PRINTERS[suite](results)
+    if options.chart:
+        options.chart.write_text(chart.draw(results), encoding="utf-8")
     problems += results.problems()
     sys.exit("\n".join(f"FAILED {problem}" for problem in problems) or None)
 
