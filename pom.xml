@@ -49,6 +49,9 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <!-- Every compiler warning fails on 17. Newer compilers know more warnings, and only report them: see the profile. -->
+    <!-- Failsafe ignores -DskipTests by itself. -->
+    <skipTests>false</skipTests>
+    <skipITs>${skipTests}</skipITs>
     <javac.failOnWarning>true</javac.failOnWarning>
     <javac.doclint>-Xdoclint:none</javac.doclint>
     <!-- Checks of Error Prone that are switched off, each as -Xep:Name:OFF, with the reason in docs/internals/gates.md. -->

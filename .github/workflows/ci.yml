@@ -67,7 +67,7 @@ jobs:
           java-version: 17
           cache: maven
       - run: sudo apt-get update -q && sudo apt-get install -q -y --no-install-recommends prometheus
-      - run: mvn -B -ntp -DskipTests -DskipITs -pl extras/dynamo-server -am package
+      - run: mvn -B -ntp -DskipTests -pl extras/dynamo-server -am package
       - run: docker build -t dynamo:0.1.0 extras/dynamo-server
       # The runner comes with kind and kubectl.
       - run: kind create cluster --wait 5m && kind load docker-image dynamo:0.1.0

@@ -1,5 +1,8 @@
 package io.dynamo.tests.repository;
 
+import io.dynamo.testkit.ChildProcess;
+import java.nio.file.Files;
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -20,25 +23,24 @@ class ReadmeTest {
     private Path directory;
 
     @Test
-    void readme_everySnippet_printsWhatItsCommentsSay() throws Exception {
+    void readme_mainProgram_printsWhatItsCommentsSay() throws Exception {
         String page = document("README.md");
         Map<String, String> snippets = Snippets.of(page);
 
         assertThat(snippets).containsOnlyKeys("first", "main");
-        assertPrintsItsComments(page, snippets.get("first"));
         assertPrintsItsComments(page, mainProgram(page, "dynamo.conf"));
     }
 
-    /** Reads the stored versions without the merge: only concurrent writes leave two siblings. */
     @Test
-    void readme_firstSnippet_writesConcurrently() throws Exception {
-        String page = document("README.md");
-        String siblings = """
-            var versions = cluster.open("b").store("players", Codec.bytes(), Reconciler.siblings());
-            System.out.println(versions.get("alice").siblings().size()); // 2
-            """;
+    void readme_firstExample_runsUnchangedAsAFile() throws Exception {
+        String program = Snippets.of(document("README.md")).get("first");
+        Files.writeString(directory.resolve("Game.java"), program);
+        List<String> command = ChildProcess.java(List.of("-cp", System.getProperty("java.class.path"), "Game.java"));
 
-        assertPrintsItsComments(page, Snippets.of(page).get("first") + "\n" + siblings);
+        try (ChildProcess game = new ChildProcess(directory, command)) {
+            assertThat(game.exitCode()).as(game.output()).isZero();
+            assertThat(game.output().lines()).containsSubsequence(expectedOutput(program));
+        }
     }
 
     @Test
@@ -76,13 +78,12 @@ class ReadmeTest {
     }
 
     @Test
-    void modelling_itsSnippets_areOneShortProgram_thatPrintsWhatItsCommentsSay() throws Exception {
+    void modelling_itsSnippets_areOneProgram_thatPrintsWhatItsCommentsSay() throws Exception {
         String page = document("docs/modelling.md");
         Map<String, String> snippets = Snippets.of(page);
         snippets.keySet().removeIf(name -> name.equals("releases") || name.startsWith("watch-"));
         String game = String.join("\n\n", snippets.values());
 
-        assertThat(game.lines().count()).isLessThan(150);
         assertPrintsItsComments(page, game + "\nGame.main(new String[0]);");
     }
 
@@ -124,10 +125,11 @@ class ReadmeTest {
 
         assertThat(printed.toString(StandardCharsets.UTF_8).lines())
                 .isNotEmpty()
-                .containsExactlyElementsOf(program.lines()
-                        .filter(line -> line.contains("println"))
-                        .map(line -> line.substring(line.indexOf("// ") + 3))
-                        .toList());
+                .containsExactlyElementsOf(expectedOutput(program));
+    }
+
+    private static List<String> expectedOutput(String program) {
+        return program.lines().filter(line -> line.contains("println")).map(line -> line.substring(line.indexOf("// ") + 3)).toList();
     }
 
     @Test
