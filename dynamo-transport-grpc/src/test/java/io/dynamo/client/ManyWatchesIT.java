@@ -72,7 +72,7 @@ class ManyWatchesIT {
                 .until(() -> shown.values().stream().filter("new"::equals).count() == WATCHES);
     }
 
-    /** Prints the figures of reliability.md. */
+    /** Prints the figures of docs/internals/scorecard.md. */
     @Test
     void gets_atFullSpeed_succeedWithAndWithoutWatches() {
         putAll("old");

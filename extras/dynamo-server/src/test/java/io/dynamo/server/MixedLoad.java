@@ -68,7 +68,7 @@ final class MixedLoad implements AutoCloseable {
                     : store.put(key, after.value().get(0), read.context());
             List<String> found = store.get(key).siblings();
             operations += 3;
-            // Allowed by docs/reliability.md, "What can be lost, and when", but counted.
+            // Allowed by docs/guarantees.md, "What can be lost", but counted.
             if (!written.hinted().isEmpty() && !found.equals(after.value()) && found.equals(before.value())) {
                 errors.add(Instant.now() + " " + key + ": a read has missed what a fallback holds");
                 return false;

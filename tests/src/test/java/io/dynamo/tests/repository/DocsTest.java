@@ -53,7 +53,12 @@ class DocsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"docs/internals/paper.md, 100", "docs/reliability.md, 85"})
+    @CsvSource({
+        "docs/internals/paper.md, 100",
+        "docs/internals/invariants.md, 85",
+        "docs/internals/scorecard.md, 60",
+        "docs/internals/traps.md, 5"
+    })
     void document_everyClassAndTestItNames_isInTheSources(String document, int namesMin) {
         Map<String, List<Path>> sources = sourcesByName();
         List<String> missing = new ArrayList<>();
@@ -73,7 +78,7 @@ class DocsTest {
     @ParameterizedTest
     @EnumSource
     void exemption_ofTheSimulation_quotesTheUserDocumentation(Exemption exemption) {
-        Path table = document("docs/reliability.md");
+        Path table = document("docs/internals/invariants.md");
         String row = Repository.read(table)
                 .lines()
                 .filter(line -> line.startsWith("| `" + exemption + "` |"))

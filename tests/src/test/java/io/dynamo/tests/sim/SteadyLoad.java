@@ -94,7 +94,7 @@ final class SteadyLoad {
         values.put(key, value);
         return store(through).get(key).thenAccept(after -> {
             operations++;
-            // A read may miss a write that is still a hint: docs/reliability.md, "What can be lost, and when".
+            // A read may miss a write that is still a hint: docs/guarantees.md, "What can be lost".
             boolean isMissed = !written.hinted().isEmpty() && after.siblings().equals(before.siblings());
             if (isMissed) {
                 missed++;
