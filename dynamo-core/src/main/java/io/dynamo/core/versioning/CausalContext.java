@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The writes of one key that a reader or replica has seen, as a set of dots (Dynamo §4.4). Stored as a version vector
  * (for each actor, the counter up to which all dots were seen) and detached dots (dots above the vector with a gap
- * before them).
+ * before them). This is the paper's vector clock.
  *
  * <p>Immutable and canonical: equal sets have equal forms, so replicas that agree store the same bytes.
  */
