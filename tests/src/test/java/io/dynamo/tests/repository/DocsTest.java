@@ -57,7 +57,8 @@ class DocsTest {
         "docs/internals/paper.md, 100",
         "docs/internals/invariants.md, 85",
         "docs/internals/scorecard.md, 60",
-        "docs/internals/traps.md, 5"
+        "docs/internals/traps.md, 5",
+        "docs/reliability.md, 0"
     })
     void document_everyClassAndTestItNames_isInTheSources(String document, int namesMin) {
         Map<String, List<Path>> sources = sourcesByName();

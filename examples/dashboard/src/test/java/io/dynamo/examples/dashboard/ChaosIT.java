@@ -7,7 +7,7 @@ import io.dynamo.testkit.Tier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Writes during random faults. docs/reliability.md has the result of a ten-minute run with processes. */
+/** Writes during random faults. docs/internals/scorecard.md has the result of a ten-minute run with processes. */
 @Tag("deep")
 @Tag("nightly")
 class ChaosIT {
