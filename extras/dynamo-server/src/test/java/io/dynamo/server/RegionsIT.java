@@ -33,7 +33,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs two regions of three processes with a client in each, and prints the figures of docs/regions.md. Each region has
+ * Runs two regions of three processes with a client in each, and prints the figures of the scorecard. Each region has
  * a hosts file in which the name of the other one leads to a {@link DelayedLink}. {@code -Dregions.millis} sets the round trip.
  */
 @Tag("nightly")
