@@ -261,6 +261,41 @@ class FoundingTest {
         memory.assertWhole();
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {4, 5, 6})
+    void allSeedsMove_withAnUnmovedMemberAsASeed_findTheRunningMembers(int members) {
+        moveAllSeeds(members, 11, 12, 13, 4);
+
+        disks.assertWhole();
+    }
+
+    /** The moved nodes cannot be told from the copies in a {@link RestoreDrillTest restore drill}. */
+    @ParameterizedTest
+    @ValueSource(ints = {4, 5, 6})
+    void allSeedsMove_withoutAnUnmovedSeed_stayApartUntilAMemberRestartsWithTheNewList(int members) {
+        moveAllSeeds(members, 11, 12, 13);
+        disks.run(Duration.ofMinutes(2));
+
+        assertThat(disks.node("a").health().missing()).isEqualTo(disks.running().subList(3, members));
+        assertThat(disks.node("d").health().missing()).containsExactly("a", "b", "c");
+        assertThat(disks.running()).noneMatch(disks::isReady);
+
+        disks.stop("d");
+        disks.start("d", 4);
+
+        disks.assertWhole();
+    }
+
+    private void moveAllSeeds(int members, int... newSeeds) {
+        disks.startAll(members, 1);
+        disks.write("a", 20);
+        disks.stop("a", "b", "c");
+        disks.seeds(newSeeds);
+        disks.start("a", 11);
+        disks.start("b", 12);
+        disks.start("c", 13);
+    }
+
     @Test
     void allAddressesChange_andOneSeedIsEnough() {
         disks.startAll(5, 1);
