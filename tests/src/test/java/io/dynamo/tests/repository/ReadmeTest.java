@@ -70,7 +70,8 @@ class ReadmeTest {
         Map<String, String> snippets = Snippets.of(page);
 
         assertThat(snippets)
-                .containsOnlyKeys("embed", "strategies", "configured", "watch", "group", "bulk", "cluster", "events");
+                .containsOnlyKeys(
+                        "embed", "strategies", "configured", "watch", "group", "bulk", "cluster", "events", "status");
         int number = 0;
         for (String snippet : snippets.values()) {
             runner.run("Snippet" + number++, snippet);
