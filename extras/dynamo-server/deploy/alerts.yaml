@@ -12,7 +12,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ with $labels.node }}Node {{ . }} cannot serve requests.{{ else }}No node reports metrics.{{ end }}"
-          runbook: docs/operations.md#dynamonotserving
+          runbook: docs/monitoring.md#dynamonotserving
 
       - alert: DynamoMemberMissing
         expr: max by (job) (dynamo_members_missing) > 0
@@ -20,14 +20,14 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Unreachable members: {{ $value }}."
-          runbook: docs/operations.md#dynamomembermissing
+          runbook: docs/monitoring.md#dynamomembermissing
 
       - alert: DynamoHintsOld
         expr: max by (job, target) (dynamo_hints_oldest_seconds) > 3600
         labels: { severity: warning }
         annotations:
           summary: "Writes for {{ $labels.target }} have waited for {{ $value | humanizeDuration }}."
-          runbook: docs/operations.md#dynamohintsold
+          runbook: docs/monitoring.md#dynamohintsold
 
       - alert: DynamoPurgingBlocked
         expr: max by (job, target) (dynamo_tombstones_blocked) > 0
@@ -35,7 +35,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Tombstones cannot be purged, because {{ $labels.target }} does not answer."
-          runbook: docs/operations.md#dynamopurgingblocked
+          runbook: docs/monitoring.md#dynamopurgingblocked
 
       - alert: DynamoCompactionBlocked
         expr: rate(dynamo_compaction_blocked_total[30m]) > 0
@@ -43,14 +43,14 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Records that are updated through node {{ $labels.node }} cannot compact their metadata."
-          runbook: docs/operations.md#dynamocompactionblocked
+          runbook: docs/monitoring.md#dynamocompactionblocked
 
       - alert: DynamoPartitionsLost
         expr: dynamo_recovery_lost_total > 0
         labels: { severity: critical }
         annotations:
           summary: "Node {{ $labels.node }} has found {{ $value }} partitions whose data is lost."
-          runbook: docs/operations.md#dynamopartitionslost
+          runbook: docs/monitoring.md#dynamopartitionslost
 
       - alert: DynamoRequestsShed
         expr: rate(dynamo_requests_shed_total[2m]) > 0
@@ -58,14 +58,14 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Node {{ $labels.node }} is overloaded, and refuses {{ $value | humanize }} requests per second."
-          runbook: docs/operations.md#dynamorequestsshed
+          runbook: docs/monitoring.md#dynamorequestsshed
 
       - alert: DynamoStorageFailed
         expr: dynamo_failed == 1 or dynamo_storage_damaged == 1
         labels: { severity: critical }
         annotations:
           summary: "The storage of node {{ $labels.node }} has failed or is damaged, or the node has stopped itself."
-          runbook: docs/operations.md#dynamostoragefailed
+          runbook: docs/monitoring.md#dynamostoragefailed
 
       # These two need "dynamo monitor-backups".
       - alert: DynamoBackupFailed
@@ -75,7 +75,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "The last backup has failed."
-          runbook: docs/operations.md#dynamobackupfailed
+          runbook: docs/monitoring.md#dynamobackupfailed
 
       - alert: DynamoBackupOverdue
         # The range makes this fire even if the monitor is down as well.
@@ -83,4 +83,4 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "No backup has been completed for {{ $value | humanizeDuration }}."
-          runbook: docs/operations.md#dynamobackupoverdue
+          runbook: docs/monitoring.md#dynamobackupoverdue

@@ -86,12 +86,12 @@ class MonitoringIT {
         run("promtool", "test", "rules", RULE_TESTS.toString());
 
         String tests = Files.readString(RULE_TESTS);
-        List<String> operations = Files.readAllLines(Path.of("../../docs/operations.md"));
+        List<String> runbook = Files.readAllLines(Path.of("../../docs/monitoring.md"));
         assertThat(ALERTS.having("alert")).isNotEmpty().allSatisfy(rule -> {
             String name = rule.text("alert");
             assertThat(tests).contains("alertname=\"" + name + "\"");
-            assertThat(rule.text("runbook")).isEqualTo("docs/operations.md#" + name.toLowerCase(Locale.ROOT));
-            assertThat(operations).contains("### " + name);
+            assertThat(rule.text("runbook")).isEqualTo("docs/monitoring.md#" + name.toLowerCase(Locale.ROOT));
+            assertThat(runbook).contains("### " + name);
         });
     }
 

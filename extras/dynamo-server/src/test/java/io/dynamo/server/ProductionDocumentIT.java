@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the first section of {@code docs/operations.md} in a shell, with the certificates of {@code docs/tls.md}. All hosts are this machine. */
+/** Runs the commands of {@code docs/deploying.md} in a shell, with the certificates of {@code docs/tls.md}. All hosts are this machine. */
 @Timeout(600)
 @Tag("nightly")
 class ProductionDocumentIT {
@@ -50,9 +50,9 @@ class ProductionDocumentIT {
 
     @Test
     void cluster_isFoundedRestartedAndSaved() throws IOException {
-        String all = Files.readString(DOCS.resolve("operations.md"));
+        String all = Files.readString(DOCS.resolve("deploying.md"));
         String page = Pattern.compile("db(\\d):7101")
-                .matcher(all.substring(0, all.indexOf("\n## Start")))
+                .matcher(all)
                 .replaceAll(node -> "127.0.0.1:" + port("db" + node.group(1)));
         Iterator<String> scripts = blocks("sh", page).iterator();
         String serve = scripts.next();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Restores five RocksDB processes from volume snapshots, as operations.md describes. */
+/** Restores five RocksDB processes from volume snapshots, as recovering.md describes. */
 @Tag("nightly")
 class SnapshotRestoreIT {
 

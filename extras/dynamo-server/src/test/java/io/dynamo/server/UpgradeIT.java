@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Upgrades three servers from the commit in {@code .ci/baseline} to this build, and rolls one back, as
- * docs/operations.md describes it. The load comes from this build's client; the old client is the old command line.
+ * docs/deploying.md describes it. The load comes from this build's client; the old client is the old command line.
  */
 @Tag("nightly")
 @Timeout(900)

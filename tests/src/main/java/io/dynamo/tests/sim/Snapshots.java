@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /**
- * Takes snapshots of any subset of the nodes, restores them later, and answers each refusal as docs/operations.md tells an
+ * Takes snapshots of any subset of the nodes, restores them later, and answers each refusal as docs/recovering.md tells an
  * operator to. No other fault may need an operator (OPERATOR).
  */
 final class Snapshots {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Runs the restore drill of operations.md beside the real cluster, and checks that no frame passes between them. */
+/** Runs the restore drill of recovering.md beside the real cluster, and checks that no frame passes between them. */
 class RestoreDrillTest {
 
     private static final Duration A_WHILE = Duration.ofSeconds(8);

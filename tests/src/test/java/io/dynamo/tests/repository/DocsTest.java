@@ -132,13 +132,13 @@ class DocsTest {
     }
 
     @Test
-    void operations_everyMessageItExplains_isInTheSources() {
+    void troubleshooting_everyMessageItExplains_isInTheSources() {
         String sources = repository.files().stream()
                 .filter(file -> repository.name(file).contains("/src/main/java/"))
                 .map(file -> JOINED_TEXT.matcher(Repository.read(file)).replaceAll(""))
                 .collect(Collectors.joining());
-        String operations = Repository.read(document("docs/operations.md"));
-        String messages = operations.substring(operations.indexOf("## Messages"), operations.indexOf("## Limits"));
+        String page = Repository.read(document("docs/troubleshooting.md"));
+        String messages = page.substring(page.indexOf("## Messages"), page.indexOf("## Limits"));
 
         // "…" stands for what the code fills in.
         List<String> parts = CODE.matcher(messages)
@@ -151,8 +151,19 @@ class DocsTest {
         assertThat(parts).hasSizeGreaterThan(20);
         assertThat(parts)
                 .allSatisfy(part -> assertThat(sources.contains(part))
-                        .as("a message with '%s': change docs/operations.md together with the message", part)
+                        .as("a message with '%s': change docs/troubleshooting.md together with the message", part)
                         .isTrue());
+    }
+
+    @Test
+    void runbookLink_ofEveryAlert_pointsToAnExistingHeading() {
+        Path readme = document("README.md");
+        Stream<String> links = Pattern.compile("runbook: (\\S+)")
+                .matcher(Repository.read(document("extras/dynamo-server/deploy/alerts.yaml")))
+                .results()
+                .map(link -> link.group(1));
+
+        assertThat(links).isNotEmpty().allMatch(link -> leadsSomewhere(readme, link));
     }
 
     @Test

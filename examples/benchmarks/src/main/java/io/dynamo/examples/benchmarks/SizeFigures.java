@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 
 /**
  * Fills one node on RocksDB, and measures at each size what a get costs, and how much memory and disk the node takes,
- * beside the formulas of {@code docs/operations.md}. Needs Linux, and a heap of fixed size with {@code
+ * beside the formulas of {@code docs/deploying.md}. Needs Linux, and a heap of fixed size with {@code
  * -XX:+AlwaysPreTouch}, to tell native memory from the heap.
  */
 public final class SizeFigures {
