@@ -77,8 +77,9 @@ public final class ConfigUnits {
 
     /** Formats a duration in seconds or milliseconds, and in ISO 8601 if neither is exact. */
     static String text(Duration duration) {
-        String text =
-                duration.toNanosPart() == 0 ? duration.toSeconds() + "s" : TimeUnit.MILLISECONDS.convert(duration) + "ms";
+        String text = duration.toNanosPart() == 0
+                ? duration.toSeconds() + "s"
+                : TimeUnit.MILLISECONDS.convert(duration) + "ms";
         return duration.equals(duration(text)) ? text : duration.toString();
     }
 

@@ -1,15 +1,15 @@
 package io.dynamo.tests.repository;
 
-import io.dynamo.testkit.ChildProcess;
-import java.nio.file.Files;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dynamo.testkit.ChildProcess;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -130,7 +130,10 @@ class ReadmeTest {
     }
 
     private static List<String> expectedOutput(String program) {
-        return program.lines().filter(line -> line.contains("println")).map(line -> line.substring(line.indexOf("// ") + 3)).toList();
+        return program.lines()
+                .filter(line -> line.contains("println"))
+                .map(line -> line.substring(line.indexOf("// ") + 3))
+                .toList();
     }
 
     @Test
