@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -232,12 +233,25 @@ final class RecordMapper<R extends Record> {
                 before = stored.isEmpty() ? missing : toJson(read(key, edit.root()));
             } catch (ValueException unreadable) {
                 checkRepairable(key, edit.root());
-                before = StoredForm.parse(text(edit.root()));
-                edit.isRepair = true;
+                return Optional.of(repair(key, edit.changed, after));
             }
-            write(key, edit, before, after);
+            Predicate<R> isGiven =
+                    written -> written.equals(record) || toJson(written).equals(after);
+            if (!isGiven.test(write(key, edit, before, after)) && stored.isPresent()) {
+                // A constructor that corrects the stored fields can make a changed field look unchanged.
+                Document repaired = repair(key, stored.get(), after);
+                return Optional.of(isGiven.test(readBack(key, repaired)) ? repaired : edit.changed);
+            }
             return Optional.of(edit.changed);
         });
+    }
+
+    /** Writes what differs from the stored fields themselves, not from the record that the constructor makes of them. */
+    private Document repair(String key, Document stored, JsonNode after) {
+        Shape.Edit edit = new Shape.Edit(stored, true, clockMillis.getAsLong(), random);
+        edit.isRepair = true;
+        write(key, edit, StoredForm.parse(text(edit.root())), after);
+        return edit.changed;
     }
 
     /** Completes the edit, and returns the record that its document holds. */

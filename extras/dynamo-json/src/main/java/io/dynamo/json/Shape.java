@@ -55,7 +55,7 @@ sealed interface Shape {
 
         final long millis;
         Document changed;
-        /** Whether a constructor rejects the old record. Its whole values then still have their undeclared fields. */
+        /** Whether the old record was not constructed. Its whole values then still have their undeclared fields. */
         boolean isRepair;
 
         private final Document original;

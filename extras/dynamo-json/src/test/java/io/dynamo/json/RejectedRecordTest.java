@@ -114,6 +114,32 @@ class RejectedRecordTest {
 
     private final Writers writers = new Writers();
 
+    record Unordered(int from, int to, String unknown) {}
+
+    record Ordered(int from, int to) {
+        Ordered(int from, int to) {
+            this.from = Math.min(from, to);
+            this.to = Math.max(from, to);
+        }
+    }
+
+    @Test
+    void put_overARecordThatItsConstructorCorrects_storesWhatWasGiven() {
+        var node = SimulatedCluster.start(1, 1, DynamoConfig.empty().with("storage.engine", "memory"))
+                .open("a");
+        var merged = Records.open(node, "ranges", new Unordered(0, 0, ""));
+        var ranges = Records.open(node, "ranges", new Ordered(0, 0));
+        for (int i = 0; i < 81; i++) {
+            merged.put("k" + i, new Unordered(i % 3, i / 3 % 3, "kept"));
+            Ordered given = new Ordered(i / 9 % 3, i / 27);
+
+            ranges.put("k" + i, given);
+
+            assertThat(ranges.get("k" + i)).contains(given);
+            assertThat(merged.get("k" + i).orElseThrow().unknown()).isEqualTo("kept");
+        }
+    }
+
     @Test
     void put_overRejectedRecordsAnywhere_repairsThemAndKeepsUnknownFields() {
         for (int rejected = 0; rejected < 2 << PLACES; rejected += 1 + rejected / 16) {
