@@ -293,7 +293,7 @@ public final class PluginConfig {
         int names = endsInSetting ? given.length - 1 : given.length;
         Set<String> known = new LinkedHashSet<>();
         for (SettingDeclaration setting : declared.values()) {
-            String[] parts = setting.name().split("\\.", -1);
+            String[] parts = setting.name().replace(".INDEX", "").split("\\.", -1);
             StringBuilder name = new StringBuilder();
             for (int i = 0; i < parts.length; i++) {
                 // A forgotten segment, such as "grpc", is far away by edit distance. Before NAME, any word would fit.
@@ -303,7 +303,7 @@ public final class PluginConfig {
                         && !setting.name().contains(parts[i] + ".NAME")) {
                     return String.join(".", completed);
                 }
-                boolean wild = parts[i].equals("NAME") || parts[i].equals("INDEX");
+                boolean wild = parts[i].equals("NAME");
                 name.append(i == 0 ? "" : ".").append(wild && i < names && !given[i].isEmpty() ? given[i] : parts[i]);
             }
             known.add(name.toString());

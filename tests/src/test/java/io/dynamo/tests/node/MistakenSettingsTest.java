@@ -48,6 +48,8 @@ class MistakenSettingsTest {
         "storage.rockdb.path, storage.rocksdb.path",
         "storage.ROCKSDB.path, storage.rocksdb.path",
         "storage.rocksdb, storage.rocksdb.path",
+        "cluster.seed, cluster.seeds",
+        "cluster.seeds.first, cluster.seeds",
         "storage.type, storage.engine",
         "storage.path, storage.rocksdb.path",
         "storage.helt.size, storage.held.size",
