@@ -32,8 +32,8 @@ final class RecordBugs {
             named("a put of a record clears it first")
                     .in(
                             "RecordMapper",
-                            "write(key, edit, before, after);\n            return",
-                            "edit.root().children().forEach(edit::remove); write(key, edit, MissingNode.getInstance(), after); return")
+                            "Predicate<R> isGiven =",
+                            "edit.root().children().forEach(edit::remove); before = MissingNode.getInstance(); Predicate<R> isGiven =")
                     .breaks("I1", "RECORD")
                     .failsTest("RecordPutTest", "put_ofAnOlderClass_keepsNewerFields"));
 }

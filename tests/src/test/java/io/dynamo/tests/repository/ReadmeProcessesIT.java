@@ -42,8 +42,11 @@ class ReadmeProcessesIT {
         String page = Files.readString(Path.of("../README.md"))
                 .replace("7101", "" + port)
                 .replace("7102", "" + (port + 1));
-        List<String> commands =
-                COMMAND.matcher(page).results().map(found -> found.group(1)).toList();
+        List<String> commands = COMMAND.matcher(page)
+                .results()
+                .map(found -> found.group(1))
+                .filter(command -> command.startsWith("Main.java"))
+                .toList();
         assertThat(commands).hasSize(2);
         Snippets.writeFiles(directory, page);
         Files.writeString(directory.resolve("Main.java"), Snippets.of(page).get("main"));
