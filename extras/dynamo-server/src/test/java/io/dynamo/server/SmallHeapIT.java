@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that bulk calls do not exhaust the heap of a server, even if their values together are larger than it. */
-@Tag("deep")
+@Tag("nightly")
 class SmallHeapIT {
 
     private static final int VALUE_BYTES = 1_000_000;

@@ -6,7 +6,6 @@ import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.assertions.LocatorAssertions;
 import io.dynamo.api.DynamoConfig;
-import io.dynamo.testkit.Tier;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -22,7 +21,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the web page in a browser, against the real server and real nodes. */
-@Tag("deep")
 class CartPageIT extends ShopInBrowser {
 
     private static final List<String> NODES = List.of("a", "b", "c", "d");
@@ -32,6 +30,7 @@ class CartPageIT extends ShopInBrowser {
 
     @ParameterizedTest
     @ValueSource(strings = {"memory", "rocksdb"})
+    @Tag("deep")
     void story_mergesBothSidesOfThePartition(String engine) {
         try (Shop shop = start(engine)) {
             Page page = open(shop);
@@ -49,14 +48,14 @@ class CartPageIT extends ShopInBrowser {
     @ValueSource(strings = {"memory", "rocksdb"})
     @Tag("nightly")
     void controlsInRandomOrder_showWhoHasAQuorum_andTheStoryStartsAgain(String engine) {
-        long seed = Long.getLong("dynamo.seed", Tier.size(1, 2));
+        long seed = Long.getLong("dynamo.seed", 2);
         Random random = new Random(seed);
         Set<String> stopped = new HashSet<>();
         boolean isSplit = false;
         try (Shop shop = start(engine)) {
             Page page = open(shop);
             step(page, "Start the story", "1 version", "lamp", "lamp");
-            for (int i = 0; i < Tier.size(12, 60); i++) {
+            for (int i = 0; i < 60; i++) {
                 if (random.nextInt(3) == 0) {
                     page.getByLabel(isSplit ? "Heal the network" : "Split the network")
                             .click();
@@ -80,6 +79,7 @@ class CartPageIT extends ShopInBrowser {
     }
 
     @Test
+    @Tag("deep")
     void sideWithoutAQuorum_reportsFailedWrites_andItsShopperCanUseAnotherNode() {
         try (Shop shop = start("memory")) {
             Page page = open(shop);
@@ -98,6 +98,7 @@ class CartPageIT extends ShopInBrowser {
     }
 
     @Test
+    @Tag("deep")
     void configuredNode_hasNoControls_andThePageSurvivesItsRestart() {
         DynamoConfig config =
                 DynamoConfig.of(Map.of("node.id", "x", "quorum.n", "1", "quorum.r", "1", "quorum.w", "1"));
@@ -122,6 +123,7 @@ class CartPageIT extends ShopInBrowser {
     }
 
     @Test
+    @Tag("deep")
     void moreStreamsThanABrowserHasConnections_allWindowsShowTheCart() {
         try (Shop shop = start("memory")) {
             Page first = open(shop);
@@ -133,6 +135,7 @@ class CartPageIT extends ShopInBrowser {
     }
 
     @Test
+    @Tag("deep")
     void hiddenTab_closesItsStreams_andCatchesUpWhenShown() {
         // A headless browser hides no tabs.
         String hide = "value => { Object.defineProperty(document, 'hidden', { value, configurable: true });"

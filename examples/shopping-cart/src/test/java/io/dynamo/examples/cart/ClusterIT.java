@@ -37,7 +37,7 @@ class ClusterIT {
     }
 
     @Test
-    @Tag("deep")
+    @Tag("nightly")
     void carts_surviveTheDeathOfOneNodeAndARestartOfAll() {
         add("before", IDS, 30);
         assertThat(acknowledged).hasSize(30);

@@ -28,7 +28,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the shop while its nodes, its network and its browsers fail. */
-@Tag("deep")
 @Timeout(120)
 class FailuresIT {
     private record Additions(String sku, int acknowledged, int unknown) {}
@@ -51,6 +50,7 @@ class FailuresIT {
 
     @ParameterizedTest
     @CsvSource({"memory, in-process", "rocksdb, grpc"})
+    @Tag("deep")
     void sixteenClients_loseNoAcknowledgedAddition(String engine, String transport, @TempDir Path directory) {
         start(DynamoConfig.empty()
                 .with("storage.engine", engine)
@@ -97,6 +97,7 @@ class FailuresIT {
     }
 
     @Test
+    @Tag("deep")
     void sideWithoutAQuorum_answers503_andItsStreamIsStale_untilItHeals() throws IOException {
         start(DynamoConfig.empty());
         try (Scanner events = openStream()) {
@@ -122,6 +123,7 @@ class FailuresIT {
     }
 
     @Test
+    @Tag("deep")
     void stream_endsWithItsBrowser_orItsNode() throws IOException {
         start(DynamoConfig.empty());
         openStream().close();
@@ -134,6 +136,7 @@ class FailuresIT {
     }
 
     @Test
+    @Tag("deep")
     void close_waitsForTheStreamsToEnd() throws IOException {
         start(DynamoConfig.empty());
         Scanner events = openStream();
