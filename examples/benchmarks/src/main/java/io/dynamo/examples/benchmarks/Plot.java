@@ -14,7 +14,7 @@ import org.knowm.xchart.XYChart;
 import org.knowm.xchart.XYChartBuilder;
 import org.knowm.xchart.style.Styler.LegendPosition;
 
-/** Draws columns of a CSV file as lines, for {@code docs/performance.md}. */
+/** Draws columns of a CSV file as lines, for {@code docs/internals/measurements.md}. */
 public final class Plot {
 
     private static final Color[] COLORS = {

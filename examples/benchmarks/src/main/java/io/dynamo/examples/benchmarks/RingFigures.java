@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
-/** Compares the partitioning strategies of the paper (Dynamo §6.2) for {@code docs/performance.md}. */
+/** Compares the partitioning strategies of the paper (Dynamo §6.2) for {@code docs/internals/measurements.md}. */
 public final class RingFigures {
 
     static final int NODES = 30;

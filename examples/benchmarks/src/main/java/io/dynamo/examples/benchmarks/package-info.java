@@ -1,4 +1,4 @@
-/** Benchmarks of single components, and programs that measure whole clusters for {@code docs/performance.md}. */
+/** Benchmarks of single components, and programs that measure whole clusters. */
 @NullMarked
 package io.dynamo.examples.benchmarks;
 
