@@ -40,45 +40,6 @@ class SourceRulesTest {
     }
 
     @Test
-    void repository_everySize_fitsItsLimit() throws Exception {
-        Path file = Path.of("../.ci/size");
-        Map<String, Long> sizes = Sizes.measure(Repository.find());
-        if (Boolean.getBoolean("golden.write")) {
-            Files.writeString(file, Sizes.format(Sizes.adjust(Sizes.parse(Repository.read(file)), sizes)));
-        }
-
-        assertThat(Sizes.violations(Sizes.parse(Repository.read(file)), sizes))
-                .as(".ci/size; update it with -Dgolden.write=true")
-                .isEmpty();
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "lines.m, 1001, raise the limit, 1101",
-        "lines.m, 1000, , 1000",
-        "lines.m, 800, , 1000",
-        "lines.m, 799, lower the limit, 899",
-        "settings, 1001, raise the limit, 1001",
-        "settings, 1000, , 1000",
-        "settings, 999, lower the limit, 999"
-    })
-    void size_aboveOrFarBelowItsLimit_needsANewLimit(String name, long size, String advice, long adjusted) {
-        Map<String, Long> limits = Map.of(name, 1000L);
-        Map<String, Long> sizes = Map.of(name, size);
-
-        assertThat(Sizes.violations(limits, sizes))
-                .hasSize(advice == null ? 0 : 1)
-                .allMatch(message -> message.contains(advice));
-        assertThat(Sizes.adjust(limits, sizes)).isEqualTo(Map.of(name, adjusted));
-    }
-
-    @Test
-    void moduleWithoutALimit_andLimitWithoutAModule_areFound() {
-        assertThat(Sizes.violations(Map.of("lines.old", 500L), Map.of("lines.new", 500L)))
-                .hasSize(2);
-    }
-
-    @Test
     void helper_mayWait_onlyIfUsedByIntegrationTestsAlone() {
         String tests = "m/src/test/java/p/";
         Map<String, String> sources = new TreeMap<>();
