@@ -14,7 +14,7 @@ import io.dynamo.api.WriteId;
 import io.dynamo.api.admin.RestoreLimits;
 import io.dynamo.api.document.Document;
 import io.dynamo.backup.Restore.Effect;
-import io.dynamo.internal.operation.TypedReadResult;
+import io.dynamo.internal.operation.DocumentContext;
 import io.dynamo.internal.store.TypedStore;
 import io.dynamo.internal.update.BatchWriter;
 import java.time.Instant;
@@ -48,6 +48,8 @@ final class KeyRestore {
     private @Nullable DocumentRestore change;
     // The saved bytes would claim to have seen changes that this cluster has yet to make (ADR 0049).
     private boolean isAhead;
+    // A concurrent update repeats the delete that it has read, which would remove the saved bytes again.
+    private boolean isDeletedDocument;
     private boolean isWritten;
     private boolean hasTriedBatch;
     private long foundBytes;
@@ -96,10 +98,8 @@ final class KeyRestore {
                             && DocumentRestore.merge(wanted.values())
                                     .filter(saved -> TypedStore.isAhead(saved, read))
                                     .isPresent();
-                    // The read has started to erase what lost to a delete, which would also remove the saved bytes.
-                    boolean isErasing = read.siblings().isEmpty()
-                            && !((TypedReadResult<?>) read).read.values().isEmpty();
-                    if (isErasing && target.documents != null) {
+                    isDeletedDocument = read.siblings().isEmpty() && read.context() instanceof DocumentContext;
+                    if (isDeletedDocument && target.documents != null) {
                         change = DocumentRestore.merge(wanted.values())
                                 .map(saved -> new DocumentRestore())
                                 .orElse(null);
@@ -144,11 +144,12 @@ final class KeyRestore {
         return Objects.requireNonNull(target.store);
     }
 
-    /** Notes a successful attempt, and returns whether it has replaced a value, which another attempt has to verify. */
+    /** Notes a successful attempt, and returns whether another attempt has to verify that no other write undid it. */
     boolean succeeded() {
         boolean isFirst = !isWritten;
         isWritten = true;
-        return isFirst && !isDryRun && (effect == Effect.REPLACED || effect == Effect.DELETED);
+        boolean isRecreated = effect == Effect.CREATED && isDeletedDocument;
+        return isFirst && !isDryRun && (effect == Effect.REPLACED || effect == Effect.DELETED || isRecreated);
     }
 
     /** Returns about how much memory this object holds. */
@@ -211,9 +212,12 @@ final class KeyRestore {
     private CompletionStage<Void> update(DocumentRestore restore, Context context, Option... options) {
         Document saved = DocumentRestore.merge(wanted.values()).orElseThrow();
         return Objects.requireNonNull(target.documents)
-                .update(wanted.key(), old -> Optional.of(restore.change(old.orElse(Document.EMPTY), saved)), options)
+                .update(wanted.key(), old -> Optional.of(changeUnlessKept(restore, old, saved)), options)
                 .thenCompose(updated -> DONE)
                 .exceptionallyCompose(failure -> {
+                    if (effect == Effect.KEPT) {
+                        return DONE;
+                    }
                     if (!isRefusal(failure.getCause()) && !(failure.getCause() instanceof ValueException)) {
                         return CompletableFuture.failedStage(failure);
                     }
@@ -226,6 +230,16 @@ final class KeyRestore {
                     unknown = null;
                     return write(context);
                 });
+    }
+
+    /** Aborts the update if the application has created the key since it was read, unless the restore may overwrite it. */
+    private Document changeUnlessKept(DocumentRestore restore, Optional<Document> current, Document saved) {
+        Document changed = restore.change(current.orElse(Document.EMPTY), saved);
+        if (effect == Effect.CREATED && !mayOverwrite && current.isPresent() && changed.hasPendingChanges()) {
+            effect = Effect.KEPT;
+            throw new IllegalStateException("the key has been created meanwhile");
+        }
+        return changed;
     }
 
     /** Writes each value with the same context, so that they replace what was read, but not each other. */

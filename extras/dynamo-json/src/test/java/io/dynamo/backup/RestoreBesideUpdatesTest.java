@@ -3,28 +3,38 @@ package io.dynamo.backup;
 import static io.dynamo.backup.Contents.bytes;
 import static io.dynamo.backup.Contents.cluster;
 import static io.dynamo.backup.Contents.store;
+import static io.dynamo.backup.Restore.Effect.CREATED;
 import static io.dynamo.backup.Restore.Effect.EQUAL;
+import static io.dynamo.backup.Restore.Effect.KEPT;
 import static io.dynamo.backup.Restore.Effect.REPLACED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import io.dynamo.api.AsyncStore;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.LocalCluster;
 import io.dynamo.api.Option;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.Store;
 import io.dynamo.api.document.Document;
+import io.dynamo.internal.admin.MembershipMapper;
 import io.dynamo.internal.store.Stores;
 import io.dynamo.json.Records;
 import io.dynamo.json.Sum;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -101,6 +111,64 @@ class RestoreBesideUpdatesTest {
         });
 
         assertThat(lists.get("k")).contains(new Todo("Groceries", 11, Set.of("a", "b", "new"), Map.of("x/y", "1")));
+    }
+
+    @Test
+    void updatesThatHaveReadTheDelete_countOnTopOfTheSavedRecord() throws IOException {
+        Records<Todo> lists = Records.open(node, "lists", new Todo("", 0, Set.of(), Map.of()));
+        Random random = new Random(1);
+        for (int round = 0; round < 4; round++) {
+            Set<String> tags = random.ints(random.nextInt(20), 0, 99)
+                    .mapToObj(i -> "t" + i)
+                    .collect(Collectors.toCollection(TreeSet::new));
+            Todo saved = new Todo("Groceries", random.nextInt(2, 999), tags, Map.of("round", "" + round));
+            lists.put("k", saved);
+            Backup.of(node).writeTo(file);
+            lists.delete("k");
+
+            lists.update("k", old -> {
+                assertThat(assertDoesNotThrow(() -> Restore.from(file).into(node))
+                                .keys())
+                        .isEqualTo(Map.of(CREATED, 1L));
+                return new Todo(old.title(), old.views() + 1, Set.of("new"), old.notes());
+            });
+
+            tags.add("new");
+            assertThat(lists.get("k")).contains(new Todo(saved.title(), saved.views() + 1, tags, saved.notes()));
+        }
+    }
+
+    @Test
+    void deletedKeyThatIsCreatedBetweenTheReadAndTheWriteOfARestore_isKept() {
+        set("k", "/saved", "1");
+        Store<byte[]> raw = store(node, "lists");
+        SavedKey saved = new SavedKey("lists", "k", SavedKey.values(raw.get("k")));
+        documents().delete("k");
+        InvocationHandler overtaken = (proxy, method, arguments) -> {
+            set("k", "/new", "1");
+            return method.invoke(documents().async(), arguments);
+        };
+        @SuppressWarnings("unchecked")
+        var documents = (AsyncStore<Document>)
+                Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {AsyncStore.class}, overtaken);
+        var target = new KeyRestore.Target(
+                raw.async(), documents, null, MembershipMapper.restoreLimits(new Pace(node, Duration.ZERO).status()));
+
+        assertThat(new KeyRestore(target, saved, false, false).attempt().join()).isEqualTo(KEPT);
+        assertThat(documents().get("k").value().orElseThrow().children("")).containsExactly("new");
+    }
+
+    @Test
+    void deletedCounterThatIsRestoredTwiceAtOnce_isReported() throws IOException {
+        Runnable add = () -> documents()
+                .update("k", old -> Optional.of(old.orElse(Document.EMPTY).add("/views", 100)));
+        add.run();
+        Backup.of(node).writeTo(file);
+        documents().delete("k");
+
+        restore.onProgress(progress -> documents().get("k").value().ifPresent(restored -> add.run()));
+
+        assertThat(restore.into(node).problems()).singleElement().asString().startsWith("unsure lists/k");
     }
 
     @Test

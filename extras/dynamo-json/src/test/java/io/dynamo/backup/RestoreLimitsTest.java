@@ -90,9 +90,8 @@ class RestoreLimitsTest {
         Backup.of(node).writeTo(file);
 
         try (LocalCluster target = cluster(1, SMALL)) {
-            for (Restore restore : List.of(Restore.from(file).dryRun(), Restore.from(file))) {
-                Restore.Summary done = restore.fullSpeed().into(target.node("a"));
-
+            Restore restore = Restore.from(file).fullSpeed();
+            for (Restore.Summary done : List.of(restore.dryRun(target.node("a")), restore.into(target.node("a")))) {
                 assertThat(done.keys()).isEqualTo(Map.of(Restore.Effect.CREATED, 2L, Restore.Effect.REFUSED, 4L));
                 assertThat(done.problems())
                         .satisfiesExactlyInAnyOrder(

@@ -51,6 +51,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
@@ -139,17 +140,31 @@ class RestoreTest {
 
     @Test
     void dryRun_counts_andNeitherWritesNorDefinesAStore() throws IOException {
-        assertThat(Restore.from(file).allStores().exact().dryRun().into(node).keys())
+        assertThat(Restore.from(file).allStores().exact().dryRun(node).keys())
                 .isEqualTo(Map.of(CREATED, 2L, REPLACED, 1L, DELETED, 1L, EQUAL, 1L));
-        assertThat(Restore.from(file)
-                        .store("carts")
-                        .as("monday")
-                        .dryRun()
-                        .into(node)
-                        .keys())
+        assertThat(Restore.from(file).store("carts").as("monday").dryRun(node).keys())
                 .isEqualTo(Map.of(CREATED, 3L));
 
         assertNothingWasWritten();
+    }
+
+    @Test
+    void restoreAfterItsDryRun_writes() throws IOException {
+        Restore restore = Restore.from(file).store("carts").exact();
+
+        assertThat(restore.dryRun(node)).isEqualTo(restore.into(node));
+        assertThat(Contents.of(node, "carts")).isEqualTo(SAVED);
+    }
+
+    @Test
+    void secondStoreKeyOrName_isRefused() {
+        Restore restore = Restore.from(file).store("a").key("a").as("a");
+
+        for (Consumer<String> select : List.<Consumer<String>>of(restore::store, restore::key, restore::as)) {
+            assertThatThrownBy(() -> select.accept("b"))
+                    .isInstanceOf(IllegalStateException.class)
+                    .hasMessageContainingAll("= b", "already", "Restore.from");
+        }
     }
 
     @Test

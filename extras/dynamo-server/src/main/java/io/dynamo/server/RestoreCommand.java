@@ -93,14 +93,14 @@ final class RestoreCommand implements Callable<Integer> {
         when(isAllStores, restore::allStores);
         when(mayOverwrite, restore::overwrite);
         when(isExact, restore::exact);
-        when(isDryRun, restore::dryRun);
         when(isHandMade, restore::handMade);
         when(isFullSpeed, restore::fullSpeed);
         PrintWriter err = dynamo.err();
         Restore.Summary done;
         try (DynamoClient client = dynamo.connect();
                 ProgressBar bar = new ProgressBar(err)) {
-            done = restore.onProgress(bar).onProblem(bar::println).into(client);
+            restore.onProgress(bar).onProblem(bar::println);
+            done = isDryRun ? restore.dryRun(client) : restore.into(client);
         }
         for (Restore.Effect effect : Restore.Effect.values()) {
             dynamo.out()
