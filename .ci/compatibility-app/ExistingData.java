@@ -2,31 +2,48 @@ import io.dynamo.api.Codec;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.Reconciler;
-import java.util.List;
+import java.math.BigInteger;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Random;
 
-/** Adds values to a data directory, and reads those of all runs so far. The argument counts the earlier runs. */
+/**
+ * Adds generated values to data directories, and reads those of all runs so far. The argument counts the earlier runs.
+ * How RocksDB encodes a block depends on its keys, so there are data sets of many sizes.
+ */
 class ExistingData {
-    /** RocksDB keeps the first in a table file, and the second in a blob file. */
-    private static final List<String> VALUES = List.of("small", "large".repeat(10_000));
-
     public static void main(String[] args) {
         int run = Integer.parseInt(args[0]);
-        DynamoConfig config =
-                DynamoConfig.empty().with("storage.rocksdb.path", "existing").with("request.timeout", "10s");
-        // The second start moves the values of the first into those files, and leaves its own in the log.
-        for (int start = 2 * run; start < 2 * run + 2; start++) {
-            try (DynamoNode node = DynamoNode.open(config)) {
-                var store = node.store("values", Codec.utf8(), Reconciler.siblings());
-                for (String value : VALUES) {
-                    store.put(start + "-" + value.length(), value);
-                    for (int earlier = 0; earlier <= start; earlier++) {
-                        String key = earlier + "-" + value.length();
-                        if (!store.get(key).value().orElseThrow().equals(value)) {
-                            throw new AssertionError("the value of " + key + " has changed");
-                        }
+        for (int keys : new int[] {10, 30, 100, 300, 500, 1_000, 3_000, 10_000}) {
+            DynamoConfig config = DynamoConfig.empty()
+                    .with("storage.rocksdb.path", "existing/" + keys)
+                    .with("request.timeout", "10s");
+            Map<String, String> expected = new HashMap<>();
+            for (int earlier = 0; earlier <= run; earlier++) {
+                expected.putAll(generate(earlier, keys));
+            }
+            // The second start moves the values of the first into table and blob files, and leaves one in the log.
+            for (int start = 0; start < 2; start++) {
+                try (DynamoNode node = DynamoNode.open(config)) {
+                    var store = node.store("values", Codec.utf8(), Reconciler.siblings());
+                    store.putAll(generate(run, start == 0 ? keys : 1).entrySet().stream());
+                    Map<String, String> found = new HashMap<>();
+                    store.scan("").forEach(entry -> found.put(entry.key(), entry.read().value().orElseThrow()));
+                    if (!found.equals(expected) || !node.health().ready()) {
+                        throw new AssertionError("the data set of " + keys + " keys has changed: " + node.health());
                     }
                 }
             }
         }
+    }
+
+    /** One value in 200 is large enough for a blob file. */
+    private static Map<String, String> generate(int run, int keys) {
+        Random random = new Random(run);
+        Map<String, String> values = new HashMap<>();
+        for (int i = 0; i < keys; i++) {
+            values.put(run + "-" + i, new BigInteger(500, random).toString(32).repeat(i % 200 == 0 ? 500 : 1));
+        }
+        return values;
     }
 }

@@ -20,7 +20,7 @@ public enum Dependency {
             "io.grpc:grpc-bom:1.85.1",
             "io.grpc.Status io.grpc.internal.ManagedChannelImplBuilder io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder"),
     // Not the class RocksDB, whose initialization may load the native library.
-    ROCKSDB("rocksdbjni 10.1 or newer", "org.rocksdb:rocksdbjni:11.8.1", "org.rocksdb.Status"),
+    ROCKSDB("rocksdbjni 11.8 or newer", "org.rocksdb:rocksdbjni:11.8.1", "org.rocksdb.Status"),
     JACKSON(
             "jackson-annotations 2.20 or newer for Jackson 3.0, and 2.21 or newer for Jackson 3.1",
             "com.fasterxml.jackson.core:jackson-annotations:2.22",

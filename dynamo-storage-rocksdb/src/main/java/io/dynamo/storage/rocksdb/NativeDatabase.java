@@ -163,7 +163,7 @@ final class NativeDatabase {
         DBOptions options = DBOptions.getDBOptionsFromProps(notInTheJavaApi);
         if (options == null) {
             // The node cannot check the version if the application has merged its jars.
-            throw new RocksDBException("this RocksDB is too old: use org.rocksdb:rocksdbjni 10.1 or newer");
+            throw new RocksDBException("this RocksDB is too old: use org.rocksdb:rocksdbjni 11.8 or newer");
         }
         return options.setCreateIfMissing(create)
                 .setCreateMissingColumnFamilies(create)
@@ -188,7 +188,7 @@ final class NativeDatabase {
 
     private ColumnFamilyOptions familyOptions(RocksDbSettings settings, KeySpace space, BloomFilter bloom) {
         BlockBasedTableConfig table = new BlockBasedTableConfig()
-                // The newest format that every supported version of RocksDB can read (ADR 0071).
+                // The newest format that RocksDB 10.1 can read. In a merged jar, it escapes the check (ADR 0071).
                 .setFormatVersion(6)
                 .setBlockCache(cache)
                 .setChecksumType(ChecksumType.kXXH3)
@@ -199,6 +199,12 @@ final class NativeDatabase {
                 .setPartitionFilters(true)
                 .setPinTopLevelIndexAndFilter(true)
                 .setPinL0FilterAndIndexBlocksInCache(true);
+        try {
+            // Otherwise some index blocks get a flag that RocksDB 10.1 takes for damage, even in format 6.
+            table.setUniformCvThreshold(-1);
+        } catch (NoSuchMethodError e) {
+            // An older RocksDB has no such flag.
+        }
         ColumnFamilyOptions options = new ColumnFamilyOptions();
         if (space == KeySpace.RECORDS || space == KeySpace.WRITE_IDS) {
             table.setFilterPolicy(bloom);

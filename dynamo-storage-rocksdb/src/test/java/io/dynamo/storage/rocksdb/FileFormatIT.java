@@ -42,7 +42,7 @@ class FileFormatIT {
     }
 
     @Test
-    void table_hasTheFormatOfTheOldestSupportedVersion() throws IOException {
+    void table_hasAFormatThatOlderVersionsCanRead() throws IOException {
         ByteBuffer content = ByteBuffer.wrap(Files.readAllBytes(table())).order(LITTLE_ENDIAN);
         assertThat(content.getInt(content.limit() - VERSION_FROM_END)).isEqualTo(6);
     }
