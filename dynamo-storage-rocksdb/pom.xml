@@ -23,6 +23,10 @@
       <artifactId>rocksdbjni</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.dynamo</groupId>
       <artifactId>dynamo-testkit</artifactId>
       <scope>test</scope>
@@ -58,7 +62,7 @@
             <configuration>
               <rules>
                 <bannedDependencies>
-                  <message>dynamo-storage-rocksdb depends on api and rocksdbjni only: causality never enters an engine.</message>
+                  <message>dynamo-storage-rocksdb depends on api, rocksdbjni and SLF4J only: causality never enters an engine.</message>
                   <excludes>
                     <exclude>*:*:*:*:compile</exclude>
                     <exclude>*:*:*:*:runtime</exclude>
@@ -70,6 +74,7 @@
                     <include>org.jspecify:jspecify</include>
                     <include>com.google.protobuf:protobuf-java</include>
                     <include>org.rocksdb:rocksdbjni</include>
+                    <include>org.slf4j:slf4j-api</include>
                   </includes>
                 </bannedDependencies>
               </rules>

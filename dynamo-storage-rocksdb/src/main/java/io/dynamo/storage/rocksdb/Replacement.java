@@ -5,11 +5,18 @@ import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
 import io.dynamo.spi.WriteBatch;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -18,12 +25,19 @@ import org.jspecify.annotations.Nullable;
  * Builds a new database beside a damaged one, and puts it in its place. It is written in {@code rebuilding/}, and
  * renaming that to {@code rebuilt/} commits it. After a crash, the next open moves the remaining files.
  *
+ * <p>The old database is never deleted, because it may have the last copy of what could not be read. Its files are
+ * collected in {@code replaced/}, which then becomes {@code damaged-TIME/}, a complete data directory.
+ *
  * <p>Not thread-safe.
  */
 final class Replacement implements StorageEngine.Sink, AutoCloseable {
 
     private static final String UNFINISHED = "rebuilding";
     private static final String FINISHED = "rebuilt";
+    private static final String REPLACED = "replaced";
+    private static final String KEPT = "damaged-";
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("uuuuMMdd-HHmmss-SSS", Locale.ROOT).withZone(ZoneOffset.UTC);
     private static final int BATCH_BYTES = 1 << 20;
 
     private final RocksDbSettings settings;
@@ -35,7 +49,9 @@ final class Replacement implements StorageEngine.Sink, AutoCloseable {
     Replacement(RocksDbSettings settings, long bytes) throws IOException {
         long free = Files.getFileStore(settings.path()).getUsableSpace();
         if (free < bytes) {
-            throw new IOException("a copy needs " + bytes + " bytes, and the disk has " + free + " free");
+            List<String> kept = kept(settings);
+            throw new IOException("a copy needs " + bytes + " bytes, and the disk has " + free + " free"
+                    + (kept.isEmpty() ? "" : "; earlier repairs have kept " + String.join(", ", kept)));
         }
         this.settings = settings;
         this.engine = RocksDbStorageEngine.open(settings.at(settings.path().resolve(UNFINISHED)));
@@ -82,17 +98,44 @@ final class Replacement implements StorageEngine.Sink, AutoCloseable {
     /** Puts a committed database in place of the old one, which must be closed. Can be repeated after a crash. */
     static void install(RocksDbSettings settings) throws IOException {
         RocksDbSettings finished = settings.at(settings.path().resolve(FINISHED));
+        RocksDbSettings replaced = settings.at(settings.path().resolve(REPLACED));
         if (Files.exists(finished.database())) {
+            Files.createDirectories(replaced.path());
             RollbackCheck.syncDirectory(settings.path());
-            delete(settings.database());
-            Files.move(finished.database(), settings.database());
-            RollbackCheck.syncDirectory(settings.path());
+            moveIfExists(settings.database(), replaced.database());
+            moveIfExists(settings.sequenceFile(), replaced.sequenceFile());
+            moveIfExists(finished.database(), settings.database());
         }
-        if (Files.exists(finished.sequenceFile())) {
-            Files.move(finished.sequenceFile(), settings.sequenceFile(), StandardCopyOption.ATOMIC_MOVE);
-            RollbackCheck.syncDirectory(settings.path());
-        }
+        moveIfExists(finished.sequenceFile(), settings.sequenceFile());
+        moveIfExists(replaced.path(), settings.path().resolve(KEPT + TIME.format(Instant.now())));
         delete(finished.path());
+    }
+
+    private static void moveIfExists(Path from, Path to) throws IOException {
+        if (Files.exists(from)) {
+            Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+            RollbackCheck.syncDirectory(Objects.requireNonNull(to.getParent()));
+            RollbackCheck.syncDirectory(Objects.requireNonNull(from.getParent()));
+        }
+    }
+
+    /** Returns the path and size of each database that a rebuild has kept, the oldest first. */
+    static List<String> kept(RocksDbSettings settings) {
+        return children(settings.path().toFile())
+                .filter(file -> file.getName().startsWith(KEPT))
+                .sorted()
+                .map(file -> file + " (" + Math.max(1, bytes(file) >> 20) + " MiB)")
+                .toList();
+    }
+
+    private static long bytes(File file) {
+        return file.length() + children(file).mapToLong(Replacement::bytes).sum();
+    }
+
+    /** Unlike {@link Files#list}, this does not fail if the directory is unreadable, or an operator is deleting it. */
+    private static Stream<File> children(File directory) {
+        File[] files = directory.listFiles();
+        return files == null ? Stream.empty() : Stream.of(files);
     }
 
     /** Deletes an uncommitted database left over from a crash. */

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -101,7 +102,7 @@ class RebuildIT {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 1, 2, 3, 4})
+    @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6})
     void crashAfterSomeSteps_leavesOldDataUntilTheCommit_andNewDataAfterIt(int steps) throws IOException {
         Path path = directory.resolve("engine");
         try (StorageEngine old = Engines.open(path);
@@ -111,17 +112,59 @@ class RebuildIT {
             write(next, NEW);
         }
         String[][] moves = {
-            {"rebuilding", "rebuilt"}, {"db", "../deleted"}, {"rebuilt/db", "db"}, {"rebuilt/sequence", "sequence"}
+            {"rebuilding", "rebuilt"},
+            {"db", "replaced/db"},
+            {"sequence", "replaced/sequence"},
+            {"rebuilt/db", "db"},
+            {"rebuilt/sequence", "sequence"},
+            {"replaced", "damaged-1"}
         };
         for (int i = 0; i < steps; i++) {
+            Files.createDirectories(path.resolve(moves[i][1]).getParent());
             Files.move(path.resolve(moves[i][0]), path.resolve(moves[i][1]), StandardCopyOption.ATOMIC_MOVE);
         }
 
         try (StorageEngine engine = Engines.open(path)) {
             assertHoldsOnly(engine, steps == 0 ? OLD : NEW);
             assertThat(engine.detectedRollback()).isEmpty();
-            assertThat(path.toFile().list()).containsExactlyInAnyOrder("db", "sequence");
+            assertThat(path.toFile().list()).contains("db", "sequence").hasSize(steps == 0 ? 2 : 3);
         }
+        assertKept(path, steps == 0 ? List.of() : List.of(OLD));
+    }
+
+    @Test
+    void everyRebuild_keepsItsOwnCopy_andOneThatLacksSpaceNamesThem() {
+        try (StorageEngine engine = Engines.open(directory)) {
+            for (byte[] key : List.of(OLD, NEW)) {
+                write(engine, key);
+                assertThat(rebuild(engine, sink -> {})).isNull();
+            }
+        }
+        Engines.open(directory).close();
+
+        assertKept(directory, List.of(OLD, NEW));
+        for (Path kept : kept(directory)) {
+            assertThatThrownBy(() -> new Replacement(new RocksDbSettings(directory, 0, 0, 0, 0, 0, ""), Long.MAX_VALUE))
+                    .hasMessageContaining(kept + " (1 MiB)");
+        }
+    }
+
+    private static List<Path> kept(Path path) {
+        return Stream.of(path.toFile().list())
+                .filter(name -> name.startsWith("damaged-"))
+                .sorted()
+                .map(path::resolve)
+                .toList();
+    }
+
+    /** Checks that each kept directory is a complete data directory with one of the keys, the oldest first. */
+    private static void assertKept(Path path, List<byte[]> keys) {
+        assertThat(kept(path)).zipSatisfy(keys, (kept, key) -> {
+            try (StorageEngine engine = Engines.open(kept)) {
+                assertHoldsOnly(engine, key);
+                assertThat(engine.detectedRollback()).isEmpty();
+            }
+        });
     }
 
     private static void write(StorageEngine engine, byte[] key) {
