@@ -35,7 +35,7 @@ final class GrpcEndpoint {
 
     /**
      * Logs each connection that does not speak HTTP/2, at INFO and with a stack trace, so untrusted callers could fill
-     * the disk. Held here, because java.util.logging forgets the level of a logger that is not referenced.
+     * the disk. Held here, because java.util.logging forgets the filter of a logger that is not referenced.
      */
     private static final Logger CONNECTIONS =
             Logger.getLogger("io.grpc.netty.shaded.io.grpc.netty.NettyServerTransport.connections");
@@ -244,9 +244,12 @@ final class GrpcEndpoint {
         return executor;
     }
 
+    /** Drops what a node's own threads log below a level, unless the application has configured the logger. */
     private static void limit(Logger logger, Level level) {
-        if (logger.getLevel() == null) {
-            logger.setLevel(level);
+        if (logger.getFilter() == null) {
+            logger.setFilter(line -> logger.getLevel() != null
+                    || line.getLevel().intValue() >= level.intValue()
+                    || !Thread.currentThread().getName().startsWith("dynamo-grpc-"));
         }
     }
 

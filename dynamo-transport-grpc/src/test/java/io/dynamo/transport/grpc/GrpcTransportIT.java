@@ -315,7 +315,8 @@ class GrpcTransportIT {
     @Test
     void hostNames_areResolvedOffTheEventLoop() throws Exception {
         Traffic traffic = new Traffic();
-        try (GrpcTransport from = GrpcTransports.open("red", "a");
+        try (CapturedLog grpc = new CapturedLog("io.grpc.internal.ManagedChannelImpl");
+                GrpcTransport from = GrpcTransports.open("red", "a");
                 GrpcTransport to = GrpcTransports.open("red", "b")) {
             from.start(frame -> {});
             Address address = to.start(traffic);
@@ -326,6 +327,7 @@ class GrpcTransportIT {
                         .until(() -> !from.send(new Address(nowhere, address.port()), Frame.of(new byte[1])));
             }
             traffic.arrivesFrom(from, address);
+            assertThat(grpc.lines()).noneMatch(line -> line.contains("resolve"));
         }
     }
 

@@ -114,6 +114,18 @@ class StrangersIT {
     }
 
     @Test
+    void grpcLog_ofTheApplication_isLeftAlone() {
+        for (String name : List.of(
+                "io.grpc.internal.ManagedChannelImpl",
+                "io.grpc.netty.shaded.io.grpc.netty.NettyServerTransport.connections")) {
+            Logger.getLogger(name).info("of the application");
+
+            assertThat(Logger.getLogger(name).getLevel()).isNull();
+            assertThat(logged).contains(name + " of the application");
+        }
+    }
+
+    @Test
     void nodeOfAnotherCluster_cannotJoin_andBothSidesSayWhy() {
         DynamoConfig other = DynamoConfig.of(Map.of(
                 "node.id",
