@@ -56,7 +56,7 @@ public final class DynamoConfig {
      * Reads a HOCON, JSON or properties file. All settings are under {@code dynamo}.
      *
      * @return the configuration, not yet checked against the known names
-     * @throws ConfigException if the file cannot be read or parsed
+     * @throws ConfigException if the file, or a file that it includes, cannot be read or parsed
      */
     public static DynamoConfig load(Path file) {
         Objects.requireNonNull(file, "file");
@@ -184,7 +184,7 @@ public final class DynamoConfig {
         StringBuilder text = new StringBuilder();
         settings.forEach((name, setting) -> text.append(name)
                 .append(" = ")
-                .append(name.endsWith("secret") ? "***" : setting.text())
+                .append(name.matches("(?i).*(secret|password).*") ? "***" : setting.text())
                 .append("  # ")
                 .append(setting.origin())
                 .append('\n'));

@@ -11,6 +11,19 @@ import org.junit.jupiter.api.Test;
 class DynamoConfigTest {
 
     @Test
+    void toString_hidesSecretsAndPasswords() {
+        for (String word : List.of("secret", "Secret", "password", "PASSWORD")) {
+            for (String key : List.of(word, "db" + word, word + "-key", word + "s.0")) {
+                DynamoConfig config = DynamoConfig.of(Map.of("storage.mine." + key, "sesame", "quorum.n", "5"));
+
+                assertThat(config.toString())
+                        .contains(key + " = ***", "quorum.n = 5")
+                        .doesNotContain("sesame");
+            }
+        }
+    }
+
+    @Test
     void of_nullValue_isRefusedByName() {
         Map<String, String> settings = new HashMap<>();
         settings.put("quorum.n", null);

@@ -17,6 +17,22 @@ class PluginConfigTest {
     }
 
     @Test
+    void fractionOrUnknownUnit_isReportedWithTheAllowedForm() {
+        for (String unit : List.of("s", "ms", "MB", "kB", "GiB", " seconds")) {
+            for (String value : List.of("1.5" + unit, "64" + unit + "x", "64MB")) {
+                PluginConfig config = with(value);
+
+                config.bytes("x", 0, 1L << 40, 0);
+                assertThat(config.problems().get(0))
+                        .endsWith("as a whole number with one of the units B, KiB, MiB, GiB");
+                config.duration("x", Duration.ZERO, Duration.ofDays(1), Duration.ZERO);
+                assertThat(config.problems().get(0))
+                        .endsWith("as a whole number with one of the units us, ms, s, m, h, d");
+            }
+        }
+    }
+
+    @Test
     void anyLimits_acceptExactlyTheValuesBetweenThem() {
         Random random = new Random(1);
         for (int i = 0; i < 500; i++) {
@@ -48,7 +64,9 @@ class PluginConfigTest {
         String given = "storage.mine.x = lots (test); allowed: ";
 
         config.bytes("x", 1 << 20, 1 << 30, 1 << 20);
-        assertThat(config.problems()).containsExactly(given + "a size from 1MiB to 1GiB");
+        assertThat(config.problems())
+                .containsExactly(
+                        given + "a size from 1MiB to 1GiB, as a whole number with one of the units B, KiB, MiB, GiB");
         config.choice("x", List.of("few", "many"), "few");
         assertThat(config.problems()).containsExactly(given + "one of few, many");
         config.flag("x", true);
