@@ -124,9 +124,19 @@ public final class StoreDefinitions {
         isInformed = true;
         settings.stores().forEach((name, store) -> {
             define(name, store.definition());
-            contradiction(name, placement)
+            ignoredReconciler(name)
+                    .or(() -> contradiction(name, placement))
                     .ifPresent(why -> LOG.warn("node {}: ignores a setting: {}", settings.nodeId(), why));
         });
+    }
+
+    /** Describes how the configured reconciler contradicts the mode of a store. Remote clients then follow the mode. */
+    public Optional<String> ignoredReconciler(String name) {
+        StoreMode mode = of(name).mode();
+        return settings.store(name)
+                .reconciler()
+                .filter(one -> mode == (one.equals("lww") ? StoreMode.SIBLINGS : StoreMode.LWW))
+                .map(one -> contradiction(name, "reconciler = " + one, "mode = " + text(mode)));
     }
 
     /** Describes how the configuration of a store contradicts its definition. A command overrides any configured N. */

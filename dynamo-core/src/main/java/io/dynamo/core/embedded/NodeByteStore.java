@@ -95,7 +95,9 @@ final class NodeByteStore implements ByteStore {
 
     @Override
     public String reconciler() {
-        return settings.store(store).reconciler().orElse("");
+        return node.stores().ignoredReconciler(store).isPresent()
+                ? ""
+                : settings.store(store).reconciler().orElse("");
     }
 
     @Override

@@ -61,6 +61,29 @@ class ConfiguredReconcilerTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"siblings", "add-wins-cart", "union-cart"})
+    void setting_thatContradictsTheMode_locksNoClientOut(String other, @TempDir Path directory) {
+        Map.of("lww", other, other, "lww").forEach((used, configured) -> {
+            int port = FreePorts.inARow(1);
+            DynamoConfig config = PATIENT.with("storage.rocksdb.path", directory.resolve(used))
+                    .with("transport.type", "grpc")
+                    .with("transport.grpc.port", port);
+            try (DynamoNode node = DynamoNode.open(config)) {
+                CODE.get(used).accept(node);
+            }
+            try (DynamoNode node = DynamoNode.open(config.with("stores.s.reconciler", configured));
+                    Dynamo client = DynamoClient.connect("127.0.0.1:" + port)) {
+                CODE.get(used).accept(client);
+                assertThatIllegalArgumentException()
+                        .isThrownBy(() -> CODE.get(configured).accept(client));
+                assertThatIllegalArgumentException()
+                        .isThrownBy(() -> CODE.get(used).accept(node))
+                        .withMessageContaining("remove the setting");
+            }
+        });
+    }
+
     @Test
     void cartMerge_ofOtherValues_isRefusedBeforeTheFirstConflict() {
         try (DynamoNode node = DynamoNode.open(CARTS)) {
