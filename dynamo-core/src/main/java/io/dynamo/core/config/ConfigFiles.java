@@ -42,7 +42,7 @@ public final class ConfigFiles {
      * @return the settings by dotted name without the leading {@code dynamo.}, in the order of the file, with
      *     {@code file: line} as origin. Top-level keys other than {@code dynamo} are returned with a leading dot, and
      *     are refused later
-     * @throws ConfigException if the file cannot be read or parsed, with file and line
+     * @throws ConfigException if the file or an include cannot be read or parsed, with file and line
      */
     public static Map<String, Setting> parse(Path file) {
         try {
@@ -93,9 +93,12 @@ public final class ConfigFiles {
     }
 
     private static Config resolved(Path file) {
-        ConfigParseOptions options = ConfigParseOptions.defaults().setAllowMissing(false);
+        ConfigParseOptions options =
+                ConfigParseOptions.defaults().setAllowMissing(false).setIncluder(new RequiredIncludes(null));
         try {
-            return ConfigFactory.parseFile(file.toFile(), options).resolve();
+            // The parser looks for includes beside the file only if the path names a directory.
+            return ConfigFactory.parseFile(file.toAbsolutePath().toFile(), options)
+                    .resolve();
         } catch (com.typesafe.config.ConfigException.IO e) {
             throw new ConfigException(List.of(file + ": cannot be read: " + e.getMessage()));
         } catch (com.typesafe.config.ConfigException e) {
@@ -109,7 +112,12 @@ public final class ConfigFiles {
 
     private static void flatten(Path file, String name, ConfigValue value, Map<String, Setting> settings) {
         if (value instanceof ConfigObject object) {
+            int before = settings.size();
             inOrder(object).forEach((key, child) -> flatten(file, below(name, quoted(key)), child, settings));
+            // This section turns access control on, even if unset variables have left nothing in it.
+            if (name.equals("transport.grpc.access") && settings.size() == before) {
+                settings.put(name, new Setting("", origin(file, value.origin())));
+            }
         } else if (value instanceof ConfigList list && list.isEmpty()) {
             settings.put(name, new Setting("", origin(file, value.origin())));
         } else if (value instanceof ConfigList list) {

@@ -39,6 +39,9 @@ public final class SettingsReader {
     /** The name in a certificate may contain dots, and its stores may be a list. */
     private static final String PERMISSION = "transport\\.grpc\\.access\\..+\\.(read|write|admin)(\\.\\d+)?";
 
+    /** With an empty value, the section or a client's name turns access control on, and grants nothing. */
+    private static final String NO_PERMISSION = "transport\\.grpc\\.access(\\.[^.]+|\\.\"[^\"]+\")?";
+
     private static final List<String> BUILT_IN =
             List.of("storage.memory", "storage.rocksdb", "transport.in-process", "transport.grpc");
 
@@ -65,7 +68,7 @@ public final class SettingsReader {
                 problems.add(new PluginConfig("", settings).describe(name)
                         + ": unknown key; nearest known: cluster.seeds for a member, client.seeds for a client");
             } else {
-                (isOfAPlugin(name) ? ofPlugins : own).put(name, setting);
+                (isOfAPlugin(name, setting) ? ofPlugins : own).put(name, setting);
             }
         });
         this.config = new PluginConfig("", own);
@@ -79,7 +82,7 @@ public final class SettingsReader {
     }
 
     /** Returns whether a known plug-in has this setting. The plug-in checks the value if it is selected. */
-    private boolean isOfAPlugin(String name) {
+    private boolean isOfAPlugin(String name, Setting setting) {
         Matcher parts = OF_A_PLUGIN.matcher(name);
         if (!parts.matches()) {
             return false;
@@ -87,6 +90,7 @@ public final class SettingsReader {
         String section = parts.group(2);
         boolean isKnown = BUILT_IN.contains(section)
                 ? name.matches(PERMISSION)
+                        || (name.matches(NO_PERMISSION) && setting.text().isBlank())
                         || OF_A_NODE.stream().anyMatch(one -> one.name().equals(name))
                 : otherPlugins().anyMatch(other -> name.startsWith(parts.group(1) + other + "."));
         // The data would go to the default engine, which may not be persistent.

@@ -7,16 +7,74 @@ import io.dynamo.api.ConfigException;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoConfig.Setting;
 import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class ConfigFilesTest {
 
     @TempDir
     Path directory;
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "\"NAME.conf\"",
+                "\"NAME\"",
+                "file(\"DIR/NAME.conf\")",
+                "file(\"DIR/NAME\")",
+                "classpath(\"NAME.conf\")",
+                "classpath(\"NAME\")",
+                "url(\"URL/NAME.conf\")",
+                "\"URL/NAME.conf\"",
+                "required(\"NAME\")"
+            })
+    void include_atAnyDepth_isReadOrRefusedByName(String form) throws IOException {
+        String include = "include "
+                + form.replace("DIR", directory.toString().replace('\\', '/'))
+                        .replace("URL/", directory.toUri().toString());
+        Path outer = write("outer.conf", include.replace("NAME", "middle"));
+        Path middle = write("middle.conf", include.replace("NAME", "inner"));
+        // Without an extension, one readable file must not hide the failure of the other.
+        write("middle.json", "{}");
+        ClassLoader before = Thread.currentThread().getContextClassLoader();
+        try (var loader = new URLClassLoader(new URL[] {directory.toUri().toURL()})) {
+            Thread.currentThread().setContextClassLoader(loader);
+            for (Path file : List.of(middle, outer)) {
+                assertThatThrownBy(() -> ConfigFiles.parse(file))
+                        .isInstanceOf(ConfigException.class)
+                        .hasMessageContainingAll("inner", "remove the include");
+            }
+            write("inner.conf", "dynamo.quorum.n = 5");
+            assertThat(ConfigFiles.parse(outer)).containsOnlyKeys("quorum.n");
+        } finally {
+            Thread.currentThread().setContextClassLoader(before);
+        }
+    }
+
+    @Test
+    void include_inAFileWithABareName_isRead() throws IOException {
+        Path common = Files.createTempFile(Path.of(""), "common", ".conf");
+        Path bare = Files.createTempFile(Path.of(""), "dynamo", ".conf");
+        try {
+            Files.writeString(common, "dynamo.quorum.n = 5");
+            Files.writeString(bare, "include \"" + common + "\"");
+
+            assertThat(ConfigFiles.parse(bare)).containsOnlyKeys("quorum.n");
+            assertThat(ConfigFiles.parse(write("outer.conf", "include file(\"" + bare + "\")")))
+                    .containsOnlyKeys("quorum.n");
+        } finally {
+            Files.delete(common);
+            Files.delete(bare);
+        }
+    }
 
     @Test
     void parse_nestedObjects_areDottedNamesWithFileAndLine() throws IOException {

@@ -117,10 +117,7 @@ record GrpcSettings(
                 config.text("tls.trust"),
                 config.duration("tls.reload"),
                 config.duration("tls.max-age"));
-        boolean none = tls.cert.isEmpty()
-                && tls.key.isEmpty()
-                && tls.trust.isEmpty()
-                && rights.granted().isEmpty();
+        boolean none = tls.cert.isEmpty() && tls.key.isEmpty() && tls.trust.isEmpty() && !rights.enabled();
         if (!none) {
             refuseIfEmpty(config, "tls.cert", tls.cert);
             refuseIfEmpty(config, "tls.key", tls.key);

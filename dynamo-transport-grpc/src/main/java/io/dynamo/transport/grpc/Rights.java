@@ -15,15 +15,19 @@ import java.util.regex.Pattern;
 /**
  * Holds the settings under {@code transport.grpc.access}: what clients may do, by the names in their certificates.
  *
- * @param granted the stores by client and right; none if access is not configured
+ * @param enabled whether access is configured, even if nothing is granted
+ * @param granted the stores by client and right
  */
-record Rights(Map<String, Map<Right, Set<String>>> granted) {
+record Rights(boolean enabled, Map<String, Map<Right, Set<String>>> granted) {
 
     /** Stands for all stores, and for the cluster as a whole. */
     static final String ALL = "*";
 
     /** A name with dots is quoted. A list has a setting for each element, or one with commas. */
     private static final Pattern KEY = Pattern.compile("access\\.\"?(.+?)\"?\\.(read|write|admin)(\\.\\d+)?");
+
+    /** The section itself, or a client's name alone. */
+    private static final String NO_PERMISSION = "access(\\.[^.]+|\\.\"[^\"]+\")?";
 
     /** No right includes another. */
     enum Right {
@@ -34,7 +38,10 @@ record Rights(Map<String, Map<Right, Set<String>>> granted) {
 
     static Rights read(PluginConfig config) {
         Map<String, Map<Right, Set<String>>> granted = new LinkedHashMap<>();
-        for (String key : config.keys()) {
+        List<String> keys = config.keys().stream()
+                .filter(key -> key.matches("access(\\..*)?"))
+                .toList();
+        for (String key : keys) {
             Matcher parts = KEY.matcher(key);
             if (parts.matches()) {
                 Right right = Right.valueOf(parts.group(2).toUpperCase(Locale.ROOT));
@@ -45,9 +52,11 @@ record Rights(Map<String, Map<Right, Set<String>>> granted) {
                 } else if (config.flag(key, false)) {
                     stores.add(ALL);
                 }
+            } else if (key.matches(NO_PERMISSION) && !config.text(key, "").isBlank()) {
+                config.refuse(key, "a section with read, write or admin for each client");
             }
         }
-        return new Rights(granted);
+        return new Rights(!keys.isEmpty(), granted);
     }
 
     private static List<String> stores(PluginConfig config, String key) {
@@ -63,12 +72,12 @@ record Rights(Map<String, Map<Right, Set<String>>> granted) {
 
     /** Returns whether a certificate with these names belongs to a client. Without settings, all do. */
     boolean knows(List<String> names) {
-        return granted.isEmpty() || names.stream().anyMatch(granted::containsKey);
+        return !enabled || names.stream().anyMatch(granted::containsKey);
     }
 
     /** Returns whether one of the names has a right. Without settings, all may read and write. */
     boolean allow(List<String> names, Right right, String store) {
-        if (granted.isEmpty()) {
+        if (!enabled) {
             return right != Right.ADMIN;
         }
         return names.stream()

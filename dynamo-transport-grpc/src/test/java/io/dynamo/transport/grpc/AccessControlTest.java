@@ -30,15 +30,20 @@ import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.reflection.v1.ServerReflectionResponse;
 import io.grpc.reflection.v1.ServiceResponse;
 import io.grpc.stub.ClientCalls;
+import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests the rules without certificates; {@link ClientTlsIT} tests them with real ones. */
 class AccessControlTest {
@@ -51,6 +56,36 @@ class AccessControlTest {
         "access.ops.admin", "true",
         "access.retired.admin", "false"
     };
+
+    static Stream<String> clientsWithoutPermissions() {
+        Stream<String> hocon = Stream.of("shop", "\"shop.example.com\"")
+                .flatMap(name -> Stream.of("{}", "[]", "null", "${?UNSET}", "[${?UNSET}]")
+                        .flatMap(value -> Stream.of("", ".read", ".write")
+                                .map(right -> "conf dynamo.transport.grpc.access." + name + right + " = " + value)));
+        Stream<String> json = Stream.of("{}", "[]", "null", "{'read': []}", "{'admin': null}")
+                .map(value -> ("json {'dynamo': {'transport': {'grpc': {'access': {'shop': " + value + "}}}}}")
+                        .replace('\'', '"'));
+        Stream<String> properties = Stream.of("", "=", ".read=", ".admin=false")
+                .map(rest -> "properties dynamo.transport.grpc.access.shop" + rest);
+        return Stream.of(hocon, json, properties).flatMap(Function.identity());
+    }
+
+    @ParameterizedTest
+    @MethodSource("clientsWithoutPermissions")
+    void client_withoutPermissions_turnsAccessControlOn(String formatAndText, @TempDir Path directory)
+            throws IOException {
+        String[] parts = formatAndText.split(" ", 2);
+        DynamoConfig config = DynamoConfig.load(Files.writeString(directory.resolve("dynamo." + parts[0]), parts[1]));
+        Rights rights = Rights.read(PluginConfig.select("transport.grpc", config.settings(), ""));
+
+        assertThat(Rights.Right.values())
+                .noneMatch(right -> rights.allow(List.of("shop", "shop.example.com"), right, "carts"));
+        assertThat(rights.knows(List.of("stranger"))).isFalse();
+        assertThat(catchThrowable(() ->
+                        DynamoNode.open(config.with("transport.type", "grpc")).close()))
+                .hasMessageContaining("access needs them")
+                .hasMessageNotContaining("unknown key");
+    }
 
     @Test
     void everyRpc_ofARunningServer_hasARule() throws Exception {
