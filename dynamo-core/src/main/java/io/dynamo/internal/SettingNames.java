@@ -45,12 +45,16 @@ public final class SettingNames {
 
     /** Returns the setting that an environment variable names, known or not; empty if the variable is another program's. */
     public static Optional<String> ofVariable(String variable, String value) {
-        if (!variable.startsWith(VARIABLE_PREFIX)
-                || OF_A_SERVICE.matcher(variable + "=" + value).matches()) {
+        if (!variable.startsWith(VARIABLE_PREFIX) || isOfAService(variable, value)) {
             return Optional.empty();
         }
         String name = variable.substring(VARIABLE_PREFIX.length()).toLowerCase(Locale.ROOT);
         return Optional.of(canonical(name.replace("__", "-").replace('_', '.')));
+    }
+
+    /** Returns whether Kubernetes has set an environment variable for a Service. */
+    public static boolean isOfAService(String variable, String value) {
+        return OF_A_SERVICE.matcher(variable + "=" + value).matches();
     }
 
     /** Returns whether a name is that of a setting. */

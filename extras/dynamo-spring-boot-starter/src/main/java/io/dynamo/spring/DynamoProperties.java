@@ -46,6 +46,7 @@ final class DynamoProperties {
                 .map(IterableConfigurationPropertySource.class::cast)
                 .toList();
         for (IterableConfigurationPropertySource source : sources) {
+            refuseSpringPrefix(source);
             propertiesOf(source).forEach((name, elements) -> addIfAbsent(name, elements, environment));
         }
         if (!sessions().problems().isEmpty()) {
@@ -56,6 +57,24 @@ final class DynamoProperties {
         if (seeds != null && seeds.text().isBlank()) {
             settings.keySet().removeIf(name -> name.startsWith("client.") && SettingNames.isKnown(name));
         }
+    }
+
+    /** Spring's own stores are configured under these prefixes. Ignoring them would start a private node in memory. */
+    private static void refuseSpringPrefix(IterableConfigurationPropertySource source) {
+        for (ConfigurationPropertyName name :
+                source.filter(one -> one.toString().matches("spring\\.(data\\.)?dynamo[.\\[].*"))) {
+            ConfigurationProperty property = source.getConfigurationProperty(name);
+            if (property != null
+                    && !SettingNames.isOfAService(
+                            givenName(property), property.getValue().toString())) {
+                throw new ConfigException(List.of(name + " (" + property.getOrigin()
+                        + "): unknown key; use the prefix dynamo at the top level, or DYNAMO_ for a variable"));
+            }
+        }
+    }
+
+    private static String givenName(ConfigurationProperty property) {
+        return property.getOrigin() instanceof PropertySourceOrigin origin ? origin.getPropertyName() : "";
     }
 
     private void addIfAbsent(String name, List<ConfigurationProperty> elements, Environment environment) {
@@ -116,7 +135,7 @@ final class DynamoProperties {
 
     /** Reads a variable as the command does, except that it may be an element of a list, or fill a placeholder. */
     private Optional<String> nameOf(ConfigurationProperty property) {
-        String given = property.getOrigin() instanceof PropertySourceOrigin origin ? origin.getPropertyName() : "";
+        String given = givenName(property);
         if (given.startsWith(SettingNames.VARIABLE_PREFIX)) {
             return SettingNames.ofVariable(
                             given.replaceFirst("_\\d+_?$", ""),

@@ -6,9 +6,12 @@ import static org.assertj.core.api.Assertions.entry;
 
 import io.dynamo.api.ConfigException;
 import io.dynamo.api.DynamoNode;
+import io.dynamo.spi.SettingDeclaration;
 import io.dynamo.tests.repository.Typo;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
@@ -32,6 +35,45 @@ class DynamoPropertiesTest {
         yaml("dynamo.cluster." + spelling + ": 3s");
 
         assertThat(settings()).containsExactly(entry("cluster.ready-timeout", "3s"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "{}", "[]", "null", "'${UNSET:}'", "{read: []}", "{read: }", "{admin: false}"})
+    void client_withoutPermissions_turnsAccessControlOn(String value) throws IOException {
+        yaml("dynamo.transport.type: grpc\ndynamo.transport.grpc.access.shop: " + value);
+
+        assertThatThrownBy(
+                        () -> new DynamoAutoConfiguration().dynamo(environment).close())
+                .hasMessageContaining("access needs them")
+                .hasMessageNotContaining("unknown key");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"spring.dynamo.", "spring.data.dynamo."})
+    void everySetting_underSpringsPrefix_isRefusedWithoutItsValue(String prefix) {
+        for (SettingDeclaration setting : SettingDeclaration.builtIn()) {
+            String name = prefix + setting.name().replace("INDEX", "0");
+            String variable = name.toUpperCase(Locale.ROOT).replaceAll("[.-]", "_");
+            for (MapPropertySource source : List.of(
+                    new MapPropertySource("file", Map.of(name, "sesame")),
+                    new SystemEnvironmentPropertySource("systemEnvironment", Map.of(variable, "sesame")))) {
+                ConfigurableEnvironment own = new AbstractEnvironment() {};
+                own.getPropertySources().addLast(source);
+
+                assertThatThrownBy(() -> new DynamoProperties(own))
+                        .isInstanceOf(ConfigException.class)
+                        .hasMessageContainingAll(source.getPropertyNames()[0], "the prefix dynamo")
+                        .hasMessageNotContaining("sesame");
+            }
+        }
+    }
+
+    @Test
+    void similarPrefixes_ofOtherPrograms_areIgnored() throws IOException {
+        variables(Map.of("SPRING_DYNAMO_SERVICE_HOST", "10.0.0.1", "SPRING_DYNAMO_PORT", "tcp://10.0.0.1:80"));
+        yaml("spring.data.dynamodb.table: carts");
+
+        assertThat(settings()).isEmpty();
     }
 
     @Test
