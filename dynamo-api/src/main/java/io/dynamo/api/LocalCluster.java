@@ -51,7 +51,10 @@ public interface LocalCluster extends AutoCloseable {
      */
     void isolate(String... ids);
 
-    /** Ends all network partitions. The nodes reconnect and synchronize in the background. Killed nodes stay stopped. */
+    /**
+     * Ends all network partitions, and waits until the running nodes have reconnected. They then synchronize in the
+     * background. Killed nodes stay stopped. As with {@link #restart}, the wait for a node ends after 10 s.
+     */
     void heal();
 
     /**

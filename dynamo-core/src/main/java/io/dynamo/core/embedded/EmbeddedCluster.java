@@ -9,6 +9,7 @@ import io.dynamo.api.admin.MemberChange;
 import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.config.NodeSettings.Member;
+import io.dynamo.core.link.PeerLink;
 import io.dynamo.core.node.BoundTransport;
 import io.dynamo.core.node.Founders;
 import io.dynamo.core.ring.ClusterState;
@@ -120,6 +121,22 @@ final class EmbeddedCluster implements LocalCluster {
     @Override
     public void heal() {
         isolatedGroups.clear();
+        for (EmbeddedNode node : running.values()) {
+            try {
+                Readiness.poll(node, node.runtime(), READY_LIMIT, any -> isReconnected(node));
+            } catch (InterruptedException e) {
+                throw new IllegalStateException("interrupted while node " + node.id() + " was reconnecting", e);
+            }
+        }
+    }
+
+    /** A link that has been silent for long does not count, because it may still time out. */
+    private boolean isReconnected(EmbeddedNode node) {
+        return running.values().stream()
+                .filter(other -> other != node && other.health().live())
+                .allMatch(other -> !(node.core().membership().peer(other.id()) instanceof PeerLink link)
+                        || (link.incarnationId() == other.core().membership().incarnationId()
+                                && node.runtime().nanoTime() - link.heardNanos() < PeerLink.SILENCE_NANOS / 2));
     }
 
     private static Member member(NodeOpener opener, BoundTransport endpoint) {

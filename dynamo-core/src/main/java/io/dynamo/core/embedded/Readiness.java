@@ -59,13 +59,9 @@ public final class Readiness {
 
     /** Waits in the same way until a condition holds. */
     static void await(EmbeddedNode node, NodeRuntime runtime, Duration limit, Predicate<Health> enough) {
-        CompletableFuture<Health> decided = new CompletableFuture<>();
-        check(node, runtime, runtime.nanoTime() + limit.toNanos(), enough, decided);
         Health health;
         try {
-            health = runtime.await(decided, CallerTimeout.beyond(limit.toNanos()));
-        } catch (TimeoutException e) {
-            health = node.health();
+            health = poll(node, runtime, limit, enough);
         } catch (InterruptedException e) {
             node.close();
             throw new IllegalStateException("interrupted while node " + node.id() + " was opening", e);
@@ -88,6 +84,18 @@ public final class Readiness {
             LOG.warn("node {}: open, but not ready: {}", node.id(), health.problem());
         }
         logWhenReady(node, runtime);
+    }
+
+    /** Returns the node's health as soon as a condition holds, the node is not live, or the time limit has passed. */
+    static Health poll(EmbeddedNode node, NodeRuntime runtime, Duration limit, Predicate<Health> enough)
+            throws InterruptedException {
+        CompletableFuture<Health> decided = new CompletableFuture<>();
+        check(node, runtime, runtime.nanoTime() + limit.toNanos(), enough, decided);
+        try {
+            return runtime.await(decided, CallerTimeout.beyond(limit.toNanos()));
+        } catch (TimeoutException e) {
+            return node.health();
+        }
     }
 
     private static void check(

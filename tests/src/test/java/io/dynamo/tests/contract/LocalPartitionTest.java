@@ -45,6 +45,27 @@ class LocalPartitionTest {
         }
     }
 
+    @ParameterizedTest
+    @Tag("deep")
+    @ValueSource(booleans = {false, true})
+    void heal_afterTheLinksWereLost_returnsWhenAllRunningNodesAreLinked(boolean isOneKilled) {
+        try (LocalCluster cluster = DynamoNode.local(4, PATIENT)) {
+            cluster.isolate("c");
+            cluster.kill("c");
+            Store<String> isolated = store(cluster.restart("c"));
+            if (isOneKilled) {
+                cluster.kill("d");
+            }
+
+            cluster.heal();
+
+            assertThat(cluster.nodes())
+                    .flatMap(node -> node.health().missing())
+                    .allMatch(id -> isOneKilled && id.equals("d"));
+            isolated.put("k", "v");
+        }
+    }
+
     @Test
     void partitions_addUp_andRefusedCallsChangeNothing() {
         try (LocalCluster cluster = DynamoNode.local(4, PATIENT)) {
