@@ -93,7 +93,9 @@ public final class Proposer {
         if (!before.voters().contains(id)) {
             change.result()
                     .completeExceptionally(new IllegalStateException(
-                            "node " + id + " owns no partitions yet: ask one of " + before.voters()));
+                            "node " + id + " owns no partitions yet: ask one of " + before.voters()
+                                    + ". If all of them are gone permanently, start an empty node with one of their ids,"
+                                    + " and ask it to remove the others with one forced command"));
         } else if (isComputing || !states.mayPropose(before)) {
             again(change);
         } else {

@@ -2,6 +2,7 @@ package io.dynamo.tests.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.dynamo.api.Context;
 import io.dynamo.api.Option;
@@ -11,11 +12,14 @@ import io.dynamo.api.admin.ClusterAdmin.Phase;
 import io.dynamo.api.admin.MemberChange;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.tests.scripted.TestCluster;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A departure that would do harm shows it in its plan, and is refused unless it is forced. */
 class ConsequencesTest extends GrowingCluster {
@@ -138,6 +142,39 @@ class ConsequencesTest extends GrowingCluster {
         awaitSettled();
         assertThat(cluster.members().latest().currentIds()).containsExactly("a", "d");
         assertHas("before");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, a", "2, d", "3, a"})
+    void forcedRemove_whenOnlyJoiningNodesSurvive_worksWithAnEmptyNodeUnderAnOldId(int joining, String through) {
+        open(3, 3);
+        cluster.crash("c"); // no join can complete
+        List<String> survivors = new ArrayList<>(List.of("a"));
+        for (int i = 0; i < joining; i++) {
+            survivors.add(cluster.join());
+            cluster.run(SECOND.multipliedBy(5));
+        }
+        cluster.wipe("a");
+        cluster.crash("b");
+        cluster.run(SECOND.multipliedBy(10));
+
+        Throwable refusal = catchThrowable(() -> cluster.await(
+                cluster.node("d")
+                        .admin()
+                        .change(MemberChange.remove("a", "b", "c").forced()),
+                LIMIT));
+        cluster.restart("a");
+        cluster.run(SECOND.multipliedBy(15));
+        Membership after = cluster.await(
+                cluster.node(through)
+                        .admin()
+                        .change(MemberChange.remove("b", "c").forced()),
+                LIMIT);
+
+        assertThat(after.members()).extracting(Member::id).isEqualTo(survivors);
+        write("after");
+        assertHas("after");
+        assertThat(refusal).hasMessageContainingAll("[a, b, c]", "start an empty node");
     }
 
     /** Not on a simulated cluster, which ends the processes of removed members. */
