@@ -126,11 +126,12 @@ public final class DynamoClient implements Dynamo {
                     node.getNode(),
                     node.getLive(),
                     node.getServing(),
+                    node.getServing(), // a client has no data to recover
                     node.getReady(),
                     node.getMissingList(),
                     node.getProblem());
         } catch (UnavailableException e) {
-            return new Health("", false, false, false, List.of(), String.valueOf(e.getMessage()));
+            return new Health("", false, false, false, false, List.of(), String.valueOf(e.getMessage()));
         }
     }
 

@@ -6,17 +6,27 @@ import java.util.List;
  * The result of a node's health check.
  *
  * <p>Use {@code live} to decide whether to restart the node, and {@code serving} to decide whether to send requests to
- * it. In a rolling restart, wait for {@code ready} before you stop the next node.
+ * it. Use {@code recovered} as the readiness probe of a platform that restarts nodes, such as Kubernetes. In a rolling
+ * restart that you control, wait for {@code ready} before you stop the next node.
  *
  * @param live whether its storage and transport work; restart a node that is not live
  * @param serving whether it can serve requests: enough nodes are reachable for the default R and W of every key
+ * @param recovered whether it is serving, and has copied its partitions after joining or after losing data, as a node in
+ *     memory does at every restart. For a member whose data is intact, and for a client, this equals {@code serving}
  * @param ready whether another node can be stopped safely. This requires that all members are connected, none is
  *     recovering data, none has hints for a member that is back up, and no partition is being moved. A node is also not
  *     ready while its clock differs from the members' median by more than {@code clock.skew-max}
  * @param missing the ids of the members without a working connection
  * @param problem why the node is not live or not ready, as human-readable text; empty if all is well
  */
-public record Health(String node, boolean live, boolean serving, boolean ready, List<String> missing, String problem) {
+public record Health(
+        String node,
+        boolean live,
+        boolean serving,
+        boolean recovered,
+        boolean ready,
+        List<String> missing,
+        String problem) {
 
     /** Copies the list. */
     public Health {

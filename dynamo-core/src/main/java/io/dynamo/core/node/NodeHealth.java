@@ -108,7 +108,21 @@ final class NodeHealth {
         Optional.of(clock.problem()).filter(problem -> !problem.isEmpty()).ifPresent(reasons::add);
         String said = why.isEmpty() ? String.join("; ", reasons) : why;
         boolean isServing = why.isEmpty() && !isUndecided() && canReachQuorums();
-        return new Health(settings.nodeId(), why.isEmpty(), isServing, isServing && reasons.isEmpty(), missing, said);
+        return new Health(
+                settings.nodeId(),
+                why.isEmpty(),
+                isServing,
+                isServing && hasItsData(),
+                isServing && reasons.isEmpty(),
+                missing,
+                said);
+    }
+
+    /** Partitions that an intact owner gains do not count: when a member departs, all others may gain some at once. */
+    private boolean hasItsData() {
+        boolean isIntactOwner =
+                !recovery.isAfterLoss() && membership.state().voters().contains(settings.nodeId());
+        return isIntactOwner || recovery.count(settings.cluster().partitions()) == 0;
     }
 
     private String describe(RecoveryProgress progress) {

@@ -213,7 +213,7 @@ class OverloadIT {
         return proxy(ClientService.class, (proxy, method, arguments) -> switch (method.getName()) {
             case "store" -> store.call();
             case "countShed" -> shed.incrementAndGet();
-            case "health" -> new Health("b", true, true, true, List.of(), "");
+            case "health" -> new Health("b", true, true, true, true, List.of(), "");
             default -> throw new UnsupportedOperationException(method.getName());
         });
     }

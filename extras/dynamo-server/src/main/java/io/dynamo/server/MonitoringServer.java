@@ -22,7 +22,7 @@ import java.util.Optional;
 /** Serves the metrics and the health of a node over HTTP. It starts before the node, which is live while it opens. */
 final class MonitoringServer implements AutoCloseable {
 
-    private static final Health OPENING = new Health("", true, false, false, List.of(), "the node is opening");
+    private static final Health OPENING = new Health("", true, false, false, false, List.of(), "the node is opening");
 
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final JvmGcMetrics collections = new JvmGcMetrics();
@@ -57,14 +57,10 @@ final class MonitoringServer implements AutoCloseable {
             case "/metrics" -> send(call, 200, registry.scrape());
             case "/health/live" -> send(call, health.live(), health);
             case "/health/serving" -> send(call, health.serving(), health);
-            case "/health/recovered" -> send(call, health.serving() && !isRecovering(), health);
+            case "/health/recovered" -> send(call, health.recovered(), health);
             case "/health/ready" -> send(call, health.ready(), health);
             default -> send(call, 404, "allowed: /metrics, /health/live, serving, recovered and ready\n");
         }
-    }
-
-    private boolean isRecovering() {
-        return node.filter(opened -> opened.status().hasRecovery()).isPresent();
     }
 
     private static void send(HttpCall call, boolean isMet, Health health) {

@@ -51,8 +51,8 @@ public final class DynamoAutoConfiguration {
     @ConditionalOnClass(HealthIndicator.class)
     static class HealthConfiguration {
         /**
-         * Up means serving. No node is ready while a member is down, so using readiness would take all instances out of
-         * service at once.
+         * Up means recovered, so that a rollout waits for the node's data. No node is ready while a member is down, so
+         * using that check would take all instances out of service at once.
          */
         @Bean
         @ConditionalOnEnabledHealthIndicator("dynamo")
@@ -60,7 +60,7 @@ public final class DynamoAutoConfiguration {
         HealthIndicator dynamoHealthIndicator(Dynamo dynamo) {
             return () -> {
                 var health = dynamo.health();
-                return Health.status(health.serving() ? Status.UP : Status.DOWN)
+                return Health.status(health.recovered() ? Status.UP : Status.DOWN)
                         .withDetail("node", health.node())
                         .withDetail("ready", health.ready())
                         .withDetail("missing", health.missing())

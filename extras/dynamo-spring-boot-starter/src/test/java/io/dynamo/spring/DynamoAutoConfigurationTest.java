@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.api.Codec;
 import io.dynamo.api.Dynamo;
+import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
@@ -159,6 +160,26 @@ class DynamoAutoConfigurationTest {
                     cluster.isolate("a");
                     cluster.run(Duration.ofSeconds(10));
                     assertThat(status(context)).isEqualTo(Status.DOWN);
+                });
+    }
+
+    @Test
+    void health_ofANodeThatLostItsData_isDownUntilItHasRecovered() {
+        VirtualCluster cluster = VirtualCluster.start(1, 4, DynamoConfig.empty());
+        cluster.run(Duration.ofSeconds(5));
+        cluster.crash("b");
+        cluster.wipe("a");
+        cluster.restart("a");
+        cluster.run(Duration.ofSeconds(10));
+        application
+                .withBean(Dynamo.class, () -> cluster.node("a"), bean -> bean.setDestroyMethodName(""))
+                .run(context -> {
+                    assertThat(cluster.node("a").health().serving()).isTrue();
+                    assertThat(status(context)).isEqualTo(Status.DOWN);
+
+                    cluster.restart("b");
+                    assertThat(cluster.runUntil(() -> status(context).equals(Status.UP), Duration.ofMinutes(1)))
+                            .isTrue();
                 });
     }
 

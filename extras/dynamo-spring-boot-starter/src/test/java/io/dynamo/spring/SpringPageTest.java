@@ -66,6 +66,9 @@ class SpringPageTest {
             assertThat(visitor.post(port, "/players/alice/reward", "").body()).isEqualTo("{\"coins\":5}");
             assertThat(visitor.get(port, "/actuator/health/readiness").body())
                     .contains("\"dynamo\":{\"status\":\"UP\"}");
+            assertThat(visitor.get(port, "/actuator/health/liveness").body())
+                    .contains("UP")
+                    .doesNotContain("dynamo");
             assertThat(visitor.get(port, "/actuator/metrics/dynamo.writes").body())
                     .contains("\"COUNT\",\"value\":1.0");
 

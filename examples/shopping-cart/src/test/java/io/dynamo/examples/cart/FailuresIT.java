@@ -109,8 +109,9 @@ class FailuresIT {
                 assertThat(refused.status()).isEqualTo(503);
                 assertThat(refused.json().path("outcome").asText()).isEqualTo("NOT_APPLIED");
                 patiently("not serving")
-                        .until(() -> client.get("/health/serving?node=" + node).status() == 503);
-                var head = client.request("/health/serving?node=" + node).method("HEAD", BodyPublishers.noBody());
+                        .until(() ->
+                                client.get("/health/recovered?node=" + node).status() == 503);
+                var head = client.request("/health/recovered?node=" + node).method("HEAD", BodyPublishers.noBody());
                 assertThat(client.send(head).status()).isEqualTo(503);
             }
             assertThat(client.get("/carts/x").status()).as("through any node").isEqualTo(200);

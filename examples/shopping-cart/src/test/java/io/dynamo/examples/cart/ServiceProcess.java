@@ -34,7 +34,7 @@ final class ServiceProcess extends ChildProcess {
     /** Returns a client, once the node serves. */
     RestClient readyClient() {
         RestClient client = new RestClient(port());
-        patiently("serving").until(() -> client.get("/health/serving").status() == 200);
+        patiently("recovered").until(() -> client.get("/health/recovered").status() == 200);
         return client;
     }
 }

@@ -86,6 +86,7 @@ class ShopTest {
     @Test
     void page_health_andMetrics_areServed() {
         assertThat(client.get("/").body()).contains("<html");
+        assertThat(client.get("/health/recovered?node=b").status()).isEqualTo(200);
         assertThat(client.get("/health?node=b").json().path("node").asText()).isEqualTo("b");
         assertThat(client.get("/metrics").body()).contains("dynamo_live{node=\"d\"} 1");
     }

@@ -49,7 +49,7 @@ public final class CartRoutes {
         config.routes.get("/events/carts/{id}", ctx -> events.send(ctx, carts(ctx), name(ctx, "id")));
         for (HandlerType method : List.of(HandlerType.GET, HandlerType.HEAD)) {
             config.routes.addHttpHandler(method, "/health", ctx -> health(ctx, Health::ready));
-            config.routes.addHttpHandler(method, "/health/serving", ctx -> health(ctx, Health::serving));
+            config.routes.addHttpHandler(method, "/health/recovered", ctx -> health(ctx, Health::recovered));
         }
         ErrorResponses.addTo(config);
     }
