@@ -66,6 +66,8 @@ public final class Joining implements Transport.Receiver {
     private final CompletableFuture<ClusterState> joined = new CompletableFuture<>();
     // The state received from a cluster that lists this node as a member, although no seed does.
     private @Nullable ClusterState called;
+    // The id of another member that a running cluster expects at the address of this node.
+    private @Nullable String expectedId;
     private volatile boolean hasCluster;
     private volatile boolean hasMetMovedNode;
     private volatile boolean mayFound = true;
@@ -164,7 +166,10 @@ public final class Joining implements Transport.Receiver {
         boolean isUnproven = founders.size() > 1 && JoinProof.lacksSecret(settings.cluster(), transport);
         String obstacle =
                 isUnproven ? JoinRequestHandler.NEEDS_SECRET : founding.obstacle(first(founders.subList(0, 1)));
-        if (obstacle.isEmpty()) {
+        if (expectedId != null && founders.size() == 1) {
+            refused("a running cluster expects its member " + expectedId + " at this address: set node.id = "
+                    + expectedId + ", or use another address");
+        } else if (obstacle.isEmpty()) {
             joined.complete(first(founders));
         } else {
             refused(obstacle);
@@ -252,6 +257,11 @@ public final class Joining implements Transport.Receiver {
         }
         ClusterState state = ClusterStateCodec.decode(message.state());
         if (!JoinRequestHandler.isIn(state, settings.nodeId())) {
+            for (Member member : state.members()) {
+                if (member.address().equals(settings.self().address()) && JoinRequestHandler.isIn(state, member.id())) {
+                    expectedId = member.id();
+                }
+            }
             return;
         }
         if (message.hasMoved()) {

@@ -59,6 +59,22 @@ class FoundingTest {
                 .noneMatch(problem -> problem.matches(".*(repair|recover|lost).*"));
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3, 4})
+    void onlySeed_emptyAndUnderAnotherId_isRefused_andRecoversUnderTheAdvisedId(int nodes) {
+        disks.seeds(1).startAll(nodes, 1);
+        disks.write("a", 10);
+        disks.stop("a");
+        disks.engines.remove("a");
+
+        disks.start("host", 1);
+        assertThatThrownBy(() -> disks.node("host")).hasMessageContaining("set node.id = a");
+
+        disks.kill("host");
+        disks.start("a", 1);
+        disks.assertWhole();
+    }
+
     @Test
     void seedsThatDiffer_foundNothing() {
         memory.start("b", 2);

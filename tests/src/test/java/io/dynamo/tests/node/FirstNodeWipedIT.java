@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The first node of the README has neither an id nor seeds, so it bootstraps a second cluster when it loses its data. */
+/** The first node of the README has no seeds, so it bootstraps a second cluster when it loses its data. */
 @Tag("deep")
 class FirstNodeWipedIT {
 
