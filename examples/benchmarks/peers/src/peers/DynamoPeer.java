@@ -37,6 +37,7 @@ final class DynamoPeer implements Peer {
         for (int i = 0; i < layout.nodes(); i++) { // All are seeds, so they found the cluster together.
             config = config.with("cluster.seeds." + i, layout.addresses().get(i));
         }
+        config = config.with("storage.engine", config.storageEngine()); // memory, unless a property selects RocksDB
         if (config.get("storage.engine").equals(Optional.of("rocksdb"))) {
             config = config.with("storage.rocksdb.path", layout.directory(index));
         }

@@ -29,7 +29,8 @@ public interface DynamoNode extends Dynamo {
      * transport, and waits up to {@code cluster.ready-timeout} until enough members are reachable for a quorum.
      *
      * <p>A new node with {@code cluster.seeds} first waits until it can join or bootstrap their cluster. It waits for up
-     * to an hour, unless {@code cluster.ready-timeout} is set, and logs which seeds are missing.
+     * to an hour, unless {@code cluster.ready-timeout} is set, and logs which seeds are missing. A node with seeds must
+     * set {@code storage.engine} or {@code storage.rocksdb.path}. Without a disk, it must also set {@code node.id}.
      *
      * <p>The node may still be recovering data when this method returns. In a rolling restart, wait for
      * {@link io.dynamo.api.admin.Health#ready()} before you stop the next node.
@@ -70,7 +71,7 @@ public interface DynamoNode extends Dynamo {
      * Starts a whole cluster in this JVM, with the configured storage and transport.
      *
      * @param nodes the number of nodes, 1 to 26
-     * @param config the settings that all nodes share; ids, members, ports and directories are set for each node
+     * @param config the settings that all nodes share; ids, seeds, ports and directories are set for each node
      * @return the cluster, ready for requests
      * @throws ConfigException if the configuration is invalid
      */

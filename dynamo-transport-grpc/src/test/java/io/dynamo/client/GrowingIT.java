@@ -23,7 +23,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -103,6 +102,8 @@ class GrowingIT {
                 "grpc",
                 "transport.grpc.port",
                 "" + FreePorts.inARow(1),
+                "storage.engine",
+                "memory",
                 "cluster.seeds.0",
                 seed));
         for (int i = 0; i < keysAndValues.length; i += 2) {
@@ -162,19 +163,6 @@ class GrowingIT {
             assertThat(one.lostAt(node) + two.lostAt(node))
                     .as("lost at %s", node.id())
                     .isZero();
-        }
-    }
-
-    @Test
-    @Tag("deep")
-    void nodeWithSeedsAlone_joins() {
-        try (Clusters one = Clusters.open(1)) {
-            // The default port may be taken on this machine.
-            DynamoConfig config = DynamoConfig.of(
-                    Map.of("cluster.seeds.0", one.seed("a"), "transport.grpc.port", "" + FreePorts.inARow(1)));
-            try (DynamoNode node = DynamoNode.open(config)) {
-                awaitMembers(node, Stream.of("a", node.id()).sorted().toArray(String[]::new));
-            }
         }
     }
 

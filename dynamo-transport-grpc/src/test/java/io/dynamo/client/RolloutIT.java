@@ -129,6 +129,7 @@ class RolloutIT {
         private static CompletableFuture<DynamoNode> open(String id, String port) {
             DynamoConfig config = tls("transport.grpc", id)
                     .with("node.id", id)
+                    .with("storage.engine", "memory")
                     .with("cluster.partitions", 16)
                     .with("cluster.ready-timeout", "1m")
                     .with("cluster.secret", "known to members")

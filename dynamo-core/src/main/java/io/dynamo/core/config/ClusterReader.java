@@ -50,7 +50,7 @@ final class ClusterReader {
     }
 
     /** Returns the keys of the seeds by number: a system property that overrides one must not move it to the end. */
-    List<String> seedKeys() {
+    private List<String> seedKeys() {
         return config.keys().stream()
                 .filter(key ->
                         key.startsWith(SEEDS) && key.substring(SEEDS.length()).matches("\\d{1,4}"))

@@ -42,6 +42,8 @@ public final class SettingsReader {
     /** With an empty value, the section or a client's name turns access control on, and grants nothing. */
     private static final String NO_PERMISSION = "transport\\.grpc\\.access(\\.[^.]+|\\.\"[^\"]+\")?";
 
+    private static final String SELECTS_GRPC = "cluster\\.seeds\\.\\d+|(advanced\\.)?transport\\.grpc\\..+";
+
     private static final List<String> BUILT_IN =
             List.of("storage.memory", "storage.rocksdb", "transport.in-process", "transport.grpc");
 
@@ -128,8 +130,7 @@ public final class SettingsReader {
     private LoadedConfig read() {
         ClusterReader clusterReader = new ClusterReader(config);
         PluginSelection storage = plugin("storage.engine", engine);
-        PluginSelection transport =
-                plugin("transport.type", clusterReader.seedKeys().isEmpty() ? "in-process" : "grpc");
+        PluginSelection transport = plugin("transport.type", defaultTransport(settings));
         String nodeId = clusterReader.nodeId();
         Cluster cluster = clusterReader.cluster(nodeId, listening(transport.name()));
         StoresReader stores = new StoresReader(config);
@@ -153,6 +154,11 @@ public final class SettingsReader {
                 config.flag("storage.accept-snapshot"));
         problems.addAll(config.problems());
         return new LoadedConfig(node, storage, transport, clusterReader.seedTimeout(), problems);
+    }
+
+    /** Returns the transport of a node without {@code transport.type}: gRPC if it has seeds or a gRPC setting. */
+    public static String defaultTransport(Map<String, Setting> settings) {
+        return settings.keySet().stream().anyMatch(name -> name.matches(SELECTS_GRPC)) ? "grpc" : "in-process";
     }
 
     /** Describes a top-level key other than {@code dynamo}. */

@@ -9,6 +9,7 @@ import io.dynamo.api.admin.MemberChange;
 import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.config.NodeSettings.Member;
+import io.dynamo.core.config.SettingsReader;
 import io.dynamo.core.link.PeerLink;
 import io.dynamo.core.node.BoundTransport;
 import io.dynamo.core.node.Founders;
@@ -58,7 +59,7 @@ final class EmbeddedCluster implements LocalCluster {
     private final List<List<String>> isolatedGroups = new CopyOnWriteArrayList<>();
 
     private EmbeddedCluster(DynamoConfig config, UnaryOperator<String> zones) {
-        this.config = config;
+        this.config = config.with("cluster.seeds", List.of()); // the local nodes are each other's seeds
         this.zones = zones;
     }
 
@@ -261,7 +262,7 @@ final class EmbeddedCluster implements LocalCluster {
     }
 
     private String transport() {
-        return config.get("transport.type").orElse("in-process");
+        return config.get("transport.type").orElse(SettingsReader.defaultTransport(config.settings()));
     }
 
     private boolean isInProcess() {

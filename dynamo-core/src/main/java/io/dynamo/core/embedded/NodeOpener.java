@@ -102,12 +102,25 @@ final class NodeOpener {
      */
     static NodeOpener prepareAlone(DynamoConfig config) {
         NodeOpener opener = prepare(config, new InProcessNetwork(), 1, false);
+        if (isInMemoryByDefault(config)) {
+            LOG.warn(
+                    "node {}: no storage is configured, so its data is lost when it stops. Set storage.rocksdb.path"
+                            + " to keep the data, or storage.engine = memory to accept the loss",
+                    opener.settings.nodeId());
+        }
         if (config.get("node.id").isPresent()
                 || opener.settings.cluster().seeds().isEmpty()) {
             return opener;
         }
         StorageEngine engine = opener.openEngine();
         try {
+            if (engine.isInMemory()) {
+                // The host name may change with each deployment, and no data directory would reveal that.
+                throw new ConfigException(
+                        List.of(
+                                "node.id (not set); allowed with cluster.seeds and without a disk: an id"
+                                        + " that this node keeps across deployments. Run an instance without one as a client (client.seeds)"));
+            }
             if (!opener.isNew(engine) && NodeIdentity.belongsTo(engine, NodeSettings.SINGLE_NODE_ID)) {
                 opener = prepareAlone(config.with("node.id", NodeSettings.SINGLE_NODE_ID, "the data directory"));
             }
@@ -118,6 +131,10 @@ final class NodeOpener {
         opener.use(() -> engine);
         opener.onBindFailure = engine::close;
         return opener;
+    }
+
+    private static boolean isInMemoryByDefault(DynamoConfig config) {
+        return config.get("storage.engine").isEmpty() && config.storageEngine().equals("memory");
     }
 
     private static NodeOpener prepare(DynamoConfig config, InProcessNetwork network, int nodes, boolean sharesProcess) {
@@ -143,7 +160,7 @@ final class NodeOpener {
         return new NodeOpener(read, runtime, opener, engine.orElseThrow().defaultDurability(), transport);
     }
 
-    /** Reports settings that are valid for a single node, but would prevent all communication with other members. */
+    /** Reports settings that are valid for a single node, but not for one of several members. */
     static void refuseAmongSeveral(
             DynamoConfig config,
             LoadedConfig read,
@@ -154,6 +171,11 @@ final class NodeOpener {
         if (read.transport().name().equals(IN_PROCESS) && !sharesProcess) {
             problems.add(chosenBy + "; allowed for one of several members: a transport that leaves the process, for"
                     + " example grpc; DynamoNode.local opens several nodes in one process");
+        }
+        if (isInMemoryByDefault(config) && !sharesProcess) {
+            problems.add(
+                    "storage.engine (not set); a node with cluster.seeds must choose its storage: set"
+                            + " storage.rocksdb.path to keep the data on disk, or storage.engine = memory and a stable node.id");
         }
         long recordBytesMax = read.node().limits().recordBytesMax();
         List<Address> seeds = read.node().cluster().seeds();

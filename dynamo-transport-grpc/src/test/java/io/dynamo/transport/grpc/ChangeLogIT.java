@@ -53,6 +53,7 @@ class ChangeLogIT {
             DynamoNode.open(DynamoConfig.empty()
                             .with("node.id", "b")
                             .with("node.zone", "west")
+                            .with("storage.engine", "memory")
                             .with("transport.grpc.port", 0)
                             .with("cluster.seeds.0", seed))
                     .close();

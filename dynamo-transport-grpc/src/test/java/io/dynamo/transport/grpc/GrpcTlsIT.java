@@ -174,6 +174,7 @@ class GrpcTlsIT {
 
     private static DynamoConfig withTls(DynamoConfig config, String node, Certificates own, Path trusted) {
         return config.with("node.id", node)
+                .with("storage.engine", "memory")
                 .with("transport.type", "grpc")
                 .with("transport.grpc.tls.cert", own.cert().toString())
                 .with("transport.grpc.tls.key", own.key().toString())

@@ -19,6 +19,7 @@ class StartupLogIT {
     private final int port = FreePorts.inARow(2);
     private final DynamoConfig config = DynamoConfig.empty()
             .with("node.id", "starter")
+            .with("storage.engine", "memory")
             .with("transport.type", "grpc")
             .with("transport.grpc.port", port);
 

@@ -136,6 +136,8 @@ class StrangersIT {
                 "" + FreePorts.inARow(1),
                 "cluster.name",
                 "market",
+                "storage.engine",
+                "memory",
                 "cluster.seeds.0",
                 "127.0.0.1:" + port));
         String why = "node a refuses node b: it belongs to cluster \"market\", node a to cluster \"dynamo\"";

@@ -175,6 +175,7 @@ class TlsGuideIT {
     private DynamoConfig node(String id, int firstPort) throws IOException {
         return files("transport.grpc.tls.", id)
                 .with("node.id", id)
+                .with("storage.engine", "memory")
                 .with(
                         "cluster.secret",
                         Files.readString(folder.resolve("secret")).strip())

@@ -28,7 +28,9 @@ record CommandLineCluster(LocalCluster nodes, String seed) implements AutoClosea
     }
 
     DynamoNode join(DynamoConfig config) {
-        return DynamoNode.open(onGrpc(config, FreePorts.inARow(1)).with("cluster.seeds.0", seed));
+        return DynamoNode.open(onGrpc(config, FreePorts.inARow(1))
+                .with("storage.engine", "memory")
+                .with("cluster.seeds.0", seed));
     }
 
     private static DynamoConfig onGrpc(DynamoConfig config, int port) {

@@ -30,8 +30,10 @@ class LargeRecordIT {
     @BeforeEach
     void open() {
         int firstPort = FreePorts.inARow(IDS.size());
-        DynamoConfig shared =
-                DynamoConfig.empty().with("transport.type", "grpc").with("cluster.ready-timeout", "60s");
+        DynamoConfig shared = DynamoConfig.empty()
+                .with("storage.engine", "memory")
+                .with("transport.type", "grpc")
+                .with("cluster.ready-timeout", "60s");
         for (int i = 0; i < IDS.size(); i++) {
             shared = shared.with("cluster.seeds." + i, "127.0.0.1:" + (firstPort + i));
         }

@@ -83,6 +83,7 @@ class MistakenSettingsTest {
     @Test
     void settingsOfKnownPlugIns_mayStay_whileAnotherIsSelected() {
         DynamoConfig config = DynamoConfig.empty()
+                .with("transport.type", "in-process")
                 .with("storage.held.size", 1)
                 .with("transport.lossy.rate", 1)
                 .with("transport.grpc.access.\"shop.example.com\".read.0", "carts");

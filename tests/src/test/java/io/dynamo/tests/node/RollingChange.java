@@ -48,7 +48,7 @@ public final class RollingChange {
     }
 
     private void run(Path data, Step step) throws Exception {
-        openAll(this::config);
+        openAll(i -> config(i).with("storage.engine", "memory"));
         IntStream.range(0, 100).forEach(i -> writeAndRead(nodes.get(0)));
         for (int i = 0; i < NODES; i++) {
             change(i, step);

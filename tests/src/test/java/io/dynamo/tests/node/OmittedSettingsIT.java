@@ -1,0 +1,144 @@
+package io.dynamo.tests.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dynamo.api.ConfigException;
+import io.dynamo.api.DynamoConfig;
+import io.dynamo.api.DynamoNode;
+import io.dynamo.api.LocalCluster;
+import io.dynamo.core.config.SettingsReader;
+import io.dynamo.spi.SettingDeclaration;
+import io.dynamo.testkit.FreePorts;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** An omitted setting never selects an unsafe default silently. */
+class OmittedSettingsIT {
+
+    private static final String WARNING = ".*WARN.*storage.rocksdb.path.*storage.engine = memory.*";
+
+    private final int port = FreePorts.inARow(2);
+
+    @TempDir
+    private Path directory;
+
+    enum Given {
+        ID,
+        MEMORY,
+        PATH
+    }
+
+    static Stream<Set<Given>> subsets() {
+        return IntStream.range(0, 1 << Given.values().length)
+                .mapToObj(bits -> IntStream.range(0, Given.values().length)
+                        .filter(i -> ((bits >> i) & 1) == 1)
+                        .mapToObj(i -> Given.values()[i])
+                        .collect(Collectors.toSet()));
+    }
+
+    @ParameterizedTest
+    @MethodSource("subsets")
+    void nodeWithSeeds_needsItsStorage_andWithoutADiskItsId(Set<Given> given) {
+        DynamoConfig config =
+                config(given).with("cluster.seeds", "127.0.0.1:" + port).with("transport.grpc.port", port + 1);
+        DynamoConfig ofSeed = config(Set.of()).with("transport.type", "grpc").with("transport.grpc.port", port);
+
+        try (LocalCluster seed = DynamoNode.local(1, ofSeed)) {
+            if (lacksStorage(given)) {
+                assertRefused(config, "storage.engine (not set)");
+            } else if (given.contains(Given.MEMORY) && !given.contains(Given.ID)) {
+                assertRefused(config, "node.id (not set)");
+            } else {
+                try (DynamoNode node = DynamoNode.open(config)) {
+                    assertThat(seed.node("a").admin().members().members())
+                            .anyMatch(member -> member.id().equals(node.id()));
+                }
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("subsets")
+    void singleNode_warnsOnce_ifItIsInMemoryByDefault(Set<Given> given) {
+        assertThat(warnings(() -> DynamoNode.open(config(given)).close())).hasSize(lacksStorage(given) ? 1 : 0);
+    }
+
+    @ParameterizedTest
+    @MethodSource("subsets")
+    void localCluster_withProductionSeeds_neitherRefusesNorWarns(Set<Given> given) {
+        DynamoConfig config = config(given).with("cluster.seeds", "shop-0.invalid:7101");
+
+        assertThat(warnings(() -> DynamoNode.local(1, config).close())).isEmpty();
+    }
+
+    @Test
+    void everyGrpcSetting_selectsGrpc_unlessTheTypeIsSet() {
+        assertThat(SettingDeclaration.builtIn())
+                .filteredOn(setting -> setting.name().contains("transport.grpc."))
+                .isNotEmpty()
+                .allSatisfy(setting -> {
+                    DynamoConfig config = DynamoConfig.empty().with(setting.name(), 1);
+                    assertThat(transport(config)).isEqualTo("grpc");
+                    assertThat(transport(config.with("transport.type", "in-process")))
+                            .isEqualTo("in-process");
+                });
+    }
+
+    @Test
+    void localCluster_withOnlyAGrpcPort_usesConsecutivePorts() {
+        try (LocalCluster cluster = DynamoNode.local(2, config(Set.of()).with("transport.grpc.port", port))) {
+            assertThat(cluster.node("a").admin().members().members())
+                    .extracting(member -> member.address())
+                    .containsExactly("127.0.0.1:" + port, "127.0.0.1:" + (port + 1));
+        }
+    }
+
+    private DynamoConfig config(Set<Given> given) {
+        DynamoConfig config = DynamoConfig.empty().with("cluster.partitions", 8);
+        for (Given setting : given) {
+            config = switch (setting) {
+                case ID -> config.with("node.id", "b");
+                case MEMORY -> config.with("storage.engine", "memory");
+                case PATH -> config.with("storage.rocksdb.path", directory);
+            };
+        }
+        return config;
+    }
+
+    private static boolean lacksStorage(Set<Given> given) {
+        return !given.contains(Given.MEMORY) && !given.contains(Given.PATH);
+    }
+
+    private static String transport(DynamoConfig config) {
+        return SettingsReader.read(config).transport().name();
+    }
+
+    private static void assertRefused(DynamoConfig config, String problem) {
+        assertThatThrownBy(() -> DynamoNode.open(config).close())
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining(problem);
+    }
+
+    private static Stream<String> warnings(Runnable action) {
+        PrintStream before = System.err;
+        ByteArrayOutputStream log = new ByteArrayOutputStream();
+        System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));
+        try {
+            action.run();
+        } finally {
+            System.setErr(before);
+        }
+        return log.toString(StandardCharsets.UTF_8).lines().filter(line -> line.matches(WARNING));
+    }
+}
