@@ -63,9 +63,17 @@ final class KeyRestore {
      */
     record Target(
             @Nullable AsyncStore<byte[]> store,
-            @Nullable AsyncStore<Document> documents,
+            @Nullable Documents documents,
             @Nullable BatchWriter<byte[]> batches,
             RestoreLimits limits) {}
+
+    /**
+     * A store as documents.
+     *
+     * @param majority more than half of the primary replicas of a key. A change adds the saved sums, so two restores that do
+     *     not see each other, as on both sides of a network partition, would double them
+     */
+    record Documents(AsyncStore<Document> store, int majority) {}
 
     /** Without values, the key is deleted. */
     KeyRestore(Target target, SavedKey wanted, boolean mayOverwrite, boolean isDryRun) {
@@ -212,6 +220,7 @@ final class KeyRestore {
     private CompletionStage<Void> update(DocumentRestore restore, Context context, Option... options) {
         Document saved = DocumentRestore.merge(wanted.values()).orElseThrow();
         return Objects.requireNonNull(target.documents)
+                .store
                 .update(wanted.key(), old -> Optional.of(changeUnlessKept(restore, old, saved)), options)
                 .thenCompose(updated -> DONE)
                 .exceptionallyCompose(failure -> {
@@ -253,8 +262,9 @@ final class KeyRestore {
                     .thenCompose(deleted -> DONE);
         }
         if (change != null) {
-            options.add(SavedKey.expiry(wanted.values()));
-            return update(change, context, RequestOptions.needingPrimary(options.toArray(Option[]::new)));
+            int majority = Objects.requireNonNull(target.documents).majority;
+            options.addAll(List.of(SavedKey.expiry(wanted.values()), Option.pr(majority), Option.pw(majority)));
+            return update(change, context, options.toArray(Option[]::new));
         }
         SavedKey.Value value = unwritten.element();
         options.addAll(List.of(SavedKey.expiry(List.of(value)), Option.restored()));

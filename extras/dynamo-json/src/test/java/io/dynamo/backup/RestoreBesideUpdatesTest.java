@@ -8,6 +8,7 @@ import static io.dynamo.backup.Restore.Effect.EQUAL;
 import static io.dynamo.backup.Restore.Effect.KEPT;
 import static io.dynamo.backup.Restore.Effect.REPLACED;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.dynamo.api.AsyncStore;
@@ -16,6 +17,7 @@ import io.dynamo.api.LocalCluster;
 import io.dynamo.api.Option;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.Store;
+import io.dynamo.api.UnavailableException;
 import io.dynamo.api.document.Document;
 import io.dynamo.internal.admin.MembershipMapper;
 import io.dynamo.internal.store.Stores;
@@ -37,6 +39,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -152,7 +155,10 @@ class RestoreBesideUpdatesTest {
         var documents = (AsyncStore<Document>)
                 Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {AsyncStore.class}, overtaken);
         var target = new KeyRestore.Target(
-                raw.async(), documents, null, MembershipMapper.restoreLimits(new Pace(node, Duration.ZERO).status()));
+                raw.async(),
+                new KeyRestore.Documents(documents, 1),
+                null,
+                MembershipMapper.restoreLimits(new Pace(node, Duration.ZERO).status()));
 
         assertThat(new KeyRestore(target, saved, false, false).attempt().join()).isEqualTo(KEPT);
         assertThat(documents().get("k").value().orElseThrow().children("")).containsExactly("new");
@@ -169,6 +175,27 @@ class RestoreBesideUpdatesTest {
         restore.onProgress(progress -> documents().get("k").value().ifPresent(restored -> add.run()));
 
         assertThat(restore.into(node).problems()).singleElement().asString().startsWith("unsure lists/k");
+    }
+
+    @Test
+    @Tag("deep")
+    void restoreOnBothSidesOfANetworkPartition_countsOnce() throws IOException {
+        try (LocalCluster three = cluster(3, "quorum.r", "1", "quorum.w", "1", "request.timeout", "4s")) {
+            Store<Document> lists = three.node("a").store("lists", Document.CODEC, Document.RECONCILER);
+            lists.update("k", old -> Optional.of(Document.EMPTY.add("/views", 10)), Option.w(3));
+            Backup.of(three.node("a")).writeTo(file);
+            lists.delete("k", Option.w(3));
+
+            three.isolate("c");
+            Throwable minority = catchThrowable(
+                    () -> Restore.from(file).maxWait(Duration.ZERO).into(three.node("c")));
+            Restore.from(file).into(three.node("a"));
+            three.heal();
+
+            assertThat(lists.get("k", Option.r(3)).value().orElseThrow().sum("/views"))
+                    .isEqualTo(10);
+            assertThat(minority).isInstanceOf(UnavailableException.class);
+        }
     }
 
     @Test
