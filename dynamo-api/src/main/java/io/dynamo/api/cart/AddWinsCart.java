@@ -5,51 +5,77 @@ import io.dynamo.api.Reconciler;
 import io.dynamo.api.document.Document;
 import io.dynamo.api.document.DocumentValue;
 import java.util.Collections;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /**
  * An immutable shopping cart CRDT whose merge never loses an added item and never resurrects a removed one (Dynamo
- * §4.4). It is a {@link Document} with one counter per SKU (product id).
+ * §4.4). It is a {@link Document} with one path per SKU (product id). The quantity is the last value that was set, plus
+ * the additions that the {@code set} had not seen.
  *
  * <ul>
  *   <li>Concurrent additions of a SKU are summed: if two clients each add 1, the quantity is 2.
- *   <li>A removal cancels the additions that it has observed. A concurrent addition of the same SKU is kept, within the
- *       limits described in {@link Document}.
+ *   <li>Of two concurrent calls of {@link #set}, the later one wins. A concurrent addition still counts.
+ *   <li>A removal cancels the changes that it has observed. A concurrent {@code add} or {@code set} of the same SKU is
+ *       kept, within the limits described in {@link Document}.
  *   <li>Merging is commutative, associative and idempotent; a retried write changes nothing.
  * </ul>
  *
- * <p>Changes by {@link #add}, {@link #remove} and {@link #set} are <em>pending</em> until
- * {@link io.dynamo.api.Store#update} <em>stamps</em> them, that is, assigns them a writer and a timestamp. A cart with
- * pending changes can be read, but neither encoded nor merged:
+ * <p><b>A cart changes only inside {@link io.dynamo.api.Store#update}, and moves between keys only as its
+ * {@link #items}.</b> A cart carries the history of the key from which it was read. Stored under another key, or at a
+ * later time, that history would make a merge drop items. Therefore {@code put} and {@code putAll} throw an
+ * {@link IllegalArgumentException} for any cart. So does {@code update}, unless its function returns a cart that was
+ * derived from its argument, from {@link #EMPTY} or from {@link #of}.
  *
  * <pre>{@code
  * carts.update("alice", old -> Optional.of(old.orElse(AddWinsCart.EMPTY).add("book", 1)));
+ *
+ * // Add the items of another cart, for example at a login.
+ * Map<String, Integer> items = carts.get("guest").value().orElse(AddWinsCart.EMPTY).items();
+ * carts.update("alice", old -> Optional.of(old.orElse(AddWinsCart.EMPTY).addAll(items)));
  * }</pre>
  *
- * <p>A SKU is 1 to 256 bytes long in UTF-8. One call adds a quantity of 1 to 1,000,000, and the total per SKU is capped
- * at {@link Integer#MAX_VALUE}.
+ * <p>Changes are <em>pending</em> until {@code update} writes them. A cart with pending changes can be read, but
+ * neither encoded nor merged.
+ *
+ * <p>A SKU is 1 to 256 bytes long in UTF-8. The total quantity per SKU is capped at {@link Integer#MAX_VALUE}.
  *
  * @param document the state of the cart
  */
 public record AddWinsCart(Document document) implements DocumentValue<AddWinsCart> {
-    /** The cart of a missing key. If it is stored, the key reads as missing. */
+    /** The cart of a missing key. If an update returns it, the key reads as missing. */
     public static final AddWinsCart EMPTY = new AddWinsCart(Document.EMPTY);
 
     /** Encodes carts with {@link Document#CODEC}. */
     public static final Codec<AddWinsCart> CODEC = Codec.of(
             cart -> Document.CODEC.encode(cart.document), bytes -> new AddWinsCart(Document.CODEC.decode(bytes)));
 
-    /**
-     * Merges carts with {@link #merge}. Use this constant rather than a method reference: a store that is opened twice
-     * needs the same reconciler object, and each evaluation of {@code AddWinsCart::merge} may create a new one.
-     */
-    public static final Reconciler<AddWinsCart> RECONCILER = AddWinsCart::merge;
+    /** Lets a store merge the siblings of one key. To combine the carts of different keys, use {@link #addAll}. */
+    public static final Reconciler<AddWinsCart> RECONCILER =
+            (a, b) -> new AddWinsCart(Document.RECONCILER.merge(a.document, b.document));
+
+    private static final Pattern QUANTITY = Pattern.compile("\\d{1,10}");
 
     /** Rejects null. */
     public AddWinsCart {
         Objects.requireNonNull(document, "document");
+    }
+
+    /**
+     * Returns a cart with exactly these items. If an update returns it, it replaces the cart that the update has read,
+     * and each quantity merges as if it had been {@linkplain #set set}.
+     *
+     * @param items quantities by SKU, each at least 1, as {@link #items} returns them
+     */
+    public static AddWinsCart of(Map<String, Integer> items) {
+        Document document = Document.EMPTY;
+        for (Map.Entry<String, Integer> item : CartLimits.checkItems(items)) {
+            document = document.set(path(item.getKey()), item.getValue().toString());
+        }
+        return EMPTY.renewed(document);
     }
 
     /**
@@ -60,7 +86,22 @@ public record AddWinsCart(Document document) implements DocumentValue<AddWinsCar
      */
     public AddWinsCart add(String sku, int quantity) {
         CartLimits.checkQuantity(quantity);
-        return with(document.add(path(sku), quantity).renew(""));
+        return renewed(document.add(path(sku), quantity));
+    }
+
+    /**
+     * Adds to the quantities of several SKUs. Use this to move a guest's items into a user's cart, or to put items back
+     * after a failed payment.
+     *
+     * @param items quantities by SKU, each at least 1, as {@link #items} returns them
+     * @return a cart with the changes pending
+     */
+    public AddWinsCart addAll(Map<String, Integer> items) {
+        Document changed = document;
+        for (Map.Entry<String, Integer> item : CartLimits.checkItems(items)) {
+            changed = changed.add(path(item.getKey()), item.getValue());
+        }
+        return renewed(changed);
     }
 
     /**
@@ -73,13 +114,23 @@ public record AddWinsCart(Document document) implements DocumentValue<AddWinsCar
     }
 
     /**
-     * Replaces the quantity that this cart has seen. Concurrent adds are still added to it.
+     * Replaces the quantity that this cart has seen. Of two concurrent calls, the later one by the writers' clocks
+     * wins. Concurrent additions are added to the new quantity.
+     *
+     * <p>If the cart already has this quantity, the call changes nothing, so it does not win over a concurrent change.
+     * A form can therefore submit its unchanged lines too.
+     *
+     * <p>An update that reaches none of the key's primary replicas does not see the stored cart. The quantity that it
+     * sets is then added to the additions that it has missed. Pass {@code Option.pr(1)} to make such an update fail
+     * instead.
      *
      * @param quantity the new quantity, 1 to 1,000,000
      * @return a cart with the change pending
      */
     public AddWinsCart set(String sku, int quantity) {
-        return remove(sku).add(sku, quantity);
+        CartLimits.checkQuantity(quantity);
+        String path = path(sku);
+        return quantity(path) == quantity ? this : renewed(document.set(path, Integer.toString(quantity)));
     }
 
     /**
@@ -90,7 +141,7 @@ public record AddWinsCart(Document document) implements DocumentValue<AddWinsCar
     public SortedMap<String, Integer> items() {
         SortedMap<String, Integer> items = new TreeMap<>();
         for (String sku : document.children("")) {
-            long quantity = document.sum(Document.path("", sku));
+            long quantity = quantity(Document.path("", sku));
             if (quantity > 0) {
                 items.put(sku, CartLimits.saturated(quantity));
             }
@@ -98,16 +149,14 @@ public record AddWinsCart(Document document) implements DocumentValue<AddWinsCar
         return Collections.unmodifiableSortedMap(items);
     }
 
-    /**
-     * Merges two carts; see {@link #RECONCILER}.
-     *
-     * @return a cart with every addition that has not been removed in either cart
-     * @throws IllegalStateException if one of them has pending changes
-     */
-    public static AddWinsCart merge(AddWinsCart a, AddWinsCart b) {
-        Objects.requireNonNull(a, "a");
-        Objects.requireNonNull(b, "b");
-        return new AddWinsCart(Document.RECONCILER.merge(a.document, b.document));
+    private long quantity(String path) {
+        String set = document.get(path).filter(QUANTITY.asMatchPredicate()).orElse("0");
+        return Long.parseLong(set) + document.sum(path);
+    }
+
+    /** Renews the root of a changed document, so that the change survives a concurrent delete of the key. */
+    private AddWinsCart renewed(Document changed) {
+        return changed == document ? this : with(changed.renew(""));
     }
 
     @Override
@@ -118,6 +167,17 @@ public record AddWinsCart(Document document) implements DocumentValue<AddWinsCar
     private static String path(String sku) {
         CartLimits.checkSku(sku);
         return Document.path("", sku);
+    }
+
+    /** Compares the items. To compare the histories of two carts, compare their {@link #document documents}. */
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof AddWinsCart that && items().equals(that.items());
+    }
+
+    @Override
+    public int hashCode() {
+        return items().hashCode();
     }
 
     @Override

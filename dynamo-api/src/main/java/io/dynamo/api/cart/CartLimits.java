@@ -1,7 +1,9 @@
 package io.dynamo.api.cart;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 /** Checks the limits that both carts share. */
 final class CartLimits {
@@ -14,6 +16,16 @@ final class CartLimits {
         if (quantity < 1 || quantity > QUANTITY_MAX) {
             throw new IllegalArgumentException("quantity = " + quantity + "; allowed: 1 to " + QUANTITY_MAX);
         }
+    }
+
+    /** Accepts any positive quantity, because the items of another cart may be sums of many calls. */
+    static Set<Map.Entry<String, Integer>> checkItems(Map<String, Integer> items) {
+        Objects.requireNonNull(items, "items").forEach((sku, quantity) -> {
+            if (quantity == null || quantity < 1) {
+                throw new IllegalArgumentException("quantity of " + sku + " = " + quantity + "; allowed: 1 or more");
+            }
+        });
+        return items.entrySet();
     }
 
     /** Also refuses text without an exact UTF-8 form, which would be decoded as a different sku. */

@@ -40,6 +40,11 @@ import org.jspecify.annotations.Nullable;
  * posts.update("7", old -> Optional.of(old.orElse(Document.EMPTY).add("/likes", 1)));
  * }</pre>
  *
+ * <p><b>Change a document only inside {@code update}, and copy it to another key only as its values and sums.</b> A
+ * document carries the history of the key from which it was read. Do not {@code put} it, merge it with the document of
+ * another key, or return it from another update. A later merge could then drop changes, or undo a removal, without an
+ * error.
+ *
  * <p>Removed names and values disappear from the encoded bytes immediately. A document keeps metadata about the writers
  * of the last few minutes. While all members are up, {@code update} compacts older metadata. Compaction relies on a
  * cluster-wide <em>low watermark</em>, a time below which no new change is accepted.
@@ -227,6 +232,17 @@ public final class Document implements DocumentValue<Document> {
      */
     public Document after(Document cleared) {
         return stored == EMPTY.stored ? cleared.then(draft -> apply(draft, null, last)) : this;
+    }
+
+    /**
+     * {@return whether this document consists of changes to the given instance, or to {@link #EMPTY}}
+     *
+     * <p><b>Internal:</b> only the modules of this library use it, and any release may change it.
+     *
+     * @hidden
+     */
+    public boolean isDerivedFrom(Document read) {
+        return stored == EMPTY.stored || stored == Objects.requireNonNull(read, "read").stored;
     }
 
     private Document then(Consumer<Draft> action) {

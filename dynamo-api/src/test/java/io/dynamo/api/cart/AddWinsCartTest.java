@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.api.WriteId;
+import io.dynamo.api.document.Document;
+import java.util.Collections;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -13,12 +15,16 @@ final class AddWinsCartTest {
     private static final long ANN = 7;
     private static final long BOB = -7;
 
+    private static AddWinsCart merge(AddWinsCart a, AddWinsCart b) {
+        return AddWinsCart.RECONCILER.merge(a, b);
+    }
+
     @Test
     void add_twoClientsConcurrently_quantitiesAddUp() {
         AddWinsCart ann = AddWinsCart.EMPTY.add("book", 1).stamp(new WriteId(1, ANN));
         AddWinsCart bob = AddWinsCart.EMPTY.add("book", 1).stamp(new WriteId(1, BOB));
 
-        assertThat(AddWinsCart.merge(ann, bob).items()).isEqualTo(Map.of("book", 2));
+        assertThat(merge(ann, bob).items()).isEqualTo(Map.of("book", 2));
     }
 
     @Test
@@ -40,7 +46,7 @@ final class AddWinsCartTest {
         AddWinsCart first = AddWinsCart.EMPTY.add("book", 1).stamp(new WriteId(1, ANN));
         AddWinsCart second = AddWinsCart.EMPTY.add("pen", 1).stamp(new WriteId(2, ANN));
 
-        assertThat(AddWinsCart.merge(first, second).items()).isEqualTo(Map.of("book", 1, "pen", 1));
+        assertThat(merge(first, second).items()).isEqualTo(Map.of("book", 1, "pen", 1));
     }
 
     @Test
@@ -49,8 +55,8 @@ final class AddWinsCartTest {
         AddWinsCart retried = AddWinsCart.CODEC.decode(AddWinsCart.CODEC.encode(cart));
         AddWinsCart later = cart.add("pen", 1).stamp(new WriteId(1, BOB));
 
-        assertThat(AddWinsCart.merge(cart, retried)).isEqualTo(cart);
-        assertThat(AddWinsCart.merge(later, retried)).isEqualTo(later);
+        assertThat(merge(cart, retried).document()).isEqualTo(cart.document());
+        assertThat(merge(later, retried).document()).isEqualTo(later.document());
     }
 
     @Test
@@ -60,7 +66,7 @@ final class AddWinsCartTest {
         AddWinsCart added = both.add("book", 5).stamp(new WriteId(1, BOB));
 
         assertThat(removed.items()).isEmpty();
-        assertThat(AddWinsCart.merge(removed, added).items()).isEqualTo(Map.of("book", 5));
+        assertThat(merge(removed, added).items()).isEqualTo(Map.of("book", 5));
     }
 
     @Test
@@ -69,8 +75,8 @@ final class AddWinsCartTest {
         AddWinsCart removed = both.remove("book").stamp(new WriteId(2, ANN));
         AddWinsCart added = both.add("pen", 1).stamp(new WriteId(1, BOB));
 
-        assertThat(AddWinsCart.merge(removed, added).items()).isEqualTo(Map.of("cup", 1, "pen", 1));
-        assertThat(AddWinsCart.merge(added, removed).items()).isEqualTo(Map.of("cup", 1, "pen", 1));
+        assertThat(merge(removed, added).items()).isEqualTo(Map.of("cup", 1, "pen", 1));
+        assertThat(merge(added, removed).items()).isEqualTo(Map.of("cup", 1, "pen", 1));
     }
 
     @Test
@@ -80,7 +86,37 @@ final class AddWinsCartTest {
         AddWinsCart added = both.add("book", 1).stamp(new WriteId(1, BOB));
 
         assertThat(set.items()).isEqualTo(Map.of("book", 2));
-        assertThat(AddWinsCart.merge(set, added).items()).isEqualTo(Map.of("book", 3));
+        assertThat(merge(set, added).items()).isEqualTo(Map.of("book", 3));
+    }
+
+    @Test
+    void set_twoClientsConcurrently_theLaterWins() {
+        AddWinsCart both = AddWinsCart.EMPTY.add("book", 5).stamp(new WriteId(1, ANN));
+        AddWinsCart earlier = both.set("book", 4).stamp(new WriteId(2, ANN));
+        AddWinsCart later = both.set("book", 3).stamp(new WriteId(3, BOB));
+
+        assertThat(merge(earlier, later).items()).isEqualTo(Map.of("book", 3));
+        assertThat(merge(later, earlier).items()).isEqualTo(Map.of("book", 3));
+    }
+
+    @Test
+    void set_unchangedQuantity_doesNotUndoAConcurrentRemoval() {
+        AddWinsCart both = AddWinsCart.EMPTY.add("book", 5).stamp(new WriteId(1, ANN));
+        AddWinsCart removed = both.remove("book").stamp(new WriteId(2, ANN));
+        AddWinsCart submitted = both.set("book", 5).stamp(new WriteId(3, BOB));
+
+        assertThat(merge(removed, submitted).items()).isEmpty();
+    }
+
+    @Test
+    void ofAndAddAll_acceptWhateverItemsCanReturn() {
+        Map<String, Integer> items = Map.of("book", Integer.MAX_VALUE, "a/b~", 1_000_001, "pen", 1);
+
+        assertThat(AddWinsCart.of(items).items()).isEqualTo(items);
+        assertThat(AddWinsCart.EMPTY.addAll(items).items()).isEqualTo(items);
+        assertThat(AddWinsCart.of(items).addAll(items).items())
+                .isEqualTo(Map.of("book", Integer.MAX_VALUE, "a/b~", 2_000_002, "pen", 2));
+        assertThat(AddWinsCart.of(Map.of()).document().exists()).isFalse();
     }
 
     @Test
@@ -104,7 +140,7 @@ final class AddWinsCartTest {
     void remove_absentItem_changesNothing() {
         assertThat(AddWinsCart.EMPTY.remove("book").document().hasPendingChanges())
                 .isFalse();
-        assertThat(AddWinsCart.EMPTY.stamp(new WriteId(1, ANN))).isEqualTo(AddWinsCart.EMPTY);
+        assertThat(AddWinsCart.EMPTY.stamp(new WriteId(1, ANN)).document()).isEqualTo(Document.EMPTY);
     }
 
     @Test
@@ -114,25 +150,25 @@ final class AddWinsCartTest {
         assertThatThrownBy(() -> AddWinsCart.CODEC.encode(unstamped))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("change it inside Store.update");
-        assertThatThrownBy(() -> AddWinsCart.merge(AddWinsCart.EMPTY, unstamped))
+        assertThatThrownBy(() -> merge(AddWinsCart.EMPTY, unstamped))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("change it inside Store.update");
     }
 
     @Test
-    void equals_sameItemsButMoreSeen_differ() {
+    void equals_comparesTheItems_notTheHistory() {
         AddWinsCart removed = AddWinsCart.EMPTY
                 .add("book", 1)
                 .stamp(new WriteId(1, ANN))
                 .remove("book")
                 .stamp(new WriteId(2, ANN));
 
-        assertThat(removed.items()).isEqualTo(AddWinsCart.EMPTY.items());
-        assertThat(removed).isNotEqualTo(AddWinsCart.EMPTY);
+        assertThat(removed).isEqualTo(AddWinsCart.EMPTY);
+        assertThat(removed.document()).isNotEqualTo(Document.EMPTY);
         assertThat(AddWinsCart.EMPTY.add("book", 1)).isNotEqualTo(AddWinsCart.EMPTY);
         assertThat(AddWinsCart.EMPTY.add("a", 1).stamp(new WriteId(1, ANN)))
-                .isEqualTo(AddWinsCart.EMPTY.add("a", 1).stamp(new WriteId(1, ANN)))
-                .hasSameHashCodeAs(AddWinsCart.EMPTY.add("a", 1).stamp(new WriteId(1, ANN)));
+                .isEqualTo(AddWinsCart.of(Map.of("a", 1)))
+                .hasSameHashCodeAs(AddWinsCart.of(Map.of("a", 1)));
     }
 
     @Test
@@ -142,6 +178,11 @@ final class AddWinsCartTest {
         assertThatIllegalArgumentException().isThrownBy(() -> AddWinsCart.EMPTY.add("\ud800", 1));
         assertThatIllegalArgumentException().isThrownBy(() -> AddWinsCart.EMPTY.add("book", 0));
         assertThatIllegalArgumentException().isThrownBy(() -> AddWinsCart.EMPTY.set("book", 1_000_001));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> AddWinsCart.of(Map.of("book", 0)))
+                .withMessage("quantity of book = 0; allowed: 1 or more");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> AddWinsCart.EMPTY.addAll(Collections.singletonMap("book", null)));
         assertThat(AddWinsCart.EMPTY.add("é".repeat(128), 1_000_000).items()).hasSize(1);
     }
 
@@ -155,6 +196,6 @@ final class AddWinsCartTest {
         AddWinsCart bob = cart.stamp(new WriteId(1, BOB));
 
         assertThat(cart.items()).isEqualTo(Map.of("book", Integer.MAX_VALUE));
-        assertThat(AddWinsCart.merge(ann, bob).items()).isEqualTo(Map.of("book", Integer.MAX_VALUE));
+        assertThat(merge(ann, bob).items()).isEqualTo(Map.of("book", Integer.MAX_VALUE));
     }
 }

@@ -83,7 +83,7 @@ public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Re
         BatchWriter<V> batches = new BatchWriter<>(writer, options);
         return write(writer.store, options, entries, (String key, V value) -> {
             // The stream may reuse the object, so it is encoded at once.
-            byte[] bytes = writer.store.encode(value);
+            byte[] bytes = writer.encodeForPut(value);
             return new Task<>(
                     key,
                     given -> writer.put(key, value, bytes, given).start(),

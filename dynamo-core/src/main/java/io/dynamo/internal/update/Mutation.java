@@ -40,6 +40,7 @@ final class Mutation<V> {
     Result<V> apply(UnaryOperator<Optional<V>> change, Snapshot<V> current) {
         Optional<V> pending =
                 Objects.requireNonNull(change.apply(current.value()), "the function must not return null");
+        CartRule.checkUpdate(current.value(), pending);
         WriteId id = writer.store.environment().newWriteId();
         Optional<Document> cleared = current.history().map(Document::clear);
         Optional<V> value = Snapshot.withDocument(

@@ -63,9 +63,15 @@ public final class StoreWriter<V> {
         }
     }
 
+    /** Encodes the value of a put, or refuses a value that only an update may write. */
+    public byte[] encodeForPut(V value) {
+        CartRule.checkPut(value);
+        return store.encode(value);
+    }
+
     public Call<WriteResult> write(String key, @Nullable V value, Context context, Option... options) {
         Operation<WriteResult> write = store.operation(value == null ? Verb.DELETE : Verb.PUT, key, options);
-        byte[] encoded = value == null ? null : store.encode(value);
+        byte[] encoded = value == null ? null : encodeForPut(value);
         write.valueBytes = encoded == null ? 0 : encoded.length;
         return new Call<>(write, () -> send(write, value, encoded, context, write.timeoutNanos));
     }
@@ -135,7 +141,7 @@ public final class StoreWriter<V> {
     /** Does not decode the old value, so it also replaces a value that cannot be read. */
     public Call<WriteResult> replace(String key, @Nullable V value, Option... options) {
         if (value != null) {
-            return put(key, value, store.encode(value), options);
+            return put(key, value, encodeForPut(value), options);
         }
         // A delete removes only what its read has seen, unless it wins by its timestamp (ADR 0022).
         boolean needsPrimary = store.reconciler() != Reconciler.<V>lastWriteWins();

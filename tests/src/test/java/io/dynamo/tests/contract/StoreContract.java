@@ -26,6 +26,7 @@ import io.dynamo.api.WriteResult;
 import io.dynamo.api.admin.StoreMode;
 import io.dynamo.api.admin.StoreView;
 import io.dynamo.api.cart.AddWinsCart;
+import io.dynamo.api.cart.UnionCart;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -357,12 +358,12 @@ abstract class StoreContract extends WatchContract {
     @Test
     void unreadableValue_canBeReplacedAndDeleted() {
         elsewhere().store("unreadable", Codec.utf8(), Reconciler.siblings()).put("k", "not a cart", Context.none());
-        Store<AddWinsCart> carts = dynamo.store("unreadable", AddWinsCart.CODEC, AddWinsCart.RECONCILER);
+        Store<UnionCart> carts = dynamo.store("unreadable", UnionCart.CODEC, UnionCart.RECONCILER);
         ValueException get = catchThrowableOfType(ValueException.class, () -> carts.get("k", Option.r(3)));
         ValueException update = catchThrowableOfType(
-                ValueException.class, () -> carts.update("k", old -> Optional.of(AddWinsCart.EMPTY), Option.r(3)));
+                ValueException.class, () -> carts.update("k", old -> Optional.of(UnionCart.EMPTY), Option.r(3)));
         assertThat(Codec.utf8().decode(update.values().get(0))).isEqualTo("not a cart");
-        AddWinsCart repaired = AddWinsCart.EMPTY.add("pen", 1).stamp(new WriteId(System.currentTimeMillis(), 1));
+        UnionCart repaired = UnionCart.EMPTY.add("pen", 1);
         carts.put("k", repaired, get.context());
         assertThat(carts.get("k", Option.r(3)).value()).contains(repaired);
         carts.delete("k", carts.get("k", Option.r(3)).context());

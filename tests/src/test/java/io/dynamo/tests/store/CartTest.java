@@ -2,12 +2,14 @@ package io.dynamo.tests.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.LocalCluster;
 import io.dynamo.api.Option;
 import io.dynamo.api.ReadResult;
+import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.cart.AddWinsCart;
@@ -53,8 +55,9 @@ class CartTest {
             // Two clients with a library of their own, which stamp their changes themselves.
             AddWinsCart one = seen.value().orElseThrow().add("book", 1).stamp(new WriteId(1, 101));
             AddWinsCart two = seen.value().orElseThrow().add("ink", 1).stamp(new WriteId(1, 102));
-            carts.put("alice", one, seen.context());
-            carts.put("alice", two, seen.context());
+            Store<byte[]> bytes = cluster.node("a").store("carts", Codec.bytes(), Reconciler.siblings());
+            bytes.put("alice", AddWinsCart.CODEC.encode(one), seen.context());
+            bytes.put("alice", AddWinsCart.CODEC.encode(two), seen.context());
 
             ReadResult<AddWinsCart> result = carts(cluster, "b").get("alice");
             assertThat(result.siblings()).hasSize(2);

@@ -24,12 +24,15 @@ import io.dynamo.tests.repository.PatientNodes;
 import io.dynamo.tests.scripted.TestCluster;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
@@ -449,11 +452,23 @@ class UpdateTest {
     }
 
     @Test
-    void pendingCart_outsideUpdate_isRefused() {
+    void cart_thatIsPutOrComesFromAnotherRead_isRefused() {
         try (TestCluster cluster = TestCluster.of(1)) {
-            assertThatThrownBy(() -> carts(cluster, "a").put("k", AddWinsCart.EMPTY.add("pen", 1), Context.none()))
-                    .isInstanceOf(IllegalStateException.class)
-                    .hasMessageContaining("Store.update");
+            Store<AddWinsCart> carts = carts(cluster, "a");
+            AddWinsCart cart = carts.update("k", add("book")).orElseThrow();
+
+            List<ThrowingCallable> calls = List.of(
+                    () -> carts.put("k", AddWinsCart.EMPTY),
+                    () -> carts.put("k", cart.add("pen", 1), Context.none()),
+                    () -> carts.putAll(Stream.of(Map.entry("k", cart))),
+                    () -> carts.update("k", old -> Optional.of(cart.add("pen", 1))));
+
+            assertThat(calls)
+                    .allSatisfy(call -> assertThatThrownBy(call)
+                            .isInstanceOf(IllegalArgumentException.class)
+                            .hasMessageContainingAll("addAll(cart.items())", "AddWinsCart.of(cart.items())"));
+            assertThat(carts.async().put("k", cart)).isCompletedExceptionally();
+            assertThat(carts.get("k").value()).contains(AddWinsCart.of(Map.of("book", 1)));
         }
     }
 }
