@@ -20,7 +20,9 @@ const state = {
 
 async function call(method, path, body) {
   const json = body && JSON.stringify(body);
-  const response = await fetch(path, { method, body: json, headers: body && { "Content-Type": "application/json" } }).catch(() => null);
+  // The custom header shows the service that the request comes from its own page, also behind a reverse proxy.
+  const headers = { "Content-Type": "application/json", "X-Requested-With": "fetch" };
+  const response = await fetch(path, { method, body: json, headers }).catch(() => null);
   if (method !== "GET") logRequest(`${method.padEnd(6)} ${path} ${json ?? ""}`, response);
   if (!response) throw new Error("The service does not answer.");
   const text = await response.text();

@@ -6,8 +6,11 @@ import io.dynamo.examples.cart.RestClient.Answer;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -52,6 +55,31 @@ class ClusterIT {
         IDS.forEach(id -> assertThat(cluster.stop(id)).as(cluster.output(id)).isEqualTo(143));
         cluster.startAll();
         assertEveryNodeHasEveryAcknowledgedItem();
+    }
+
+    @Test
+    @Tag("deep")
+    void quantity_move_andCheckout_workThroughAnyProcess() {
+        RestClient a = cluster.client("a");
+        RestClient b = cluster.client("b");
+        RestClient c = cluster.client("c");
+        a.add("ada", "a", "book", 5);
+        a.add("guest", "a", "book", 1);
+        a.add("guest", "a", "pen", 2);
+
+        Stream.of(b, c)
+                .map(client -> CompletableFuture.supplyAsync(
+                        () -> client.put("/carts/ada/items/book", "{\"quantity\":4}"),
+                        task -> new Thread(task).start()))
+                .toList()
+                .forEach(answer -> assertThat(answer.join().status()).isEqualTo(200));
+        assertThat(a.get("/carts/ada").items()).isEqualTo(Map.of("book", 4));
+        assertThat(b.post("/carts/ada/move", "{\"from\":\"guest\"}").items()).isEqualTo(Map.of("book", 5, "pen", 2));
+        assertThat(c.post("/carts/ada/checkout", "").items()).isEqualTo(Map.of("book", 5, "pen", 2));
+
+        for (String cart : List.of("ada", "guest")) {
+            assertThat(a.get("/carts/" + cart).body()).contains("\"items\":{}");
+        }
     }
 
     /** Adds distinct items through the nodes in turn, moving on to the next node after a failure. */

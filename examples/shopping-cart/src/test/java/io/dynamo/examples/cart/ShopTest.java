@@ -6,6 +6,7 @@ import io.dynamo.api.DynamoConfig;
 import io.dynamo.examples.cart.RestClient.Answer;
 import java.io.ByteArrayInputStream;
 import java.net.http.HttpRequest.BodyPublishers;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -37,6 +38,34 @@ class ShopTest {
         assertThat(client.get("/carts/ada").body()).isEqualTo("{\"cartId\":\"ada\",\"items\":{},\"siblings\":[]}");
     }
 
+    @Test
+    void quantity_move_andCheckout_returnTheItems() {
+        client.add("guest", "a", "pen", 1);
+
+        assertThat(client.put("/carts/ben/items/pen", "{\"quantity\":4}").items())
+                .isEqualTo(Map.of("pen", 4));
+        for (String from : List.of("guest", "guest", "ben", "unknown")) {
+            assertThat(client.post("/carts/ben/move", "{\"from\":\"" + from + "\"}")
+                            .items())
+                    .isEqualTo(Map.of("pen", 5));
+        }
+        assertThat(client.post("/carts/ben/checkout", "").items()).isEqualTo(Map.of("pen", 5));
+        assertThat(client.post("/carts/ben/checkout", "").body()).contains("\"items\":{}");
+    }
+
+    @Test
+    void badQuantity_isRefusedWithTheBodyThatIsExpected() {
+        assertThat(client.put("/carts/bad/items/pen", "{\"quantity\":0}")
+                        .json()
+                        .path("error")
+                        .asText())
+                .isEqualTo("quantity must be from 1 to 1000000");
+        assertThat(client.put("/carts/bad/items/pen", "[]").json().path("error").asText())
+                .isEqualTo("body does not match {\"quantity\": integer}");
+        assertThat(client.post("/carts/bad/move", "[]").json().path("error").asText())
+                .isEqualTo("body does not match {\"from\": string}");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         bad/items        | {"quantity":1}                      | sku
@@ -52,6 +81,8 @@ class ShopTest {
         bad/items        | {"sku":"pen","quantity":1}{}        | body
         bad/items        | null                                | body
         bad/items        | ''                                  | body
+        bad/move         | {}                                  | from
+        bad/move         | {"from":"$"}                        | from
         $/items          | {"sku":"pen","quantity":1}          | id
         bad/items?node=z | {"sku":"pen","quantity":1}          | node
         """)
@@ -73,7 +104,12 @@ class ShopTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"Origin, http://example.com", "Origin, null", "Origin, http://127.0.0.1:1", "Sec-Fetch-Site, cross-site"
+    @CsvSource({
+        "Origin, http://example.com",
+        "Origin, null",
+        "Origin, http://127.0.0.1:1",
+        "Sec-Fetch-Site, cross-site",
+        "Sec-Fetch-Site, same-site"
     })
     void crossSiteWrite_isRefused(String header, String value) {
         var delete = client.request("/carts/bad").header(header, value).DELETE();
@@ -81,6 +117,26 @@ class ShopTest {
 
         assertThat(client.send(delete).status()).isEqualTo(403);
         assertThat(client.send(split).status()).isEqualTo(403);
+    }
+
+    /** By default, nginx replaces the Host header. A browser sends Sec-Fetch-Site only over HTTPS and to localhost. */
+    @ParameterizedTest
+    @CsvSource({"https://shop.example, Sec-Fetch-Site, same-origin", "http://shop.example, X-Requested-With, fetch"})
+    void writeOfTheOwnPage_behindAReverseProxy_isAccepted(String origin, String header, String value) {
+        var delete = client.request("/carts/proxied")
+                .headers("Origin", origin, header, value)
+                .DELETE();
+
+        assertThat(client.send(delete).status()).isEqualTo(200);
+    }
+
+    @Test
+    void preflight_ofAnotherSite_isRefused() {
+        var preflight = client.request("/carts/bad")
+                .headers("Origin", "http://example.com", "Access-Control-Request-Headers", "x-requested-with")
+                .method("OPTIONS", BodyPublishers.noBody());
+
+        assertThat(client.send(preflight).status()).isEqualTo(403);
     }
 
     @Test

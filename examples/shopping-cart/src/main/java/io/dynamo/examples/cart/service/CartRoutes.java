@@ -26,8 +26,13 @@ public final class CartRoutes {
     private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}][\\p{L}\\p{M}\\p{N} ._-]{0,63}");
     private static final String NAME_RULE =
             "must be a letter or digit, followed by at most 63 letters, digits, spaces, dots, hyphens or underscores";
+    private static final String QUANTITY_RULE = "must be from 1 to 1000000";
 
     private record NewItem(String sku, int quantity) {}
+
+    private record NewQuantity(int quantity) {}
+
+    private record Move(String from) {}
 
     private final Function<Context, Dynamo> dynamo;
 
@@ -45,7 +50,10 @@ public final class CartRoutes {
         config.routes.get("/carts/{id}", ctx -> ctx.json(carts(ctx).get(name(ctx, "id"))));
         config.routes.delete("/carts/{id}", ctx -> ctx.json(carts(ctx).delete(name(ctx, "id"))));
         config.routes.post("/carts/{id}/items", this::addItem);
+        config.routes.put("/carts/{id}/items/{sku}", this::setQuantity);
         config.routes.delete("/carts/{id}/items/{sku}", this::removeItem);
+        config.routes.post("/carts/{id}/move", this::move);
+        config.routes.post("/carts/{id}/checkout", ctx -> ctx.json(carts(ctx).checkOut(name(ctx, "id"))));
         config.routes.get("/events/carts/{id}", ctx -> events.send(ctx, carts(ctx), name(ctx, "id")));
         for (HandlerType method : List.of(HandlerType.GET, HandlerType.HEAD)) {
             config.routes.addHttpHandler(method, "/health", ctx -> health(ctx, Health::ready));
@@ -57,9 +65,23 @@ public final class CartRoutes {
     private void addItem(Context ctx) {
         NewItem item = ctx.bodyValidator(NewItem.class)
                 .check("sku", it -> isName(it.sku()), NAME_RULE)
-                .check("quantity", it -> it.quantity() >= 1 && it.quantity() <= 1_000_000, "must be from 1 to 1000000")
+                .check("quantity", it -> isQuantity(it.quantity()), QUANTITY_RULE)
                 .get();
         ctx.json(carts(ctx).add(name(ctx, "id"), item.sku(), item.quantity()));
+    }
+
+    private void setQuantity(Context ctx) {
+        NewQuantity line = ctx.bodyValidator(NewQuantity.class)
+                .check("quantity", it -> isQuantity(it.quantity()), QUANTITY_RULE)
+                .get();
+        ctx.json(carts(ctx).set(name(ctx, "id"), name(ctx, "sku"), line.quantity()));
+    }
+
+    private void move(Context ctx) {
+        Move move = ctx.bodyValidator(Move.class)
+                .check("from", it -> isName(it.from()), NAME_RULE)
+                .get();
+        ctx.json(carts(ctx).move(move.from(), name(ctx, "id")));
     }
 
     private void removeItem(Context ctx) {
@@ -85,16 +107,27 @@ public final class CartRoutes {
         return text != null && NAME.matcher(text).matches();
     }
 
+    private static boolean isQuantity(int quantity) {
+        return quantity >= 1 && quantity <= 1_000_000;
+    }
+
     private static void parseStrictly(ObjectMapper json) {
         json.disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT).enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
     }
 
-    /** Prevents cross-site request forgery. Browsers send these headers, and other clients do not. */
+    /**
+     * Prevents cross-site request forgery. A browser names the page's origin, and other clients do not. A reverse proxy
+     * may replace the {@code Host} header, so a browser has two other ways to show that the page is ours. Over HTTPS it
+     * sends {@code Sec-Fetch-Site}. Over plain HTTP, only our own pages can make it send a custom header, because this
+     * server grants no CORS requests.
+     */
     private static void refuseCrossSiteWrite(Context ctx) {
+        String site = ctx.header("Sec-Fetch-Site");
         String origin = ctx.header("Origin");
-        boolean isCrossSite = "cross-site".equals(ctx.header("Sec-Fetch-Site"))
-                || (origin != null && !origin.endsWith("://" + ctx.host()));
-        if (isCrossSite && !ctx.method().equals(HandlerType.GET)) {
+        boolean isOurs = site != null
+                ? site.equals("same-origin")
+                : origin == null || origin.endsWith("://" + ctx.host()) || ctx.header("X-Requested-With") != null;
+        if (!isOurs && !ctx.method().equals(HandlerType.GET)) {
             throw new ForbiddenResponse("pages of other sites may not write");
         }
     }

@@ -1,15 +1,24 @@
 package io.dynamo.examples.cart.service;
 
 import io.dynamo.api.Dynamo;
+import io.dynamo.api.Option;
+import io.dynamo.api.ReadResult;
 import io.dynamo.api.Store;
 import io.dynamo.api.Watch;
 import io.dynamo.api.cart.AddWinsCart;
+import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /** Reads and changes shopping carts through an embedded node or a client. Thread-safe, and cheap to create. */
 public final class Carts {
+    /** An update keeps the old expiry time unless it sets a new one, so every update passes this. */
+    private static final Option KEEP = Option.expiresAfter(Duration.ofDays(30));
+    /** Without a primary replica, a read would miss the cart. These calls then fail instead. */
+    private static final Option FROM_PRIMARY = Option.pr(1);
+
     private final Store<AddWinsCart> store;
 
     public Carts(Dynamo dynamo) {
@@ -21,16 +30,43 @@ public final class Carts {
     }
 
     public Cart add(String id, String sku, int quantity) {
-        return update(id, cart -> cart.add(sku, quantity));
+        return update(id, cart -> cart.add(sku, quantity), KEEP);
+    }
+
+    /** Adds the items of a checkout again, after a failed payment. */
+    public Cart addAll(String id, Map<String, Integer> items) {
+        return update(id, cart -> cart.addAll(items), KEEP);
+    }
+
+    public Cart set(String id, String sku, int quantity) {
+        return update(id, cart -> cart.set(sku, quantity), KEEP, FROM_PRIMARY);
     }
 
     public Cart remove(String id, String sku) {
-        return update(id, cart -> cart.remove(sku));
+        return update(id, cart -> cart.remove(sku), KEEP);
     }
 
     public Cart delete(String id) {
         store.delete(id);
         return Cart.of(id, Optional.empty());
+    }
+
+    /** Moves a guest's items into another cart. It adds before it deletes, so that a failure loses nothing. */
+    public Cart move(String guestId, String id) {
+        if (guestId.equals(id)) {
+            return get(id);
+        }
+        ReadResult<AddWinsCart> guest = store.get(guestId, FROM_PRIMARY);
+        Cart combined = addAll(id, Cart.of(guestId, guest).items());
+        store.delete(guestId, guest.context());
+        return combined;
+    }
+
+    /** Takes the items out of the cart, and returns them. An item that is added meanwhile stays in the cart. */
+    public Cart checkOut(String id) {
+        ReadResult<AddWinsCart> read = store.get(id, FROM_PRIMARY);
+        store.delete(id, read.context());
+        return Cart.of(id, read);
     }
 
     /** Passes the cart to a listener now and after changes, until the watch is closed. */
@@ -39,7 +75,7 @@ public final class Carts {
     }
 
     /** The store reads the cart, merges any siblings, applies the change and writes the result. */
-    private Cart update(String id, UnaryOperator<AddWinsCart> change) {
-        return Cart.of(id, store.update(id, old -> Optional.of(change.apply(old.orElse(AddWinsCart.EMPTY)))));
+    private Cart update(String id, UnaryOperator<AddWinsCart> change, Option... options) {
+        return Cart.of(id, store.update(id, old -> Optional.of(change.apply(old.orElse(AddWinsCart.EMPTY))), options));
     }
 }

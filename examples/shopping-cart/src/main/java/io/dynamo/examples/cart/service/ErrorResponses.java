@@ -6,6 +6,7 @@ import io.dynamo.api.LimitExceededException;
 import io.dynamo.api.ValueException;
 import io.javalin.config.JavalinConfig;
 import io.javalin.http.Context;
+import io.javalin.http.HandlerType;
 import io.javalin.http.HttpResponseException;
 import io.javalin.validation.ValidationError;
 import io.javalin.validation.ValidationException;
@@ -33,6 +34,15 @@ final class ErrorResponses {
         ctx.json(Map.of("error", String.valueOf(e.getMessage())));
     }
 
+    private static String bodyOf(Context ctx) {
+        if (ctx.method().equals(HandlerType.PUT)) {
+            return "{\"quantity\": integer}";
+        }
+        return ctx.endpoint().path.endsWith("/move")
+                ? "{\"from\": string}"
+                : "{\"sku\": string, \"quantity\": integer}";
+    }
+
     private static void invalid(ValidationException e, Context ctx) {
         var first = e.getErrors().entrySet().iterator().next();
         ValidationError<Object> error = first.getValue().get(0);
@@ -42,7 +52,7 @@ final class ErrorResponses {
                             && !json.getPath().isEmpty()
                     ? json.getPath().get(0).getFieldName()
                     : "body";
-            message = field + " does not match {\"sku\": string, \"quantity\": integer}";
+            message = field + " does not match " + bodyOf(ctx);
         }
         ctx.json(Map.of("error", message, "value", Objects.requireNonNullElse(error.value, "")));
     }

@@ -6,6 +6,7 @@ import io.dynamo.api.DynamoConfig;
 import io.dynamo.testkit.SimulatedCluster;
 import java.time.Duration;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
@@ -38,14 +39,79 @@ class CartsTest {
     @RepeatedTest(3)
     void removedItem_staysRemoved_althoughTheOtherSideStillHasIt() {
         on("a").add(CART, "lamp", 1);
-        cluster.run(Duration.ofSeconds(1)); // the write reaches its third replica
-        cluster.isolate("c", "d");
+        split();
         on("a").remove(CART, "lamp");
         assertThat(on("c").add(CART, "book", 1).items()).containsOnlyKeys("book", "lamp");
 
         heal();
 
         assertThat(on("d").get(CART).items()).containsOnlyKeys("book");
+    }
+
+    @RepeatedTest(3)
+    void quantity_setOnBothSides_isTheLaterOne_plusAdditions() {
+        on("a").add(CART, "book", 5);
+        split();
+        on("a").set(CART, "book", 4);
+        on("a").add(CART, "book", 1);
+        cluster.run(Duration.ofSeconds(1));
+        on("c").set(CART, "book", 2);
+
+        heal();
+
+        assertThat(on("b").get(CART).items()).isEqualTo(Map.of("book", 3));
+    }
+
+    @RepeatedTest(3)
+    void guestCart_movedIntoALargeOldCart_keepsTheItemsOfBothSides() {
+        Map<String, Integer> expected = new TreeMap<>();
+        for (int line = 0; line < 30; line++) {
+            on("a").add(CART, "item-" + line, 1);
+            expected.put("item-" + line, 1);
+        }
+        on("a").add("guest", "item-0", 2);
+        cluster.run(Duration.ofMinutes(5));
+        split();
+        on("a").move("guest", CART);
+        on("c").add(CART, "pen", 1);
+        on("c").add("guest", "ink", 1);
+
+        heal();
+
+        expected.putAll(Map.of("item-0", 3, "pen", 1));
+        assertThat(on("b").get(CART).items()).isEqualTo(expected);
+        assertThat(on("b").get("guest").items()).isEqualTo(Map.of("ink", 1));
+    }
+
+    @RepeatedTest(3)
+    void checkout_leavesWhatTheOtherSideAdds_andAFailedPaymentPutsTheRestBack() {
+        on("a").add(CART, "laptop", 1);
+        split();
+        Cart order = on("a").checkOut(CART);
+        on("c").add(CART, "book", 1);
+
+        heal();
+
+        assertThat(order.items()).isEqualTo(Map.of("laptop", 1));
+        assertThat(on("b").get(CART).items()).isEqualTo(Map.of("book", 1));
+        assertThat(on("d").addAll(CART, order.items()).items()).isEqualTo(Map.of("book", 1, "laptop", 1));
+    }
+
+    /** The README lists these limits. */
+    @RepeatedTest(3)
+    void checkout_isNoTransaction() {
+        on("a").add(CART, "laptop", 1);
+        on("a").add("other", "book", 1);
+        split();
+        assertThat(on("a").checkOut(CART).items()).isEqualTo(Map.of("laptop", 1));
+        assertThat(on("c").checkOut(CART).items()).isEqualTo(Map.of("laptop", 1));
+        on("a").checkOut("other");
+        on("c").set("other", "book", 2);
+
+        heal();
+
+        assertThat(on("b").get(CART).items()).isEmpty();
+        assertThat(on("b").get("other").items()).isEqualTo(Map.of("book", 2));
     }
 
     @RepeatedTest(3)
@@ -60,6 +126,11 @@ class CartsTest {
 
     private Carts on(String node) {
         return new Carts(cluster.open(node));
+    }
+
+    private void split() {
+        cluster.run(Duration.ofSeconds(1)); // earlier writes reach their third replica
+        cluster.isolate("c", "d");
     }
 
     /** Reconnects and restarts the nodes, and gives them simulated time to synchronize. */
