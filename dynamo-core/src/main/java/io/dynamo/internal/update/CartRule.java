@@ -23,7 +23,7 @@ final class CartRule {
     /** Checks what an update's function has returned for the value that it was given. */
     static void checkUpdate(Optional<?> given, Optional<?> returned) {
         if (!documentOf(returned).isDerivedFrom(documentOf(given))) {
-            throw refusal("the function of update returned a cart that was read or merged elsewhere");
+            throw refusal("update does not accept a cart that was read or merged elsewhere");
         }
     }
 
