@@ -27,11 +27,11 @@ import tools.jackson.databind.node.ObjectNode;
  *
  * @param id the field that identifies an element; null if its value does
  */
-record ListEdit(Shape.Edit edit, Node stored, @Nullable String id, List<Item> items) {
+record ListEdit(Edit edit, Node stored, @Nullable String id, List<Item> items) {
     private static final String WHOLE = "one value (@Whole, or an array)";
 
     /** Begins a change. Converts a set or a whole array, and refuses a list that has another form. */
-    static ListEdit open(Shape.Edit edit, Node stored, @Nullable String id) {
+    static ListEdit open(Edit edit, Node stored, @Nullable String id) {
         StoredList list = StoredList.of(stored);
         if (list.items().isEmpty()) {
             return clear(edit, stored, id);
@@ -52,7 +52,7 @@ record ListEdit(Shape.Edit edit, Node stored, @Nullable String id, List<Item> it
     }
 
     /** Replaces whatever is stored by an empty list. */
-    static ListEdit clear(Shape.Edit edit, Node stored, @Nullable String id) {
+    static ListEdit clear(Edit edit, Node stored, @Nullable String id) {
         String path = stored.path();
         if (edit.changed.get(path).filter(Document.BRANCH::equals).isPresent()) {
             stored.children().forEach(edit::remove);

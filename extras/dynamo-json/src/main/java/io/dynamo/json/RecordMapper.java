@@ -21,7 +21,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -33,7 +32,7 @@ import tools.jackson.databind.node.MissingNode;
 final class RecordMapper<R extends Record> {
     private final String store;
     private final Class<R> type;
-    private final Shape shape;
+    private final Shape.Fields shape;
     private final JsonNode initial;
     // What a missing key is read as.
     private final JsonNode missing;
@@ -55,7 +54,7 @@ final class RecordMapper<R extends Record> {
         this.shape = Shapes.of(type);
         this.initial = toCheckedJson(initial);
         shape.checkInitial(type.getSimpleName(), this.initial);
-        this.missing = toJson(readBack("(the initial record)", Document.EMPTY));
+        this.missing = toJson(construct("(the initial record)", text(Document.EMPTY.node(""))));
     }
 
     /** Returns a new record, which shares nothing with others. */
@@ -199,22 +198,22 @@ final class RecordMapper<R extends Record> {
         }
 
         Document apply(Document stored) {
-            Shape.Edit edit = new Shape.Edit(stored, false, clockMillis.getAsLong(), random);
+            Edit edit = new Edit(stored, false, clockMillis.getAsLong(), random);
             R old = read(key, edit.root());
             // Do this before calling the function, which may change the record's collections in place.
             JsonNode before = toJson(old);
             R next =
                     Objects.requireNonNull(change.apply(old), "the function must not return null; call delete instead");
             JsonNode after = toJson(next);
-            R written = write(key, edit, before, after);
+            Written<R> written = write(key, edit, before, after);
             try {
-                Inventory.check(Jackson.MAPPER, type, next, written);
+                Inventory.check(Jackson.MAPPER, type, next, written.record);
             } catch (IllegalArgumentException incomplete) {
                 // A map omits its sums of 0 on purpose, so only an exact copy can prove a loss.
                 checkCopy(next, after);
             }
-            last = written;
-            return edit.changed;
+            last = written.record;
+            return written.document;
         }
 
         /** Reuses the record that was read back last. A retry that only repeats a write has none. */
@@ -227,42 +226,93 @@ final class RecordMapper<R extends Record> {
     UnaryOperator<Optional<Document>> put(String key, R record) {
         JsonNode after = toCheckedJson(Objects.requireNonNull(record, "record"));
         return new SizedChange<>(Jackson.text(after).length(), stored -> {
-            Shape.Edit edit = new Shape.Edit(stored.orElse(Document.EMPTY), true, clockMillis.getAsLong(), random);
+            Edit edit = new Edit(stored.orElse(Document.EMPTY), true, clockMillis.getAsLong(), random);
             JsonNode before;
             try {
                 before = stored.isEmpty() ? missing : toJson(read(key, edit.root()));
             } catch (ValueException unreadable) {
                 checkRepairable(key, edit.root());
-                return Optional.of(repair(key, edit.changed, after));
+                edit.isRepair = true;
+                before = storedFields(edit);
             }
-            Predicate<R> isGiven =
-                    written -> written.equals(record) || toJson(written).equals(after);
-            if (!isGiven.test(write(key, edit, before, after)) && stored.isPresent()) {
-                // A constructor that corrects the stored fields can make a changed field look unchanged.
-                Document repaired = repair(key, stored.get(), after);
-                return Optional.of(isGiven.test(readBack(key, repaired)) ? repaired : edit.changed);
-            }
-            return Optional.of(edit.changed);
+            return Optional.of(write(key, edit, before, after).document);
         });
     }
 
-    /** Writes what differs from the stored fields themselves, not from the record that the constructor makes of them. */
-    private Document repair(String key, Document stored, JsonNode after) {
-        Shape.Edit edit = new Shape.Edit(stored, true, clockMillis.getAsLong(), random);
-        edit.isRepair = true;
-        write(key, edit, StoredForm.parse(text(edit.root())), after);
-        return edit.changed;
+    /** A changed document, and the record that a read makes of it. */
+    private record Written<R>(Document document, R record) {}
+
+    /**
+     * Changes a document so that it is read as {@code after}, or throws.
+     *
+     * <p>Usually it is enough to write the difference between {@code before} and {@code after}. But {@code before} is
+     * what the constructors have made of the stored fields, and the difference is applied to the stored fields
+     * themselves. If -3 is stored and clamped to 0, adding 5 gives 2. So the result is read back. If it is wrong, the
+     * write starts again with a <em>correction</em>, which stores the fields as the caller has seen them.
+     *
+     * <p>A correction can conflict with concurrent changes, so it first covers only the fields that came out wrong. If
+     * that is not enough, because a constructor relates several fields, it covers all of them.
+     */
+    private Written<R> write(String key, Edit edit, JsonNode before, JsonNode after) {
+        Written<R> plain = tryWrite(key, edit, before, after);
+        JsonNode read = toJson(plain);
+        if (plain != null && (read.equals(after) || shape.isSame(read, after))) {
+            return plain;
+        }
+        // No constructor has seen a collection that was changed in place.
+        JsonNode wanted = toJson(construct(key, Jackson.text(after)));
+        Written<R> corrected = tryWrite(key, corrected(edit, shape.differing(read, wanted), before), before, wanted);
+        if (corrected != null && shape.isSame(toJson(corrected), wanted)) {
+            return corrected;
+        }
+        Written<R> exact = writeDifference(key, corrected(edit, shape, before), before, after);
+        Shape.Fields wrong = shape.differing(toJson(exact), wanted);
+        // A constructor that reads a clock gives another record each time, although the stored fields are right.
+        if (wrong.fields().isEmpty() || !shape.isSame(toJson(construct(key, Jackson.text(after))), wanted)) {
+            return exact;
+        }
+        throw new IllegalArgumentException("nothing is stored, because the field '"
+                + wrong.fields().get(0).name() + "' of " + store + "/" + key + " would be read with another value."
+                + " If it is a sum that has overflowed an int, declare it long. If it is a map of sums, its"
+                + " constructor must treat a missing entry as 0");
     }
 
-    /** Completes the edit, and returns the record that its document holds. */
-    private R write(String key, Shape.Edit edit, JsonNode before, JsonNode after) {
+    /** Returns a new edit of the stored document, in which some fields have already been corrected. */
+    private Edit corrected(Edit edit, Shape.Fields fields, JsonNode seen) {
+        Edit correction = edit.correction();
+        fields.write(correction, edit.root(), storedFields(edit), seen);
+        return edit.restartOn(correction.changed);
+    }
+
+    private JsonNode storedFields(Edit edit) {
+        return StoredForm.parse(text(edit.root()));
+    }
+
+    /** Returns null if a constructor rejects the result, which may be due to fields that need a correction. */
+    private @Nullable Written<R> tryWrite(String key, Edit edit, JsonNode before, JsonNode after) {
+        try {
+            return writeDifference(key, edit, before, after);
+        } catch (IllegalArgumentException e) {
+            if (e.getCause() instanceof ValueInstantiationException) {
+                return null;
+            }
+            throw e;
+        }
+    }
+
+    private Written<R> writeDifference(String key, Edit edit, JsonNode before, JsonNode after) {
         boolean replacesAll = Shapes.isWhole(type) && !Jackson.text(before).equals(Jackson.text(after));
         // Only the call that creates a record survives a concurrent delete, but every add to a counter does.
         if (type == Counters.Counter.class || !edit.changed.exists()) {
             edit.changed = edit.changed.renew("");
         }
         shape.write(edit, edit.root(), replacesAll ? MissingNode.getInstance() : before, after);
-        return readBack(key, edit.finish());
+        Document changed = edit.finish();
+        return new Written<>(changed, construct(key, text(changed.node(""))));
+    }
+
+    private JsonNode toJson(@Nullable Written<R> written) {
+        return written == null ? MissingNode.getInstance() : toJson(written.record);
     }
 
     private JsonNode toJson(R record) {
@@ -290,13 +340,24 @@ final class RecordMapper<R extends Record> {
         } catch (JacksonException unreadable) {
             return; // The write refuses it, and can name the path.
         }
-        Inventory.check(Jackson.MAPPER, type, record, copy);
+        try {
+            Inventory.check(Jackson.MAPPER, type, record, copy);
+        } catch (IllegalArgumentException e) {
+            if (Jackson.hasSameText(toJson(copy), json)) {
+                throw e;
+            }
+            throw new IllegalArgumentException(
+                    "nothing is stored, because the " + type.getSimpleName()
+                            + " would lose a part. If a constructor drops an element that was added in place, return"
+                            + " a new record instead. Otherwise, " + e.getMessage(),
+                    e);
+        }
     }
 
-    /** Reads what is about to be written. This runs the constructor on collections that were changed in place. */
-    private R readBack(String key, Document changed) {
+    /** Reads what is about to be written. */
+    private R construct(String key, String json) {
         try {
-            return Jackson.MAPPER.readValue(text(changed.node("")), type);
+            return Jackson.MAPPER.readValue(json, type);
         } catch (JacksonException | IllegalArgumentException e) {
             throw new IllegalArgumentException(
                     "nothing is stored, because the new value of " + cannotRead(key) + e.getMessage(), e);

@@ -46,6 +46,9 @@ import java.util.stream.Stream;
  *       increment of a {@link Sum} in an update counts, whereas any number of equal puts count once.
  * </ol>
  *
+ * <p>A constructor may normalize its fields. Without a concurrent writer, a read after {@link #put} or {@link #update}
+ * returns the record that the caller gave, as its constructor normalizes it, or the call throws and changes nothing.
+ *
  * <p>Stored fields that the class does not declare are preserved. A top-level field that is not stored yet takes its
  * value from the initial record. A field that is missing from a stored nested record is empty, zero or null.
  *
@@ -115,8 +118,9 @@ public final class Records<R extends Record> {
      * @param change computes the new record, and may run more than once. It receives a private copy, whose collections
      *     it may modify in place
      * @return the record after this update, excluding concurrent updates
-     * @throws IllegalArgumentException if a sum would overflow its range, an {@link Id} is missing or repeated, or the
-     *     new record could not be read back; nothing is written
+     * @throws IllegalArgumentException if a sum would overflow its range, an {@link Id} is missing or repeated, the
+     *     constructor drops an element that was added in place, or the new record could not be read back; nothing is
+     *     written
      * @throws ValueException if the stored value cannot be mapped to the record class, or a constructor rejects it
      * @throws QuorumException if fewer than R replicas respond to the read, or fewer than W acknowledge the write, in
      *     time; if the outcome is {@code UNKNOWN}, retry with {@link Option#retryOf}

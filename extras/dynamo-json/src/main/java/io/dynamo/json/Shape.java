@@ -1,11 +1,10 @@
 package io.dynamo.json;
 
-import io.dynamo.api.document.Document;
 import io.dynamo.api.document.Node;
 import java.math.BigInteger;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -13,9 +12,8 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.BiConsumer;
-import java.util.function.BiPredicate;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JavaType;
@@ -45,142 +43,13 @@ sealed interface Shape {
      */
     boolean write(Edit edit, Node stored, JsonNode before, JsonNode after);
 
+    /** Returns whether two states of the part mean the same. They may differ in how they show a sum of 0. */
+    default boolean isSame(JsonNode a, JsonNode b) {
+        return a.isMissingNode() == b.isMissingNode() && Jackson.hasSameText(a, b);
+    }
+
     /** Refuses an initial state with entries or sums: they are not stored, so no update could remove them. */
     default void checkInitial(String field, JsonNode initial) {}
-
-    /** The changes of one update. */
-    final class Edit {
-        /** Leaves 46 bits, which take nine characters. */
-        private static final int TAG_SHIFT = 18;
-
-        final long millis;
-        Document changed;
-        /** Whether the old record was not constructed. Its whole values then still have their undeclared fields. */
-        boolean isRepair;
-
-        private final Document original;
-        private final LongSupplier random;
-        private @Nullable String tag;
-        private @Nullable Node root;
-        private final Map<String, String> defaults = new LinkedHashMap<>();
-        /** Whether the new record was made without looking at the old one. */
-        final boolean isPut;
-
-        Edit(Document stored, boolean isPut, long millis, LongSupplier random) {
-            this.random = random;
-            this.isPut = isPut;
-            this.millis = millis;
-            this.original = stored;
-            this.changed = stored;
-        }
-
-        /** Returns the content before the changes. */
-        Node root() {
-            if (root == null) {
-                root = original.node("");
-            }
-            return root;
-        }
-
-        /**
-         * Stores a formerly whole value member by member. The members are defaults and not sums, so a concurrent
-         * conversion neither overwrites a change nor doubles a number.
-         */
-        void split(String path, JsonNode value, Function<JsonNode, String> text) {
-            setDefault(path, value.isObject() ? Document.BRANCH : text.apply(value));
-            value.forEachEntry((name, member) -> split(Document.path(path, name), member, text));
-        }
-
-        void set(Node stored, String value) {
-            set(stored.path(), value);
-        }
-
-        void set(String path, String value) {
-            changed = changed.set(path, value);
-        }
-
-        void setDefault(String path, String value) {
-            changed = changed.setDefault(path, value);
-        }
-
-        void remove(Node stored) {
-            changed = changed.remove(stored.path());
-        }
-
-        /** Makes a collection survive its concurrent removal, if something was added to it. */
-        boolean keepAdditions(Node collection, boolean hasAdded) {
-            if (hasAdded && collection.value() != null) {
-                changed = changed.renew(collection.path());
-            }
-            return hasAdded;
-        }
-
-        /** Returns a text that no other update uses, so that equal inserts all count. For a put it is empty. */
-        String tag() {
-            if (tag == null) {
-                tag = isPut ? "" : Long.toString(random.getAsLong() >>> TAG_SHIFT, Character.MAX_RADIX) + ".";
-            }
-            return tag;
-        }
-
-        /**
-         * Stores an unchanged value that is not stored yet, so that a different initial record cannot change it later.
-         */
-        void keep(Node stored, String value) {
-            if (stored.value() == null && stored.sum() == 0) {
-                defaults.put(stored.path(), value);
-            }
-        }
-
-        /** Replaces a part by a value. Returns whether that changes it. */
-        boolean replace(Node stored, JsonNode before, String value) {
-            if (!before.isMissingNode() && value.equals(Jackson.text(before))) {
-                keep(stored, value);
-                if (before.isNull()) {
-                    // A concurrent change inside the part lies hidden below the null.
-                    stored.children().forEach(this::remove);
-                }
-                return false;
-            }
-            set(stored, value);
-            return true;
-        }
-
-        /**
-         * Creates an object or replaces it by null, as needed.
-         *
-         * @param members gets the state that the members are compared with, and returns whether it has added any
-         * @return whether the object or one of its members is new
-         */
-        boolean enter(Node stored, JsonNode before, JsonNode after, BiPredicate<Node, JsonNode> members) {
-            if (after.isNull()) {
-                return replace(stored, before, "null");
-            }
-            if (stored.path().isEmpty()
-                    || (before.isObject() && (stored.value() == null || StoredForm.isObject(stored)))) {
-                keep(stored, Document.BRANCH);
-                return members.test(stored, before);
-            }
-            if (before.isObject() && Jackson.text(before).equals(Jackson.text(after))) {
-                return false;
-            }
-            // The object is new, or another class has stored it whole.
-            set(stored, Document.BRANCH);
-            String whole = stored.value();
-            if (before.isObject() && whole != null && whole.startsWith("{")) {
-                split(stored.path(), StoredForm.parse(whole), Jackson::text);
-                return members.test(changed.node(stored.path()), before);
-            }
-            var unused = members.test(stored, MissingNode.getInstance());
-            return true;
-        }
-
-        /** Defaults come last, so that the parent of a real change is not a default. */
-        Document finish() {
-            defaults.forEach(this::setDefault);
-            return changed;
-        }
-    }
 
     /** A value that is replaced whole; the later change wins. */
     record Value(JavaType type) implements Shape {
@@ -270,9 +139,17 @@ sealed interface Shape {
                         "the sum " + path + " overflows an int, from " + from + " to " + to + ": declare it long");
             }
             StoredForm.checkSum(path, from, to);
-            edit.changed =
-                    edit.isPut ? edit.changed.set(path, to.toString()) : edit.changed.add(path, amount.longValue());
+            if (edit.isPut) {
+                edit.set(path, to.toString());
+            } else {
+                edit.changed = edit.changed.add(path, amount.longValue());
+            }
             return true;
+        }
+
+        @Override
+        public boolean isSame(JsonNode a, JsonNode b) {
+            return StoredForm.count(a).equals(StoredForm.count(b));
         }
 
         @Override
@@ -313,6 +190,22 @@ sealed interface Shape {
         }
 
         @Override
+        public boolean isSame(JsonNode a, JsonNode b) {
+            return a.isObject() && b.isObject() ? differing(a, b).fields.isEmpty() : Shape.super.isSame(a, b);
+        }
+
+        /** Returns the fields in which two states differ. */
+        Fields differing(JsonNode a, JsonNode b) {
+            List<Field> differing = new ArrayList<>(0);
+            for (Field field : fields) {
+                if (!field.shape.isSame(a.path(field.name), b.path(field.name))) {
+                    differing.add(field);
+                }
+            }
+            return new Fields(differing);
+        }
+
+        @Override
         public void checkInitial(String field, JsonNode initial) {
             if (initial.isObject()) {
                 fields.forEach(each -> each.shape.checkInitial(field + "." + each.name, initial.path(each.name)));
@@ -340,9 +233,11 @@ sealed interface Shape {
         @Override
         public boolean write(Edit edit, Node stored, JsonNode before, JsonNode after) {
             return edit.enter(stored, before, after, (object, old) -> {
+                // A change also removes the entries that a constructor has left out, as it does in sets and lists.
+                boolean isChanged = old.isObject() && !old.equals(after);
                 // A sum of 0 is not read, but it takes space if a put has set it.
                 object.children().stream()
-                        .filter(entry -> !after.has(entry.name()) && (old.has(entry.name()) || isZero(entry)))
+                        .filter(entry -> !after.has(entry.name()) && (isChanged || isZero(entry)))
                         .forEach(edit::remove);
                 // Most maps keep the order in which they were read, so the next child is usually the right one.
                 Queue<Node> expected = new ArrayDeque<>(object.children());
@@ -356,6 +251,17 @@ sealed interface Shape {
                 }
                 return edit.keepAdditions(object, hasAdded);
             });
+        }
+
+        @Override
+        public boolean isSame(JsonNode a, JsonNode b) {
+            if (!a.isObject() || !b.isObject()) {
+                return Shape.super.isSame(a, b);
+            }
+            return a.propertyStream().allMatch(entry -> values.isSame(entry.getValue(), b.path(entry.getKey())))
+                    && b.propertyStream()
+                            .allMatch(entry -> a.has(entry.getKey())
+                                    || values.isSame(MissingNode.getInstance(), entry.getValue()));
         }
 
         private boolean isZero(Node entry) {
@@ -475,6 +381,14 @@ sealed interface Shape {
             ListEdit list = keepsElements ? ListEdit.open(edit, stored, id) : ListEdit.clear(edit, stored, id);
             boolean hasInserted = list.write(after, this::roundTrip, writer(edit, stored, before));
             return edit.keepAdditions(stored, hasInserted || !before.isArray());
+        }
+
+        @Override
+        public boolean isSame(JsonNode a, JsonNode b) {
+            if (!a.isArray() || !b.isArray() || a.size() != b.size()) {
+                return Shape.super.isSame(a, b);
+            }
+            return IntStream.range(0, a.size()).allMatch(i -> element.isSame(a.get(i), b.get(i)));
         }
 
         private BiConsumer<Node, JsonNode> writer(Edit edit, Node list, JsonNode before) {

@@ -65,11 +65,11 @@ final class Shapes {
     private record Use(JavaType type, Place place) {}
 
     // Stops the recursion into a record that contains itself.
-    private final Map<Use, Shape> records = new HashMap<>();
+    private final Map<Use, Shape.Fields> records = new HashMap<>();
 
     private Shapes() {}
 
-    static Shape of(Class<? extends Record> type) {
+    static Shape.Fields of(Class<? extends Record> type) {
         Use use = new Use(Jackson.MAPPER.constructType(type), isWhole(type) ? Place.WHOLE : Place.MERGED);
         return new Shapes().fields(use, type.getSimpleName());
     }
@@ -180,13 +180,13 @@ final class Shapes {
                 });
     }
 
-    private Shape fields(Use use, String field) {
-        Shape known = records.get(use);
+    private Shape.Fields fields(Use use, String field) {
+        Shape.Fields known = records.get(use);
         if (known != null) {
             return known;
         }
         List<Shape.Field> fields = new ArrayList<>();
-        Shape record = new Shape.Fields(fields);
+        Shape.Fields record = new Shape.Fields(fields);
         records.put(use, record);
         for (RecordComponent component : use.type.getRawClass().getRecordComponents()) {
             String name = field + "." + component.getName();

@@ -20,20 +20,20 @@ final class RecordBugs {
                     .breaks("I1", "I6")
                     .failsTest("RecordRulesTest", "addBesideADelete_staysInACounter"),
             named("an addition to a collection of a record loses to its removal")
-                    .in("json/Shape", "hasAdded && collection.value() != null", "false")
+                    .in("json/Edit", "hasAdded && collection.value() != null", "false")
                     .failsTest("RecordRulesTest", "additionBesideTheRemovalOfItsSet_stays"),
             named("equal inserts into a list of a record count once")
                     .in("ListEdit", "edit.tag()", "\"\"")
                     .failsTest("RecordRulesTest", "equalAppends_allCount"),
             named("a put of a record increments a sum")
-                    .in("json/Shape", "edit.isPut ? edit.changed.set(", "false ? edit.changed.set(")
+                    .in("json/Shape", "if (edit.isPut) {", "if (false) {")
                     .breaks("I3")
                     .failsTest("RecordRulesTest", "equalPuts_setASumOnce"),
             named("a put of a record clears it first")
                     .in(
                             "RecordMapper",
-                            "Predicate<R> isGiven =",
-                            "edit.root().children().forEach(edit::remove); before = MissingNode.getInstance(); Predicate<R> isGiven =")
+                            "return Optional.of(write(",
+                            "edit.root().children().forEach(edit::remove); before = MissingNode.getInstance(); return Optional.of(write(")
                     .breaks("I1", "RECORD")
                     .failsTest("RecordPutTest", "put_ofAnOlderClass_keepsNewerFields"));
 }

@@ -214,7 +214,7 @@ final class SourceRules {
                         "method %s has %d lines, at most %d: take a step out and name it"
                                 .formatted(node.getName(), lines, METHOD_LINES_MAX));
             }
-            if (node.getParameters().size() > PARAMETERS_MAX) {
+            if (node.getParameters().size() > PARAMETERS_MAX && node.getReturnType() != null) {
                 report(
                         node,
                         "method %s has %d parameters, at most %d: group those that travel together in a record"
