@@ -86,15 +86,20 @@ record AttributeCodec(ConversionService conversion) {
 
     /** Also decodes the result, so that a value fails the request that sets it, and not the following ones. */
     String encode(Object value) {
+        String text = serialize(value);
+        decode(text);
+        return text;
+    }
+
+    /** Encodes a value without checking that it can be decoded. */
+    String serialize(Object value) {
         if (value instanceof Throwable failure) {
             Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
                     .limit(DEPTH_MAX)
                     .forEach(AttributeCodec::eraseCredentials);
         }
         byte[] bytes = (byte[]) conversion.convert(value, OBJECT, BYTES);
-        String text = Base64.getEncoder().encodeToString(Objects.requireNonNull(bytes));
-        decode(text);
-        return text;
+        return Base64.getEncoder().encodeToString(Objects.requireNonNull(bytes));
     }
 
     /** The exception of a failed login holds the typed password, or the OAuth client's secret. */

@@ -8,21 +8,34 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.convert.ConversionException;
 import org.springframework.session.PrincipalNameIndexResolver;
 import org.springframework.session.Session;
 import org.springframework.session.SessionIdGenerator;
 
-/** Holds one request's copy of a session, and tracks what the request has changed. Not thread-safe. */
+/**
+ * Holds one request's copy of a session, and tracks what the request has changed. Not thread-safe, except for reads.
+ *
+ * <p>A request may change an attribute in place, so each attribute is serialized when the request first reads it. A save
+ * writes those that no longer match this <em>baseline</em>. The stored bytes would not do as a baseline: a deserialized
+ * hash set, for example, serializes to other bytes, and a request that only reads would write its old copy back.
+ */
 final class DynamoSession implements Session {
     private static final PrincipalNameIndexResolver<Session> USERS = new PrincipalNameIndexResolver<>();
+
+    /** The baseline of a missing attribute. It is not valid Base64. */
+    private static final String ABSENT = "-";
 
     private final AttributeCodec codec;
     private final SessionIdGenerator ids;
     private final InstantSource clock;
     private final Map<String, Object> attributes = new LinkedHashMap<>();
-    private final Set<String> touched = new LinkedHashSet<>();
+    private final Map<String, String> baselines = new ConcurrentHashMap<>();
+    /** The attributes that were set or removed since the last save. */
+    private final Set<String> assigned = new LinkedHashSet<>();
+
     private String id;
     private Instant accessed;
     private Duration timeout;
@@ -73,15 +86,29 @@ final class DynamoSession implements Session {
         return saved;
     }
 
-    /** Returns the state to save. Only attributes that were set are encoded again: equal objects may give other bytes. */
+    /** Returns the state to save. */
     SessionState current() {
         Map<String, String> encoded = new LinkedHashMap<>(saved.attributes());
-        for (String name : touched) {
+        baselines.forEach((name, baseline) -> {
             Object value = attributes.get(name);
-            encoded.compute(name, (same, old) -> value == null ? null : codec.encode(value));
-        }
-        String user = touched.isEmpty() ? saved.user() : userHash();
+            if (value == null) {
+                encoded.remove(name);
+            } else if (hasChanged(name, value, baseline)) {
+                encoded.put(name, codec.encode(value));
+            }
+        });
+        String user = encoded.equals(saved.attributes()) ? saved.user() : userHash();
         return new SessionState(saved.created(), accessed, timeout, user, encoded);
+    }
+
+    /** A format that encrypts gives other bytes each time. With such a format, only setting an attribute changes it. */
+    private boolean hasChanged(String name, Object value, String baseline) {
+        String text = codec.serialize(value);
+        return !text.equals(baseline) && (assigned.contains(name) || text.equals(codec.serialize(value)));
+    }
+
+    Set<String> assigned() {
+        return assigned;
     }
 
     /** Falls back to the stored hash if the attribute that names the user may be unreadable. */
@@ -92,9 +119,13 @@ final class DynamoSession implements Session {
     }
 
     void markSaved(SessionState state) {
+        baselines.replaceAll((name, baseline) -> {
+            String text = state.attributes().getOrDefault(name, ABSENT);
+            return text.equals(saved.attributes().get(name)) ? baseline : text;
+        });
+        assigned.clear();
         savedId = id;
         saved = state;
-        touched.clear();
     }
 
     @Override
@@ -111,7 +142,11 @@ final class DynamoSession implements Session {
     @Override
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // Spring's signature
     public <T> @Nullable T getAttribute(String name) {
-        return (T) attributes.get(name);
+        Object value = attributes.get(name);
+        if (value != null) {
+            baselines.computeIfAbsent(name, first -> codec.serialize(value));
+        }
+        return (T) value;
     }
 
     @Override
@@ -122,7 +157,8 @@ final class DynamoSession implements Session {
     @Override
     public void setAttribute(String name, @Nullable Object value) {
         attributes.compute(name, (same, old) -> value);
-        touched.add(name);
+        baselines.putIfAbsent(name, saved.attributes().getOrDefault(name, ABSENT));
+        assigned.add(name);
     }
 
     @Override

@@ -149,9 +149,9 @@ final class DynamoSessionRepository implements FindByIndexNameSessionRepository<
         if (formerId == null) {
             create(id, after);
         } else if (!formerId.equals(id)) {
-            create(id, handOver(formerId).orElseGet(before::withoutAttributes).with(before, after));
+            create(id, handOver(formerId).orElseGet(before::withoutAttributes).with(before, after, session.assigned()));
         } else if (!after.equals(before)) {
-            change(SessionIds.key(id), before.hiding(id), after.hiding(id));
+            change(SessionIds.key(id), before.hiding(id), after.hiding(id), session.assigned());
         }
         session.markSaved(after);
     }
@@ -172,12 +172,12 @@ final class DynamoSessionRepository implements FindByIndexNameSessionRepository<
         write(key, state.timeout(), absent -> Optional.of(state.hiding(id).writeTo(Document.EMPTY)));
     }
 
-    private void change(String key, SessionState before, SessionState after) {
+    private void change(String key, SessionState before, SessionState after, Set<String> assigned) {
         if (!after.sharesIndexEntry(before)) {
             index(key, after);
         }
         UnaryOperator<Optional<Document>> ifPresent = found -> found.map(document -> unmarked(document)
-                .map(state -> state.with(before, after).writeTo(document))
+                .map(state -> state.with(before, after, assigned).writeTo(document))
                 .orElse(document));
         // Only an owner can confirm that the session has ended. Otherwise the change would be dropped silently.
         Optional<Document> written = write(key, after.timeout(), ifPresent)

@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The content of a session, and its place in a document.
@@ -64,12 +65,19 @@ record SessionState(Instant created, Instant accessed, Duration timeout, String 
                 && accessed.getEpochSecond() / period == other.accessed.getEpochSecond() / period;
     }
 
-    /** Returns this state with the changes that one request has made, from {@code before} to {@code after}. */
-    SessionState with(SessionState before, SessionState after) {
+    /**
+     * Returns this state with the changes that one request has made, from {@code before} to {@code after}.
+     *
+     * @param assigned the attributes that the request has set. Any other was changed in place, which does not bring it
+     *     back if it has been removed meanwhile, for example by a logout
+     */
+    SessionState with(SessionState before, SessionState after, Set<String> assigned) {
         Map<String, String> changed = new LinkedHashMap<>(attributes);
         changed.keySet().removeIf(name -> before.attributes.containsKey(name) && !after.attributes.containsKey(name));
         after.attributes.forEach((name, value) -> {
-            if (!value.equals(before.attributes.get(name))) {
+            String old = before.attributes.get(name);
+            boolean wasRemoved = old != null && !attributes.containsKey(name);
+            if (!value.equals(old) && (!wasRemoved || assigned.contains(name))) {
                 changed.put(name, value);
             }
         });

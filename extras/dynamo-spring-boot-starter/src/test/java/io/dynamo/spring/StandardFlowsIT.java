@@ -102,8 +102,9 @@ class StandardFlowsIT {
     void sessionScopedBean_keepsItsState() {
         Visitor visitor = new Visitor();
 
-        assertThat(visitor.get(a, "/cart").body()).isEqualTo("1");
-        assertThat(visitor.get(b, "/cart").body()).isEqualTo("2");
+        for (int items = 1; items <= 100; items++) {
+            assertThat(visitor.get(items % 3 == 0 ? b : a, "/cart").body()).isEqualTo(Integer.toString(items));
+        }
     }
 
     @Test
