@@ -11,7 +11,8 @@ import java.util.Optional;
 public interface ReadResult<V> {
 
     /**
-     * Returns the value of the key, with any siblings merged by the store's reconciler.
+     * Returns the value of the key, with any siblings merged by the store's reconciler. They are merged once, so
+     * repeated calls return the same object.
      *
      * @return the value; empty if the key was never written, was deleted or has expired
      * @throws ConflictException if there are several values and the store uses {@link Reconciler#siblings()}

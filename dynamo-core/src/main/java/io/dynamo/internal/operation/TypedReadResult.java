@@ -23,6 +23,8 @@ public final class TypedReadResult<V> implements ReadResult<V> {
     private final String key;
     public final Siblings read;
     private volatile @Nullable List<V> decoded;
+    /** Kept, because the caller may change the merged value in place, and then ask for it again. */
+    private volatile @Nullable V reconciled;
 
     public TypedReadResult(StoreHandle<V> store, String key, Siblings read) {
         this.store = store;
@@ -68,6 +70,15 @@ public final class TypedReadResult<V> implements ReadResult<V> {
                             + " concurrent values: choose from siblings() and put the result",
                     values);
         }
+        V merged = reconciled;
+        if (merged == null) {
+            merged = merge(values);
+            reconciled = merged;
+        }
+        return Optional.of(merged);
+    }
+
+    private V merge(List<V> values) {
         V merged = values.get(0);
         for (V value : values.subList(1, values.size())) {
             try {
@@ -77,7 +88,7 @@ public final class TypedReadResult<V> implements ReadResult<V> {
                 throw failed("the reconciler of store " + store.name() + " failed on", e);
             }
         }
-        return Optional.of(merged);
+        return merged;
     }
 
     /** Returns when the key expires; null if there is no value. */

@@ -33,6 +33,18 @@ class ReconcilingTest {
     }
 
     @Test
+    void value_isMergedOnce_soThatAChangeOfItIsKept() {
+        try (TestCluster cluster = TestCluster.of(3)) {
+            Store<String> store = cluster.node("a").store("notes", TestCluster.TEXT, JOIN);
+            twoSiblings(store);
+
+            var read = store.get("k");
+
+            assertThat(read.value().orElseThrow()).isSameAs(read.value().orElseThrow());
+        }
+    }
+
+    @Test
     void siblings_areMergedOnRead_andStayUntilTheNextWrite() {
         try (TestCluster cluster = TestCluster.of(3)) {
             Store<String> store = cluster.node("a").store("notes", TestCluster.TEXT, JOIN);
