@@ -6,6 +6,7 @@ import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.Option;
 import io.dynamo.testkit.SimulatedCluster;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -39,5 +40,26 @@ class RecordExpiryTest {
 
         cluster.run(LIFETIME);
         assertThat(b.get("k")).isEmpty();
+    }
+
+    /** guarantees.md describes this limit, and the simulation accepts it as {@code EXPIRED_VALUE_UNSEEN}. */
+    @Test
+    void put_thatFindsTheKeyExpired_removesNothingFromTheSideThatStillHasTheLongerLifetime() {
+        DynamoConfig config = DynamoConfig.of(Map.of("storage.engine", "memory", "quorum.r", "1", "quorum.w", "1"));
+        SimulatedCluster cluster = SimulatedCluster.start(1, 2, config);
+        Records<Cart> a = Records.open(cluster.open("a"), "carts", EMPTY);
+        Records<Cart> b = Records.open(cluster.open("b"), "carts", EMPTY);
+        a.put("k", new Cart("alice", Set.of("tea"), 0), Option.expiresAfter(Duration.ofMinutes(30)), Option.w(2));
+        cluster.isolate("b");
+        b.update("k", cart -> cart, Option.expiresAfter(LIFETIME));
+        cluster.run(LIFETIME.multipliedBy(2));
+
+        assertThat(b.get("k")).isEmpty();
+        b.put("k", new Cart("alice", Set.of("book"), 0));
+        a.update("k", cart -> new Cart(cart.owner(), cart.items(), 1));
+        cluster.heal();
+        cluster.run(Duration.ofMinutes(1));
+
+        assertThat(b.get("k")).contains(new Cart("alice", Set.of("tea", "book"), 1));
     }
 }

@@ -238,9 +238,20 @@ public final class CallChecker {
         return isRecord
                 && put.isPut()
                 && updatesThatFound(mark, read.shown())
-                        .filter(update -> update.beganNanos <= put.endedNanos)
+                        .filter(update -> update.beganNanos <= put.endedNanos || missesExpiry(update, put, mark))
                         .anyMatch(update -> !update.isAcknowledgedBefore(put) || !put.mustSee(update, update.adds))
                 && evidence.mayBeExtended(mark, put.endedNanos);
+    }
+
+    /**
+     * Returns whether an update has missed a put, and also the write with which the key had expired for that put. The
+     * update then still finds the key with its earlier, longer lifetime, although it begins after the put.
+     */
+    private boolean missesExpiry(CallEvent update, CallEvent put, long mark) {
+        return (update.shown() & put.adds) == 0
+                && !update.mustSee(put, 0)
+                && updatesThatFound(mark, ~update.shown())
+                        .anyMatch(shortening -> evidence.hadExpired(shortening.adds, put.endedNanos));
     }
 
     /** Returns the updates that have read a mark, and added one of the {@code added} marks. */

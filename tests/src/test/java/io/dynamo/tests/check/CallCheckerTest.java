@@ -189,6 +189,30 @@ class CallCheckerTest implements CallChecker.Evidence {
                 .hasSize(violations);
     }
 
+    /** The history of seed 970168 of the profile swarm. */
+    @ParameterizedTest
+    @CsvSource({
+        "true, SLOPPY, 65, 0",
+        "false, SLOPPY, 65, 1", // the shorter lifetime had not ended
+        "true, MAJORITY, 65, 1", // the update had to see the put
+        "true, SLOPPY, 69, 1", // it has seen the shorter lifetime
+        "true, SLOPPY, 81, 1" // it has seen the put
+    })
+    void itemThatAPutFoundExpired_staysInALaterUpdate_onlyIfThatStillFoundTheLongerLifetime(
+            boolean hadExpired, Consistency consistency, long updated, int violations) {
+        createRecord();
+        call(SLOPPY, 0).writes(12, 0).returned(record(5));
+        call(MAJORITY, 3).writes(16, CallEvent.ITEMS);
+        expired = hadExpired ? 15 : 3;
+        isOutlived = true;
+        hasOneLifetime = true;
+        call(consistency, 0).writes(192, 0).returned(record(updated));
+        call(CONVERGED, 0).returned(new Content(81, 65, CallChecker.BALANCE + 65));
+        assertThat(checker.check())
+                .filteredOn(text -> text.startsWith("I5") && text.contains("(CONVERGED") && text.endsWith("[item 0]"))
+                .hasSize(violations);
+    }
+
     @ParameterizedTest
     @CsvSource({"true, true, 4, 0", "false, true, 4, 1", "true, false, 4, 1", "true, true, 0, 1", "true, true, 5, 1"})
     void watch_showsAnExpiredRecordAgain_onlyWithWhatAPutKeepsAndWhileClocksDisagree(
