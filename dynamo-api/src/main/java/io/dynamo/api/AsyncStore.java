@@ -18,6 +18,9 @@ import java.util.stream.Stream;
  *         .thenApply(read -> read.value().orElse("unknown"));
  * }</pre>
  *
+ * <p>Calls that are not awaited can overtake each other, even on the same key. If their order matters, chain them as
+ * shown above.
+ *
  * <p>A stage completes exceptionally with the exception that the blocking method would throw. If a request is rejected
  * immediately, for example because {@code limits.in-flight} is reached, the returned stage has already failed. The
  * methods themselves throw only if an argument is null.

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * An opaque token that identifies the versions of a key that a client has seen, also called the causal context (Dynamo
  * §4.1). A read returns a context, which you pass to the next write. That write replaces exactly the versions that the
- * context covers. Any other version is kept as a sibling.
+ * context covers. Any other version is kept as a sibling, except in a last-write-wins store, where a write with an
+ * old context also replaces or deletes a newer value.
  *
  * <p>Nodes create and validate contexts. An application only passes them along, for example {@linkplain #toToken() as
  * text} in a web form.

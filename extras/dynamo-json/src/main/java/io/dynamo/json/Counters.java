@@ -78,7 +78,8 @@ public final class Counters {
     }
 
     /**
-     * Adds to a counter.
+     * Adds to a counter. To let it expire, pass the expiry option to every addition: an expiry that is set by a
+     * separate call is lost if another addition is concurrent with that call.
      *
      * @param amount the amount to add; negative to subtract
      * @return the total after this increment, excluding concurrent increments. Two calls may return the same total, so
