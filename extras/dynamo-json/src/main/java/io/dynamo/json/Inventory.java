@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.SerializationContext;
@@ -34,7 +35,11 @@ import tools.jackson.databind.util.ClassUtil;
  */
 final class Inventory {
     /** The elements of a collection share its path, so their order does not matter. */
-    private record Item(String path, Object detail) {}
+    private record Item(String path, Object detail) {
+        String field() {
+            return (path + ".").split("\\.", -1)[1];
+        }
+    }
 
     private final Map<Item, Integer> counts = new LinkedHashMap<>();
     private final SerializationContext context;
@@ -44,12 +49,16 @@ final class Inventory {
         visit(type.getSimpleName(), mapper.constructType(type), value, false);
     }
 
-    /** Refuses a value if the copy that was read from its text lacks anything. */
-    static void check(JsonMapper mapper, Class<?> type, Object value, Object copy) {
+    /**
+     * Refuses a value if the copy that was read from its text lacks anything.
+     *
+     * @param mayLack gets the name of a top-level field that lacks something, and returns whether that is allowed
+     */
+    static void check(JsonMapper mapper, Class<?> type, Object value, Object copy, Predicate<String> mayLack) {
         Map<Item, Integer> read = new Inventory(mapper, type, copy).counts;
         new Inventory(mapper, type, value)
                 .counts.forEach((item, count) -> Jackson.checkReadBack(
-                        count <= read.getOrDefault(item, 0),
+                        count <= read.getOrDefault(item, 0) || mayLack.test(item.field()),
                         item.path,
                         item.detail,
                         "another value: use a type that stores it"));

@@ -32,7 +32,7 @@ public final class Json {
                 String again =
                         new String(ANNOTATED.writeValueAsBytes(Jackson.tree(writer, read)), StandardCharsets.UTF_8);
                 Jackson.checkReadBack(text.equals(again), type.getSimpleName(), text, again);
-                Inventory.check(ANNOTATED, type, value, read);
+                Inventory.check(ANNOTATED, type, value, read, field -> false);
                 return bytes;
             } catch (JacksonException e) {
                 throw new IllegalArgumentException(

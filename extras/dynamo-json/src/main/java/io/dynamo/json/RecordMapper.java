@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.AbstractMap;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -21,6 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -207,10 +209,11 @@ final class RecordMapper<R extends Record> {
             JsonNode after = toJson(next);
             Written<R> written = write(key, edit, before, after);
             try {
-                Inventory.check(Jackson.MAPPER, type, next, written.record);
+                Inventory.check(Jackson.MAPPER, type, next, written.record, field -> false);
             } catch (IllegalArgumentException incomplete) {
                 // A map omits its sums of 0 on purpose, so only an exact copy can prove a loss.
                 checkCopy(next, after);
+                checkAdditions(type.getSimpleName(), before, after, toJson(construct(key, Jackson.text(after))));
             }
             last = written.record;
             return written.document;
@@ -265,7 +268,10 @@ final class RecordMapper<R extends Record> {
         if (corrected != null && shape.isSame(toJson(corrected), wanted)) {
             return corrected;
         }
-        Written<R> exact = writeDifference(key, corrected(edit, shape, before), before, after);
+        // Not every record that is shown can be stored, for example if two ids have become equal.
+        Edit repair = corrected(edit, shape, before);
+        repair.isRepair = true;
+        Written<R> exact = writeDifference(key, repair, storedFields(repair), after);
         Shape.Fields wrong = shape.differing(toJson(exact), wanted);
         // A constructor that reads a clock gives another record each time, although the stored fields are right.
         if (wrong.fields().isEmpty() || !shape.isSame(toJson(construct(key, Jackson.text(after))), wanted)) {
@@ -340,18 +346,31 @@ final class RecordMapper<R extends Record> {
         } catch (JacksonException unreadable) {
             return; // The write refuses it, and can name the path.
         }
-        try {
-            Inventory.check(Jackson.MAPPER, type, record, copy);
-        } catch (IllegalArgumentException e) {
-            if (Jackson.hasSameText(toJson(copy), json)) {
-                throw e;
+        // A field whose text has changed was normalized by a constructor, perhaps only because time has passed.
+        Predicate<String> isNormalized =
+                field -> !Jackson.hasSameText(toJson(copy).path(field), json.path(field));
+        Inventory.check(Jackson.MAPPER, type, record, copy, isNormalized);
+    }
+
+    /** Refuses an element that was added in place, and that a constructor has then dropped unnoticed by the caller. */
+    private static void checkAdditions(String path, JsonNode before, JsonNode after, JsonNode constructed) {
+        if (constructed.size() < after.size()) {
+            Set<Object> added = members(after);
+            added.removeAll(members(before));
+            if (!members(constructed).containsAll(added)) {
+                throw new IllegalArgumentException("nothing is stored, because a constructor drops an element that was"
+                        + " added to " + path + " in place: return a new record instead");
             }
-            throw new IllegalArgumentException(
-                    "nothing is stored, because the " + type.getSimpleName()
-                            + " would lose a part. If a constructor drops an element that was added in place, return"
-                            + " a new record instead. Otherwise, " + e.getMessage(),
-                    e);
         }
+        after.forEachEntry((name, part) -> {
+            if (constructed.has(name)) {
+                checkAdditions(path + "." + name, before.path(name), part, constructed.get(name));
+            }
+        });
+    }
+
+    private static Set<Object> members(JsonNode collection) {
+        return new HashSet<>(collection.isObject() ? collection.propertyNames() : collection.values());
     }
 
     /** Reads what is about to be written. */

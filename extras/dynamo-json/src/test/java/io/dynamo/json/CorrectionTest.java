@@ -4,9 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.dynamo.api.document.Document;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** Tests constructors that correct their fields, in the cases that {@link RecordLawTest} does not generate. */
@@ -118,6 +125,66 @@ class CorrectionTest {
             stored = writers.update(stored, initial, old -> new Visit(old.count + 1, null));
             assertThat(writers.read(stored, initial).count).isEqualTo(count);
         }
+    }
+
+    @Test
+    void put_overElementsWhoseIdsCollideWhenNormalized_storesWhatWasGiven() {
+        record RawItem(@Id String id, Set<String> tags) {}
+        record RawItems(List<RawItem> all) {}
+        record Item(@Id String id, Set<String> tags) {
+            Item {
+                id = id.toLowerCase(Locale.ROOT);
+                tags = tags.stream().map(tag -> tag.toLowerCase(Locale.ROOT)).collect(Collectors.toSet());
+            }
+        }
+        record Items(List<Item> all) {}
+        RawItems colliding = new RawItems(List.of(new RawItem("B", Set.of("X")), new RawItem("b", Set.of("X"))));
+        Document stored = writers.put(Document.EMPTY, new RawItems(List.of()), colliding);
+        Items initial = new Items(List.of());
+        Items given = new Items(List.of(new Item("b", Set.of("x", "y"))));
+
+        assertThat(writers.read(writers.put(stored, initial, given), initial)).isEqualTo(given);
+    }
+
+    @Test
+    void entry_thatExpiresDuringACall_doesNotFailIt() {
+        record Leases(Map<String, Long> until) {
+            static final AtomicLong CLOCK = new AtomicLong();
+
+            Leases {
+                until = new HashMap<>(until);
+                until.values().removeIf(time -> time <= CLOCK.get());
+            }
+        }
+        Leases none = new Leases(Map.of());
+        Leases three = new Leases(Map.of("a", 1L, "b", 2L, "c", 9L));
+
+        Leases.CLOCK.set(1);
+        Document stored = writers.put(Document.EMPTY, none, three);
+        Document changed = writers.change(stored, none, leases -> {
+            leases.until.put("d", 9L);
+            Leases.CLOCK.set(2);
+        });
+
+        assertThat(changed.children("/until")).containsExactly("c", "d");
+    }
+
+    @Test
+    void changeInPlace_isRefusedOnlyIfTheConstructorDropsWhatWasAdded() {
+        record Scores(List<Integer> best) {
+            Scores {
+                best = new ArrayList<>(
+                        best.stream().sorted(Comparator.reverseOrder()).limit(2).toList());
+            }
+        }
+        Scores none = new Scores(List.of());
+        Document full = writers.put(Document.EMPTY, none, new Scores(List.of(7, 5)));
+
+        assertThat(writers.read(writers.change(full, none, scores -> scores.best.add(6)), none).best)
+                .containsExactly(7, 6);
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> writers.change(full, none, scores -> scores.best.add(1)))
+                .withMessageContainingAll("Scores.best", "return a new record");
     }
 
     @Test
