@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.core.convert.ConversionException;
 import org.springframework.session.PrincipalNameIndexResolver;
 import org.springframework.session.Session;
@@ -35,6 +36,9 @@ final class DynamoSession implements Session {
     private final Map<String, String> baselines = new ConcurrentHashMap<>();
     /** The attributes that were set or removed since the last save. */
     private final Set<String> assigned = new LinkedHashSet<>();
+
+    /** The session-scoped beans that the request has created but not changed, as they were serialized at creation. */
+    private final Map<String, String> newBeans = new LinkedHashMap<>();
 
     private String id;
     private Instant accessed;
@@ -95,6 +99,7 @@ final class DynamoSession implements Session {
                 encoded.remove(name);
             } else if (hasChanged(name, value, baseline)) {
                 encoded.put(name, codec.encode(value));
+                newBeans.computeIfPresent(name, (same, text) -> text.equals(encoded.get(name)) ? text : null);
             }
         });
         String user = encoded.equals(saved.attributes()) ? saved.user() : userHash();
@@ -107,8 +112,13 @@ final class DynamoSession implements Session {
         return !text.equals(baseline) && (assigned.contains(name) || text.equals(codec.serialize(value)));
     }
 
-    Set<String> assigned() {
-        return assigned;
+    /**
+     * Returns whether a changed attribute may be written, given whether it is stored by now. A change in place does not
+     * bring back an attribute that was removed meanwhile, for example by a logout. A bean that Spring has created for a
+     * mere read does not replace that of another request.
+     */
+    boolean mayWrite(String name, boolean isStored) {
+        return isStored ? !newBeans.containsKey(name) : assigned.contains(name);
     }
 
     /** Falls back to the stored hash if the attribute that names the user may be unreadable. */
@@ -156,6 +166,9 @@ final class DynamoSession implements Session {
 
     @Override
     public void setAttribute(String name, @Nullable Object value) {
+        if (value != null && !attributes.containsKey(name) && ScopedProxyUtils.isScopedTarget(name)) {
+            newBeans.put(name, codec.serialize(value));
+        }
         attributes.compute(name, (same, old) -> value);
         baselines.putIfAbsent(name, saved.attributes().getOrDefault(name, ABSENT));
         assigned.add(name);

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.BiPredicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -149,9 +150,13 @@ final class DynamoSessionRepository implements FindByIndexNameSessionRepository<
         if (formerId == null) {
             create(id, after);
         } else if (!formerId.equals(id)) {
-            create(id, handOver(formerId).orElseGet(before::withoutAttributes).with(before, after, session.assigned()));
+            create(id, handOver(formerId).orElseGet(before::withoutAttributes).with(before, after, session::mayWrite));
         } else if (!after.equals(before)) {
-            change(SessionIds.key(id), before.hiding(id), after.hiding(id), session.assigned());
+            change(
+                    SessionIds.key(id),
+                    before.hiding(id),
+                    after.hiding(id),
+                    (name, isStored) -> session.mayWrite(SessionIds.mask(name, id, false), isStored));
         }
         session.markSaved(after);
     }
@@ -172,12 +177,12 @@ final class DynamoSessionRepository implements FindByIndexNameSessionRepository<
         write(key, state.timeout(), absent -> Optional.of(state.hiding(id).writeTo(Document.EMPTY)));
     }
 
-    private void change(String key, SessionState before, SessionState after, Set<String> assigned) {
+    private void change(String key, SessionState before, SessionState after, BiPredicate<String, Boolean> mayWrite) {
         if (!after.sharesIndexEntry(before)) {
             index(key, after);
         }
         UnaryOperator<Optional<Document>> ifPresent = found -> found.map(document -> unmarked(document)
-                .map(state -> state.with(before, after, assigned).writeTo(document))
+                .map(state -> state.with(before, after, mayWrite).writeTo(document))
                 .orElse(document));
         // Only an owner can confirm that the session has ended. Otherwise the change would be dropped silently.
         Optional<Document> written = write(key, after.timeout(), ifPresent)

@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.function.BiPredicate;
 
 /**
  * The content of a session, and its place in a document.
@@ -68,16 +68,13 @@ record SessionState(Instant created, Instant accessed, Duration timeout, String 
     /**
      * Returns this state with the changes that one request has made, from {@code before} to {@code after}.
      *
-     * @param assigned the attributes that the request has set. Any other was changed in place, which does not bring it
-     *     back if it has been removed meanwhile, for example by a logout
+     * @param mayWrite gets the name of a changed attribute, and whether this state has it
      */
-    SessionState with(SessionState before, SessionState after, Set<String> assigned) {
+    SessionState with(SessionState before, SessionState after, BiPredicate<String, Boolean> mayWrite) {
         Map<String, String> changed = new LinkedHashMap<>(attributes);
         changed.keySet().removeIf(name -> before.attributes.containsKey(name) && !after.attributes.containsKey(name));
         after.attributes.forEach((name, value) -> {
-            String old = before.attributes.get(name);
-            boolean wasRemoved = old != null && !attributes.containsKey(name);
-            if (!value.equals(old) && (!wasRemoved || assigned.contains(name))) {
+            if (!value.equals(before.attributes.get(name)) && mayWrite.test(name, attributes.containsKey(name))) {
                 changed.put(name, value);
             }
         });

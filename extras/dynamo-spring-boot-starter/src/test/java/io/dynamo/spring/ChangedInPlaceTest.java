@@ -92,6 +92,24 @@ class ChangedInPlaceTest {
         assertThat(sessions.findById(next).getAttributeNames()).isEmpty();
     }
 
+    /** Spring creates a session-scoped bean when a request first reads it. */
+    @Test
+    void beanThatARequestHasOnlyCreated_isSaved_butDoesNotReplaceAnotherRequestsBean() {
+        String name = "scopedTarget.wishes";
+        DynamoSession slow = sessions.findById(id);
+        slow.setAttribute(name, new HashSet<>());
+        slow.setAttribute("scopedTarget.other", "created");
+
+        request(session -> {
+            session.setAttribute(name, new HashSet<>());
+            session.<Set<String>>getAttribute(name).add("pen");
+        });
+        sessions.save(slow);
+
+        assertThat(sessions.findById(id).<Set<String>>getAttribute(name)).containsExactly("pen");
+        assertThat(sessions.findById(id).getAttributeNames()).contains("scopedTarget.other");
+    }
+
     @Test
     void formatThatGivesOtherBytesEachTime_savesOnlyWhatIsSet() {
         GenericConversionService salting = new GenericConversionService();
