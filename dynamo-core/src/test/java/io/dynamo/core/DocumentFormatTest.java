@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.api.WriteId;
+import io.dynamo.api.cart.AddWinsCart;
 import io.dynamo.api.document.Document;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Documents are encoded by clients and by nodes, which may have different versions. */
@@ -25,12 +27,21 @@ class DocumentFormatTest {
     }
 
     @Test
+    void cart_matchesItsGoldenBytes() {
+        AddWinsCart cart = AddWinsCart.EMPTY.add("book", 2).set("pen", 4).add("pen", 1);
+
+        byte[] golden = Golden.check("cart", Document.CODEC.encode(written(cart.document(), 1)));
+
+        assertThat(AddWinsCart.CODEC.decode(golden).items()).isEqualTo(Map.of("book", 2, "pen", 5));
+    }
+
+    @Test
     void document_ofAnEarlierFormat_isRefused() {
         byte[] bytes = Document.CODEC.encode(Document.EMPTY);
         bytes[2] = 3;
 
         assertThatThrownBy(() -> Document.CODEC.decode(bytes))
-                .hasMessageContaining("format is 3; this version reads 4");
+                .hasMessageContaining("format is 3; this version reads 5");
     }
 
     private static Document written(Document document, int writer) {

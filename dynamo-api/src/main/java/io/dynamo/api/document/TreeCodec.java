@@ -16,7 +16,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Encodes a document in format 4. Numbers are zigzag varints, and all entries are in ascending order.
+ * Encodes a document in format 5. Numbers are zigzag varints, and all entries are in ascending order.
  *
  * <pre>
  * document  = 0xD0 0x0C 4 compacted count dot* count slot* count deduction*
@@ -34,8 +34,8 @@ import java.util.function.Supplier;
 final class TreeCodec {
     // No UTF-8 text begins like this.
     private static final short MAGIC = (short) 0xD00C;
-    // Also covers how dynamo-json stores records in paths and values (ADR 0054).
-    private static final int FORMAT = 4;
+    // Also covers how records, carts and HTTP sessions are stored in paths and values (ADR 0054).
+    private static final int FORMAT = 5;
     // Far enough below Long.MAX_VALUE that no timestamp or counter overflows.
     private static final long NUMBER_MAX = 1L << 61;
 

@@ -51,7 +51,7 @@ final class Paxos {
 
     /** What this node has promised and accepted for the successor with a number. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Vote(long number, long promised, long acceptedRound, byte[] accepted) {
+    record Vote(long number, long promised, long acceptedRound, byte[] accepted) {
 
         byte[] bytes() {
             return ByteBuffer.allocate(3 * Long.BYTES + accepted.length)

@@ -79,11 +79,7 @@ public final class IncarnationStore {
                 checkpoint.putInto(batch, fresh.startedMillis());
             }
             // The next start takes the time only from an incarnation of its own directory.
-            Incarnation ofDirectory = Incarnation.of(millis, Incarnation.tagOf(directory), fresh.low());
-            byte[] value = ByteBuffer.allocate(VALUE_BYTES)
-                    .putLong(ofDirectory.high())
-                    .putLong(ofDirectory.low())
-                    .array();
+            byte[] value = encode(Incarnation.of(millis, Incarnation.tagOf(directory), fresh.low()));
             Runnable stored = () -> {
                 startedMillis = fresh.startedMillis();
                 startedNanos = runtime.nanoTime();
@@ -167,5 +163,12 @@ public final class IncarnationStore {
     private void notRenewed(StorageException failure) {
         problem = String.valueOf(failure.getMessage());
         retryLater();
+    }
+
+    static byte[] encode(Incarnation incarnation) {
+        return ByteBuffer.allocate(VALUE_BYTES)
+                .putLong(incarnation.high())
+                .putLong(incarnation.low())
+                .array();
     }
 }

@@ -89,9 +89,12 @@ public final class LowWatermark {
                 storedMillis = next;
                 isStoring = false;
             };
-            byte[] bytes = ByteBuffer.allocate(Long.BYTES).putLong(next).array();
-            meta.sync(MetaKey.LOW_WATERMARK.put(bytes), stored, failure -> isStoring = false);
+            meta.sync(MetaKey.LOW_WATERMARK.put(encode(next)), stored, failure -> isStoring = false);
         }
+    }
+
+    static byte[] encode(long millis) {
+        return ByteBuffer.allocate(Long.BYTES).putLong(millis).array();
     }
 
     /**

@@ -51,7 +51,7 @@ public final class RecoveryState {
     }
 
     /** A state and its incomplete partitions. Immutable, although a {@link BitSet} is not. */
-    private record Progress(State state, BitSet partitions) {
+    record Progress(State state, BitSet partitions) {
 
         static final Progress DONE = new Progress(State.COMPLETE, new BitSet());
 

@@ -262,7 +262,7 @@ public final class StoreDefinitions {
                 failure -> runtime.schedule(RETRY_NANOS, () -> persist(name)));
     }
 
-    private static String key(String name, StoreDefinition definition) {
+    static String key(String name, StoreDefinition definition) {
         String generation = definition.generation() == 0 ? "" : "/" + definition.generation();
         return name + '/' + definition.mode() + '/' + definition.n() + generation;
     }

@@ -53,9 +53,11 @@ public record KnownAddresses(Address own, boolean hasMoved, Map<String, byte[]> 
     /** Stores the address of a linked member, so that a restart at the same address needs no seed. */
     public void remember(WriteBatch batch, PeerLink link) {
         if (hasMoved) {
-            String value =
-                    own + "\n" + link.address().host() + "\n" + link.address().port();
-            MetaKey.LINKED_ADDRESS.of(link.id()).put(batch, value.getBytes(UTF_8));
+            MetaKey.LINKED_ADDRESS.of(link.id()).put(batch, encode(own, link.address()));
         }
+    }
+
+    static byte[] encode(Address own, Address linked) {
+        return (own + "\n" + linked.host() + "\n" + linked.port()).getBytes(UTF_8);
     }
 }

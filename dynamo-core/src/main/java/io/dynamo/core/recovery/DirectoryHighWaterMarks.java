@@ -33,7 +33,7 @@ public final class DirectoryHighWaterMarks {
 
     /** The latest known state: the directory, its last incarnation, and how far that had written. */
     @SuppressWarnings("ArrayRecordComponent") // never compared as a record
-    private record State(byte[] directory, long incarnationId, long startedMillis, long commits) {
+    record State(byte[] directory, long incarnationId, long startedMillis, long commits) {
 
         boolean isOf(Handshake handshake) {
             return Arrays.equals(directory, handshake.directory());

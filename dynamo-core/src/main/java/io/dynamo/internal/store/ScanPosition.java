@@ -13,7 +13,10 @@ import java.util.Arrays;
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record ScanPosition(int slice, int slices, int finished, int window, byte[] after) {
-    private static final int HEADER_BYTES = 4 * Character.BYTES;
+    /** Any node may get the token that another one has issued, and a backup builds the first ones itself. */
+    private static final byte FORMAT = 1;
+
+    private static final int HEADER_BYTES = 1 + 4 * Character.BYTES;
     /** Fits the highest {@code limits.key}: stored keys may be longer than the current limit. */
     private static final int BYTES_MAX = HEADER_BYTES + (32 << 10);
 
@@ -23,8 +26,8 @@ public record ScanPosition(int slice, int slices, int finished, int window, byte
 
     /** Parses and validates a position in a scan of the given number of partitions. */
     public static ScanPosition parse(byte[] bytes, int partitions) {
-        if (bytes.length >= HEADER_BYTES && bytes.length <= BYTES_MAX) {
-            ByteBuffer in = ByteBuffer.wrap(bytes);
+        if (bytes.length >= HEADER_BYTES && bytes.length <= BYTES_MAX && bytes[0] == FORMAT) {
+            ByteBuffer in = ByteBuffer.wrap(bytes).position(1);
             ScanPosition position = new ScanPosition(
                     in.getChar(),
                     in.getChar(),
@@ -36,7 +39,8 @@ public record ScanPosition(int slice, int slices, int finished, int window, byte
             }
         }
         throw new IllegalArgumentException(
-                "page (" + bytes.length + " bytes) is not valid; allowed: empty, or next_page of the previous page");
+                "page (" + bytes.length + " bytes) is not valid; allowed: empty, or next_page of the previous page"
+                        + ", from a node or client of this version, whose page tokens have the format " + FORMAT);
     }
 
     /** Returns the number of partitions before the slice. */
@@ -51,6 +55,7 @@ public record ScanPosition(int slice, int slices, int finished, int window, byte
 
     public byte[] bytes() {
         return ByteBuffer.allocate(HEADER_BYTES + after.length)
+                .put(FORMAT)
                 .putChar((char) slice)
                 .putChar((char) slices)
                 .putChar((char) finished)

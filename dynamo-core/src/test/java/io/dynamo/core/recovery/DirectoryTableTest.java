@@ -94,6 +94,12 @@ class DirectoryTableTest {
     }
 
     @Test
+    void highWaterMark_matchesItsGoldenBytes() {
+        Golden.check(
+                "high-water-mark", new DirectoryHighWaterMarks.State(new byte[16], 1, 1_700_000_000_000L, 3).bytes());
+    }
+
+    @Test
     void anyDamagedByte_isDetected() {
         byte[] whole = DirectoryTableCodec.encode(sample());
         refused(new byte[0], "checksum");

@@ -11,7 +11,9 @@ import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.Dot;
 import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
+import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageException;
+import io.dynamo.spi.WriteBatch;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +41,23 @@ class HintCodecTest {
     @Test
     void record_matchesItsGoldenBytes() {
         Golden.check("record", RecordCodec.encode(new StoredRecord(SET, ACTOR)));
+    }
+
+    @Test
+    void writeIdEntry_matchesItsGoldenBytes() {
+        byte[] key = WriteIdEntry.key(5, new WriteId(1_700_000_000_000L, 42), "carts");
+
+        Golden.check(
+                "write-id",
+                new WriteBatch().put(KeySpace.WRITE_IDS, key, new WriteIdEntry(DOT, new byte[] {'k'}).encode()));
+    }
+
+    @Test
+    void record_ofAnotherFormat_isRefused() {
+        byte[] bytes = RecordCodec.encode(new StoredRecord(SET, ACTOR));
+        bytes[0]++;
+
+        assertThatThrownBy(() -> RecordCodec.decode(KEY, bytes)).isInstanceOf(StorageException.class);
     }
 
     @Test

@@ -110,6 +110,14 @@ class VersionSetCodecTest {
     }
 
     @Test
+    void set_ofAnotherFormat_isRefused() {
+        byte[] bytes = VersionSet.EMPTY.encoded().clone();
+        bytes[0]++;
+
+        assertRefused(bytes, "not format 1");
+    }
+
+    @Test
     void value_longerThanTheInput_isRefused() {
         byte[] bytes = goldenSets("one-value").encoded().clone();
         bytes[bytes.length - 2] = 0x7f;

@@ -68,6 +68,12 @@ final class RollbackCheck {
     }
 
     private static void refuseMismatch(RocksDbSettings settings, Reading reading) {
+        if (reading.state() == State.OTHER_FORMAT) {
+            throw new StorageException(
+                    "the file 'sequence' in " + settings.path() + " has the format of another version:"
+                            + " start the version that wrote it, or use an empty directory",
+                    null);
+        }
         String problem = null;
         if (reading.state() == State.MISSING || reading.state() == State.UNFINISHED) {
             problem = "its file 'sequence' is missing or incomplete, so the database may have lost writes";

@@ -20,7 +20,7 @@ import java.nio.file.StandardOpenOption;
  */
 final class SequenceFile implements AutoCloseable {
 
-    private static final long MAGIC = 0x44594e4153455131L; // "DYNASEQ1"
+    private static final long MAGIC = 0x44594e4153455131L; // "DYNASEQ1", whose last byte is the format
     private static final int SLOT_DISTANCE = 4096;
     private static final int SLOT_BYTES = 40;
     private static final int CHECKED_BYTES = SLOT_BYTES - Long.BYTES;
@@ -44,6 +44,8 @@ final class SequenceFile implements AutoCloseable {
         UNFINISHED,
         /** Both slots are damaged. */
         DAMAGED,
+        /** Both slots have the magic number of another version. */
+        OTHER_FORMAT,
         /** At least one slot is valid. */
         GOOD
     }
@@ -71,6 +73,11 @@ final class SequenceFile implements AutoCloseable {
         }
         if (content.length < FILE_BYTES) {
             return Reading.without(State.UNFINISHED);
+        }
+        long magic = ByteBuffer.wrap(content).getLong(0);
+        boolean isOfAnotherFormat = magic != MAGIC && magic >>> Byte.SIZE == MAGIC >>> Byte.SIZE;
+        if (isOfAnotherFormat && magic == ByteBuffer.wrap(content).getLong(SLOT_DISTANCE)) {
+            return Reading.without(State.OTHER_FORMAT);
         }
         Reading first = slot(ByteBuffer.wrap(content, 0, SLOT_BYTES).slice());
         Reading second =

@@ -2,6 +2,7 @@ package io.dynamo.storage.rocksdb;
 
 import static io.dynamo.storage.rocksdb.Engines.bytes;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.HexFormat;
 import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.BeforeEach;
@@ -39,6 +41,31 @@ class FileFormatIT {
         }
         // Recovery turns the log into a table file.
         Engines.open(directory).close();
+    }
+
+    @Test
+    void sequenceFile_matchesItsGoldenBytes(@TempDir Path empty) throws IOException {
+        try (SequenceFile file = SequenceFile.open(
+                empty.resolve("sequence"), SequenceFile.Reading.without(SequenceFile.State.MISSING))) {
+            file.write(7, 9);
+        }
+
+        assertThat(HexFormat.of().formatHex(Files.readAllBytes(empty.resolve("sequence"))))
+                .as("other bytes need a new format number, see docs/internals/formats.md")
+                .isEqualTo(Files.readString(Path.of("src/test/resources/golden/sequence.hex"))
+                        .strip());
+    }
+
+    @Test
+    void sequenceFile_ofAnotherFormat_isRefused_andIsNotDamage() throws IOException {
+        Path file = directory.resolve("sequence");
+        String content = Files.readString(file, ISO_8859_1);
+        Files.writeString(file, content.replace("DYNASEQ1", "DYNASEQ2"), ISO_8859_1);
+
+        assertThatThrownBy(this::read)
+                .hasMessageContaining("the format of another version")
+                .isInstanceOfSatisfying(
+                        StorageException.class, e -> assertThat(e.isDamage()).isFalse());
     }
 
     @Test

@@ -14,6 +14,7 @@ import io.dynamo.api.Store;
 import io.dynamo.api.admin.ClusterAdmin;
 import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.api.admin.StoreView;
+import io.dynamo.api.cart.AddWinsCart;
 import io.dynamo.backup.Backup;
 import io.dynamo.backup.Restore;
 import io.dynamo.internal.Library;
@@ -29,6 +30,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -111,7 +113,7 @@ class GoldenDataIT {
     private static void assertContents(Dynamo node) {
         assertThat(node.admin().stores())
                 .extracting(StoreView::name)
-                .containsExactlyInAnyOrder("notes", "flags", "players", "visits", "boards");
+                .containsExactlyInAnyOrder("notes", "flags", "players", "visits", "boards", "carts");
         assertThat(notes(node).keys()).containsExactlyInAnyOrder("siblings", "{alice}1");
         assertThat(notes(node).get("siblings").siblings()).containsExactlyInAnyOrder("one", "two");
         assertThat(notes(node).get("deleted").value()).isEmpty();
@@ -123,6 +125,7 @@ class GoldenDataIT {
         assertThat(players(node).get("alice")).contains(new Player("Alice", 5, Set.of("founder")));
         assertThat(visits(node).get("home")).isEqualTo(42);
         assertThat(boards(node).get("team")).contains(BOARD);
+        assertThat(carts(node).get("alice").value()).contains(AddWinsCart.of(Map.of("book", 2, "pen", 5)));
     }
 
     private static void assertUpdatesCount(Dynamo node) {
@@ -152,6 +155,9 @@ class GoldenDataIT {
             flags(a).put("large", LARGE);
             players(a).put("alice", new Player("Alice", 3, Set.of("founder", "novice")));
             visits(a).add("home", 40);
+            carts(a).update(
+                            "alice",
+                            none -> Optional.of(AddWinsCart.EMPTY.add("book", 2).set("pen", 4)));
             boards(a).put("team", new Board(List.of("b", "a", "b"), List.of(new Task("x", 1), new Task("y", 1))));
         }
         // The restart turns the log into table and blob files. The following writes stay in the log.
@@ -162,6 +168,7 @@ class GoldenDataIT {
             flags(b).put("mode", "on");
             players(b).update("alice", old -> new Player(old.name(), old.coins() + 2, Set.of("founder")));
             visits(b).add("home", 2);
+            carts(b).update("alice", old -> old.map(cart -> cart.add("pen", 1)));
             boards(b).put("team", BOARD);
             Backup.of(b).writeTo(release.resolve(BACKUP));
         }
@@ -188,6 +195,10 @@ class GoldenDataIT {
 
     private static Records<Board> boards(Dynamo node) {
         return Records.open(node, "boards", new Board(List.of(), List.of()));
+    }
+
+    private static Store<AddWinsCart> carts(Dynamo node) {
+        return node.store("carts", AddWinsCart.CODEC, AddWinsCart.RECONCILER);
     }
 
     private static Counters visits(Dynamo node) {

@@ -1,0 +1,13 @@
+package io.dynamo.core.link;
+
+import io.dynamo.core.Golden;
+import io.dynamo.spi.Address;
+import org.junit.jupiter.api.Test;
+
+class KnownAddressesTest {
+
+    @Test
+    void linkedAddress_matchesItsGoldenBytes() {
+        Golden.check("linked-address", KnownAddresses.encode(new Address("own", 7101), new Address("::1", 7102)));
+    }
+}
