@@ -14,6 +14,7 @@ import io.dynamo.json.Json;
 import io.dynamo.json.Records;
 import io.dynamo.json.Sum;
 import io.dynamo.testkit.ChildProcess;
+import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,7 +35,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Upgrades three servers from the commit in {@code .ci/baseline} to this build, and rolls one back, as
- * docs/deploying.md describes it. The load comes from this build's client; the old client is the old command line.
+ * docs/deploying.md describes it. A load from this build's client runs throughout. After each step, the old client and
+ * the new one each make all {@link PublicCalls}.
  */
 @Tag("nightly")
 @Timeout(900)
@@ -59,6 +61,7 @@ class UpgradeIT {
     private Records<Board> boards;
     private Store<String> notes;
     private Processes cluster;
+    private int rounds;
 
     @TempDir
     private Path directory;
@@ -89,6 +92,7 @@ class UpgradeIT {
             adds.through(IDS);
             adds.awaitMoreThrough(IDS);
             oldCommand("a", "wait-ready");
+            makeAllCalls(DynamoJar.JAR, "a");
 
             for (String id : IDS) {
                 deploy(id, DynamoJar.JAR, adds);
@@ -128,6 +132,17 @@ class UpgradeIT {
         assertThat(Json.codec(Board.class).decode(printed)).isEqualTo(acknowledged);
         oldCommand(id, "put", "notes", "step", step);
         assertThat(notes.get("step").value()).contains(step);
+
+        makeAllCalls(OLD, id);
+        makeAllCalls(DynamoJar.JAR, id);
+    }
+
+    /** Runs the next round of {@link PublicCalls} with the libraries of a build. */
+    private void makeAllCalls(Path jar, String seed) {
+        String classPath =
+                jar + File.pathSeparator + Path.of("target", "test-classes").toAbsolutePath();
+        String round = Integer.toString(++rounds);
+        run(ChildProcess.java(List.of("-cp", classPath, PublicCalls.class.getName(), cluster.address(seed), round)));
     }
 
     private void appendDuring(Runnable restart) {
