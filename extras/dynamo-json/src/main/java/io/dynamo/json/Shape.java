@@ -191,7 +191,7 @@ sealed interface Shape {
 
         @Override
         public boolean isSame(JsonNode a, JsonNode b) {
-            return a.isObject() && b.isObject() ? differing(a, b).fields.isEmpty() : Shape.super.isSame(a, b);
+            return (a.isObject() && b.isObject()) ? differing(a, b).fields.isEmpty() : Shape.super.isSame(a, b);
         }
 
         /** Returns the fields in which two states differ. */
