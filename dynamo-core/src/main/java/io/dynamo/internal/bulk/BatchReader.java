@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /** Reads the keys of a large {@code getAll} in batches (ADR 0060). Used by one thread at a time. */
 final class BatchReader<V> {
@@ -31,7 +30,9 @@ final class BatchReader<V> {
     private final List<String> keys;
     private final RequestOptions options;
     private final Map<String, ReadResult<V>> found;
-    private @Nullable CompletableFuture<Map<String, ReadResult<V>>> batch;
+    /** The batch of the current keys; empty if they are left to single gets. */
+    private Optional<CompletableFuture<Map<String, ReadResult<V>>>> batch = Optional.empty();
+    /** No batch begins below this index. */
     private volatile int skipUntil;
 
     /** {@code found} gets the results, on any thread. */
@@ -42,15 +43,18 @@ final class BatchReader<V> {
         this.found = found;
     }
 
-    /** Reports whether its batch has read a key; null if the key has none. Keys must be asked for in their order. */
-    @Nullable
-    CompletableFuture<Boolean> read(int index) {
+    /**
+     * Returns a future that reports whether the batch has read a key; empty if the key is in no batch. The keys must be
+     * requested in their order.
+     */
+    Optional<CompletableFuture<Boolean>> read(int index) {
         if (index % KEYS == 0) {
             List<String> part = keys.subList(index, Math.min(keys.size(), index + KEYS));
-            batch = index >= skipUntil && part.stream().allMatch(Operation::isKey) ? start(part, index) : null;
+            boolean mayBatch = index >= skipUntil && part.stream().allMatch(Operation::isKey);
+            batch = mayBatch ? Optional.of(start(part, index)) : Optional.empty();
         }
         String key = keys.get(index);
-        return batch == null ? null : batch.thenApply(reads -> found.computeIfAbsent(key, reads::get) != null);
+        return batch.map(started -> started.thenApply(reads -> found.computeIfAbsent(key, reads::get) != null));
     }
 
     /** A batch is not hedged, so it gives its keys up after the failover delay. A failure is left to the single gets. */
@@ -66,7 +70,7 @@ final class BatchReader<V> {
         });
         var unused = Failures.attempt(() -> read.start(
                         () -> Step.await(
-                                store.bytes().readBatch(part, true, options, read.timeoutNanos),
+                                store.bytes().readBatch(part, /* withValues= */ true, options, read.timeoutNanos),
                                 heads -> new Step.Done<>(decode(part, heads))),
                         runtime.callbacks()))
                 .whenComplete((reads, failure) -> {

@@ -24,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -66,56 +67,82 @@ final class Bulk<R> {
     private final StoreHandle<?> store;
     private final Verb verb;
     private final Option[] options;
+    private final long timeoutNanos;
     private final Iterator<Task<R>> source;
     private final BiConsumer<String, R> succeeded;
 
-    // The keys that are in flight or wait for another attempt. Reading the source pauses at a second entry for such a
-    // key.
+    /** The keys that are in flight or wait for another attempt. */
     private final Set<String> open = new LinkedHashSet<>();
-    private final Queue<Retry<R>> again = new ArrayDeque<>();
+
+    private final Queue<Retry<R>> retries = new ArrayDeque<>();
     private final Map<String, DynamoException> failures = new LinkedHashMap<>();
     private final BatchWindow batched = new BatchWindow();
     private final DynamoException notSent = new UnavailableException("the call ended before this entry was written");
+    /** The results of the operations that have ended, as tasks that {@link #collect} runs under the lock. */
     private final Queue<Runnable> ended = new ConcurrentLinkedQueue<>();
+
     private final CompletableFuture<Void> drained = new CompletableFuture<>();
     private volatile CompletableFuture<Void> wake = new CompletableFuture<>();
+    /** The entry that was read from the source but has not started, for example because its key is still open. */
     private @Nullable Attempt<R> held;
-    // The latest failure, while the call makes no progress.
+    /** The latest failure, while the call {@linkplain #isStalled is stalled}. */
     private @Nullable DynamoException stall;
+    /** The exception that ends the whole call, such as one from the source or the codec. */
     private @Nullable Throwable fatal;
+
     private double window;
-    private boolean isExhausted;
+    private boolean isSourceExhausted;
     private volatile boolean isStopped;
-    private boolean hasProbed;
     private long attempted;
     private long successes;
+    /** When the call last made progress, moved forward by long waits for the source. */
     private long progressNanos;
+    /** Whether {@link #giveUp} has widened the window since the last success. */
+    private boolean hasProbed;
+    /** The pause that the latest retry has asked for. It applies only if nothing else is in flight. */
     private long pauseNanos;
 
     /**
      * The work for one key.
      *
      * @param single starts the operation of the key
-     * @param joinBatch offers the key to a {@link BatchReader} or a {@link io.dynamo.internal.update.BatchWriter} instead
+     * @param joinBatch offers the key to a {@link BatchReader} or a {@link io.dynamo.internal.update.BatchWriter}
+     *     instead, and returns empty if no batch accepts it
      * @param valueBytes the size of the value in a batch
      */
     record Task<R>(
             String key,
             Function<Option[], CompletionStage<R>> single,
-            Supplier<@Nullable CompletableFuture<Boolean>> joinBatch,
+            Supplier<Optional<CompletableFuture<Boolean>>> joinBatch,
             int valueBytes) {
         static <R> Task<R> unbatched(String key, Function<Option[], CompletionStage<R>> single) {
-            return new Task<>(key, single, () -> null, 0);
+            return new Task<>(key, single, Optional::empty, /* valueBytes= */ 0);
         }
+    }
+
+    private enum Stage {
+        /** The first attempt, and the only one that may join a batch. */
+        FIRST,
+        /** The first single operation, after a batch has left the key untouched. */
+        AFTER_BATCH,
+        /** A repetition after overload, which does not use up the key's one retry. */
+        AFTER_OVERLOAD,
+        /** The retry after too few replicas or no node has responded. */
+        LAST
     }
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Attempt<R>(Task<R> task, Option[] options, boolean isLast) {
+    private record Attempt<R>(Task<R> task, Option[] options, Stage stage) {
         String key() {
             return task.key();
         }
+
+        Attempt<R> at(Stage next) {
+            return new Attempt<>(task, options, next);
+        }
     }
 
+    /** An attempt that waits to start, and the failure to report if the call ends first. */
     private record Retry<R>(Attempt<R> attempt, DynamoException failure) {}
 
     /** Accounts for the entries that were attempted. {@code stopped} is the reason if the call ended early. */
@@ -123,7 +150,11 @@ final class Bulk<R> {
             long attempted,
             long successes,
             Map<String, DynamoException> failures,
-            @Nullable UnavailableException stopped) {}
+            @Nullable UnavailableException stopped) {
+        boolean endedEarly() {
+            return stopped != null;
+        }
+    }
 
     Bulk(StoreHandle<?> store, Verb verb, Option[] options, Iterator<Task<R>> source, BiConsumer<String, R> succeeded) {
         this.store = store;
@@ -132,42 +163,42 @@ final class Bulk<R> {
         // A read that times out is only repeated, whereas a write gets an unknown outcome.
         this.window = verb == Verb.GET_ALL ? WINDOW_MAX : WINDOW_FIRST;
         this.options = options.clone();
-        long timeoutNanos = store.bytes().timeoutNanos(RequestOptions.of(verb, options), verb == Verb.PUT_ALL);
-        this.stallNanos = Math.min(timeoutNanos, Long.MAX_VALUE / STALL_TIMEOUTS) * STALL_TIMEOUTS;
+        long givenNanos = store.bytes().timeoutNanos(RequestOptions.of(verb, options), verb == Verb.PUT_ALL);
+        this.timeoutNanos = Math.min(givenNanos, Long.MAX_VALUE / STALL_TIMEOUTS);
+        this.stallNanos = timeoutNanos * STALL_TIMEOUTS;
         this.source = source;
         this.succeeded = succeeded;
         this.progressNanos = runtime.nanoTime();
-        this.call = store.environment().accept(verb + " " + store.name(), false, null);
+        this.call = store.environment().accept(verb + " " + store.name(), /* isPart= */ false, /* retried= */ null);
     }
 
     /**
      * Handles finished operations and starts more.
      *
      * @param isAbandoned whether the caller no longer wants the result
-     * @return a future that signals when to call again, and never completes for an abandoned call; null at the end
+     * @return a future that signals when to call again, and never completes for an abandoned call; empty at the end
      */
-    @Nullable
-    CompletableFuture<Void> advance(BooleanSupplier isAbandoned) {
+    Optional<CompletableFuture<Void>> advance(BooleanSupplier isAbandoned) {
         CompletableFuture<Void> next = new CompletableFuture<>();
         wake = next;
         long pause = collect();
         if (pause > 0) {
-            return runtime.delay(pause);
+            return Optional.of(runtime.delay(pause));
         }
-        call.thread = Thread.currentThread();
+        call.enterThread();
         try {
             fill(isAbandoned);
         } catch (RuntimeException e) {
             failAll(e);
         }
-        call.thread = null;
-        return isAbandoned.getAsBoolean() ? new CompletableFuture<>() : unlessFinished(next);
+        call.leaveThread();
+        return isAbandoned.getAsBoolean() ? Optional.of(new CompletableFuture<>()) : unlessFinished(next);
     }
 
     /** Returns the report of a call that {@link #advance} has ended. */
     synchronized Report finish() {
-        if (isExhausted) {
-            return report(null);
+        if (isSourceExhausted) {
+            return report(/* stopped= */ null);
         }
         return stop(
                 store.environment().isClosing()
@@ -221,8 +252,8 @@ final class Bulk<R> {
                         outcome,
                         null,
                         null)));
-        again.forEach(
-                retry -> all.put(retry.attempt().key(), ofKey(retry.attempt().key(), retry.failure())));
+        retries.forEach(retry -> all.put(
+                retry.attempt().key(), withEarlierOutcome(retry.attempt().key(), retry.failure())));
         return new Report(attempted, successes, Collections.unmodifiableMap(all), stopped);
     }
 
@@ -235,50 +266,54 @@ final class Bulk<R> {
         return inFlight() == 0 && mayBegin() ? pauseNanos : 0;
     }
 
-    private synchronized @Nullable CompletableFuture<Void> unlessFinished(CompletableFuture<Void> next) {
+    private synchronized Optional<CompletableFuture<Void>> unlessFinished(CompletableFuture<Void> next) {
         if (isStopped || inFlight() > 0) {
-            return next;
+            return Optional.of(next);
         }
         if (fatal != null) {
             throw Failures.unchecked(fatal);
         }
-        return null;
+        return Optional.empty();
     }
 
     private int inFlight() {
-        return open.size() - again.size();
+        return open.size() - retries.size();
+    }
+
+    private boolean isStalled() {
+        return stall != null;
     }
 
     private synchronized boolean mayBegin() {
-        // An entry that was taken before a fatal failure still gets its first attempt.
-        boolean isOwed = !again.isEmpty() && again.element().failure() == notSent;
-        return !isStopped
-                && (fatal == null || isOwed)
-                && stall == null
-                && inFlight() - batched.keys() < (int) window
-                && (!again.isEmpty() || batched.hasRoom((int) window));
+        boolean isFailing = fatal != null;
+        // An entry that was taken before a fatal failure is still written, even if its batch has left it untouched.
+        boolean isOwed = !retries.isEmpty() && retries.element().attempt().stage() == Stage.AFTER_BATCH;
+        boolean hasSingleRoom = inFlight() - batched.keys() < (int) window;
+        // A new entry may join a batch, whereas a retry never does.
+        boolean hasBatchRoom = !retries.isEmpty() || batched.hasRoom((int) window);
+        return !isStopped && (!isFailing || isOwed) && !isStalled() && hasSingleRoom && hasBatchRoom;
     }
 
+    /** Starts retries and new entries until a window is full, or the next entry has to wait. */
     private void fill(BooleanSupplier isAbandoned) {
         long collectedNanos = runtime.nanoTime();
         while (!isAbandoned.getAsBoolean() && mayBegin()) {
             long startNanos = runtime.nanoTime();
-            // A stream may be endless.
+            // The stream of a putAll may be endless, so it is not read after a close.
             if (needsEntry() && !(verb == Verb.PUT_ALL && store.environment().isClosed())) {
-                isExhausted = !source.hasNext();
-                held = isExhausted ? null : new Attempt<>(source.next(), options, false);
+                isSourceExhausted = !source.hasNext();
+                held = isSourceExhausted ? null : new Attempt<>(source.next(), options, Stage.FIRST);
             }
-            Attempt<R> fresh = held;
             Attempt<R> attempt = take(runtime.nanoTime() - startNanos);
             if (attempt == null) {
                 return;
             }
-            CompletableFuture<Boolean> joined =
-                    attempt == fresh ? attempt.task().joinBatch().get() : null;
-            if (joined == null) {
-                begin(attempt);
+            Optional<CompletableFuture<Boolean>> joined =
+                    attempt.stage() == Stage.FIRST ? attempt.task().joinBatch().get() : Optional.empty();
+            if (joined.isPresent()) {
+                awaitBatch(attempt, joined.get());
             } else {
-                awaitBatch(attempt, joined);
+                begin(attempt);
             }
             if (!ended.isEmpty() && runtime.nanoTime() - collectedNanos > COLLECT_NANOS) {
                 // Failures must not go unnoticed until a slow source has filled the window.
@@ -291,7 +326,7 @@ final class Bulk<R> {
         long startNanos = runtime.nanoTime();
         batched.enter(attempt.task().valueBytes());
         var unused = joined.whenComplete((isStored, failure) -> {
-            boolean isFast = runtime.nanoTime() - startNanos < stallNanos / STALL_TIMEOUTS / FAST_BATCH_DIVISOR;
+            boolean isFast = runtime.nanoTime() - startNanos < timeoutNanos / FAST_BATCH_DIVISOR;
             onEnded(() -> {
                 batched.leave(attempt.task().valueBytes(), failure == null && isStored && isFast);
                 if (failure != null) {
@@ -299,24 +334,25 @@ final class Bulk<R> {
                 } else if (isStored) {
                     countSuccess(attempt);
                 } else {
-                    again.add(new Retry<>(attempt, notSent));
+                    retries.add(new Retry<>(attempt.at(Stage.AFTER_BATCH), notSent));
                 }
             });
         });
     }
 
     private synchronized boolean needsEntry() {
-        return held == null && again.isEmpty();
+        return held == null && retries.isEmpty();
     }
 
+    /** Returns the oldest retry, or else the held entry; null if nothing may start now. */
     private synchronized @Nullable Attempt<R> take(long sourceNanos) {
         // A pause of the source says nothing about the cluster, so it counts as half a timeout at most.
-        progressNanos += Math.max(0, sourceNanos - stallNanos / STALL_TIMEOUTS / 2);
+        progressNanos += Math.max(0, sourceNanos - timeoutNanos / 2);
         if (isStopped) {
             return null;
         }
-        if (!again.isEmpty()) {
-            return again.remove().attempt();
+        if (!retries.isEmpty()) {
+            return retries.remove().attempt();
         }
         Attempt<R> attempt = held;
         if (attempt == null || !open.add(attempt.key())) {
@@ -364,17 +400,15 @@ final class Bulk<R> {
             // The cluster has answered.
             progressNanos = runtime.nanoTime();
         }
-        stall = runtime.nanoTime() - progressNanos >= stallNanos
-                        || store.environment().isClosed()
-                ? failure
-                : null;
+        boolean isOverdue = runtime.nanoTime() - progressNanos >= stallNanos;
+        stall = isOverdue || store.environment().isClosed() ? failure : null;
+        boolean isLast = attempt.stage() == Stage.LAST;
         if (failure instanceof OverloadedException refusal) {
-            retry(attempt, failure, refusal.retryAfter());
-        } else if ((failure instanceof QuorumException || failure instanceof UnavailableException)
-                && !attempt.isLast()) {
+            retry(isLast ? attempt : attempt.at(Stage.AFTER_OVERLOAD), failure, refusal.retryAfter());
+        } else if ((failure instanceof QuorumException || failure instanceof UnavailableException) && !isLast) {
             // The window itself may be the cause: large values fill the queues of the transport.
             // The pause keeps immediate failures from using up the source.
-            retry(last(attempt, failure), failure, OperationLimit.RETRY_AFTER);
+            retry(lastAttempt(attempt, failure), failure, OperationLimit.RETRY_AFTER);
         } else {
             giveUp(attempt.key(), failure);
         }
@@ -382,8 +416,8 @@ final class Bulk<R> {
 
     private void giveUp(String key, DynamoException failure) {
         open.remove(key);
-        failures.put(key, ofKey(key, failure));
-        if (!hasProbed && runtime.nanoTime() - progressNanos >= stallNanos / STALL_TIMEOUTS) {
+        failures.put(key, withEarlierOutcome(key, failure));
+        if (!hasProbed && runtime.nanoTime() - progressNanos >= timeoutNanos) {
             // A few unreachable keys can fill a small window, so try others before the call ends.
             hasProbed = true;
             window = Math.max(window, WINDOW_PROBE);
@@ -391,7 +425,7 @@ final class Bulk<R> {
     }
 
     /** Keeps the unknown outcome of an earlier entry of the key, but not its write id, which names another value. */
-    private DynamoException ofKey(String key, DynamoException failure) {
+    private DynamoException withEarlierOutcome(String key, DynamoException failure) {
         DynamoException earlier = failures.get(key);
         if (earlier == null || earlier.outcome() != Outcome.UNKNOWN || failure.outcome() == Outcome.UNKNOWN) {
             return failure;
@@ -407,14 +441,15 @@ final class Bulk<R> {
     private void retry(Attempt<R> attempt, DynamoException failure, Duration pause) {
         window = Math.max(1, window / 2);
         pauseNanos = pause.toNanos();
-        again.add(new Retry<>(attempt, failure));
+        retries.add(new Retry<>(attempt, failure));
     }
 
-    private Attempt<R> last(Attempt<R> attempt, DynamoException failure) {
+    /** Builds the last attempt of a key. If the write may be applied, it is retried under the same id. */
+    private Attempt<R> lastAttempt(Attempt<R> attempt, DynamoException failure) {
         List<Option> given = new ArrayList<>(List.of(options));
         if (failure.outcome() == Outcome.UNKNOWN) {
             given.add(Option.retryOf(failure.writeId().orElseThrow()));
         }
-        return new Attempt<>(attempt.task(), given.toArray(Option[]::new), true);
+        return new Attempt<>(attempt.task(), given.toArray(Option[]::new), Stage.LAST);
     }
 }

@@ -57,13 +57,14 @@ public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Re
                 .mapToObj(i -> new Task<ReadResult<V>>(
                         distinct.get(i),
                         given -> async.get(distinct.get(i), given),
-                        () -> isLarge ? batches.read(i) : null,
-                        0));
+                        () -> isLarge ? batches.read(i) : Optional.empty(),
+                        /* valueBytes= */ 0));
         Bulk<ReadResult<V>> bulk = new Bulk<>(store, Verb.GET_ALL, options, tasks.iterator(), found::put);
-        return new BulkCall<>(bulk, report -> read(keys, found, report), BulkCall::reason);
+        return new BulkCall<>(bulk, report -> readResult(keys, found, report), BulkCall::stopReason);
     }
 
-    private static <V> BulkReadResult<V> read(List<String> keys, Map<String, ReadResult<V>> found, Report report) {
+    private static <V> BulkReadResult<V> readResult(
+            List<String> keys, Map<String, ReadResult<V>> found, Report report) {
         Map<String, ReadResult<V>> reads = new LinkedHashMap<>();
         Map<String, DynamoException> failures = new LinkedHashMap<>(report.failures());
         for (String key : keys) {
@@ -71,7 +72,7 @@ public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Re
             if (read != null) {
                 reads.put(key, read);
             } else {
-                failures.computeIfAbsent(key, notAttempted -> reason(report));
+                failures.computeIfAbsent(key, notAttempted -> stopReason(report));
             }
         }
         return new BulkReadResult<>(Collections.unmodifiableMap(reads), Collections.unmodifiableMap(failures));
@@ -81,12 +82,12 @@ public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Re
             StoreWriter<V> writer, Stream<? extends Map.Entry<String, ? extends V>> entries, Option... options) {
         Expiry expiry = RequestOptions.of(Verb.PUT_ALL, options).expiry();
         BatchWriter<V> batches = new BatchWriter<>(writer, options);
-        return write(writer.store, options, entries, (String key, V value) -> {
+        return writeAll(writer.store, options, entries, (String key, V value) -> {
             // The stream may reuse the object, so it is encoded at once.
             byte[] bytes = writer.encodeForPut(value);
             return new Task<>(
                     key,
-                    given -> writer.put(key, value, bytes, given).start(),
+                    given -> writer.putEncoded(key, value, bytes, given).start(),
                     () -> batches.put(key, bytes, expiry, head -> true),
                     bytes.length);
         });
@@ -99,16 +100,16 @@ public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Re
             BiFunction<String, V, UnaryOperator<Optional<Document>>> toChange,
             Option... options) {
         BatchWriter<Document> batches = new BatchWriter<>(writer, options);
-        return write(writer.store, options, entries, (String key, V value) -> {
+        return writeAll(writer.store, options, entries, (String key, V value) -> {
             UnaryOperator<Optional<Document>> change = toChange.apply(key, value);
-            Function<Option[], CompletionStage<Optional<Document>>> update = given -> writer.change(key, change, given)
+            Function<Option[], CompletionStage<Optional<Document>>> update = given -> writer.update(key, change, given)
                     .start()
-                    .exceptionallyCompose(failure -> ofKey(writer.store, key, Failures.unwrap(failure)));
+                    .exceptionallyCompose(failure -> asFailureOfKey(writer.store, key, Failures.unwrap(failure)));
             try {
                 Document created = change.apply(Optional.empty()).orElseThrow();
                 // This stamp only measures the document. The real one needs the low watermark that the read returns.
-                Document.Stamped sample =
-                        created.stamp(writer.store.environment().newWriteId(), 0, null);
+                Document.Stamped sample = created.stamp(
+                        writer.store.environment().newWriteId(), /* lowWatermarkMillis= */ 0, /* previous= */ null);
                 int bytes = writer.store.encode(sample.document()).length;
                 return new Task<>(key, update, () -> batches.create(key, created, bytes), bytes);
             } catch (RuntimeException e) {
@@ -118,7 +119,7 @@ public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Re
     }
 
     /** Turns a change's refusal of the stored value into a failure of its key alone, so that the call goes on. */
-    private static <R> CompletionStage<R> ofKey(StoreHandle<?> store, String key, Throwable failure) {
+    private static <R> CompletionStage<R> asFailureOfKey(StoreHandle<?> store, String key, Throwable failure) {
         if (!(failure instanceof IllegalStateException)) {
             return CompletableFuture.failedFuture(failure);
         }
@@ -128,7 +129,7 @@ public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Re
         });
     }
 
-    private static <V, R> BulkCall<BulkWriteResult> write(
+    private static <V, R> BulkCall<BulkWriteResult> writeAll(
             StoreHandle<?> store,
             Option[] options,
             Stream<? extends Map.Entry<String, ? extends V>> entries,
@@ -149,12 +150,11 @@ public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Re
             }
         };
         Bulk<R> bulk = new Bulk<>(store, Verb.PUT_ALL, options, source, (key, written) -> {});
-        return new BulkCall<>(bulk, BulkCall::written, BulkCall::incomplete);
+        return new BulkCall<>(bulk, BulkCall::writeResult, BulkCall::incomplete);
     }
 
-    private static BulkWriteResult written(Report report) {
-        // A result cannot name the entries that were never read, so its caller would miss them.
-        if (report.stopped() != null) {
+    private static BulkWriteResult writeResult(Report report) {
+        if (report.endedEarly()) {
             throw incomplete(report);
         }
         return new BulkWriteResult(report.successes(), report.failures());
@@ -162,10 +162,10 @@ public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Re
 
     private static BulkWriteException incomplete(Report report) {
         return new BulkWriteException(
-                reason(report), report.attempted(), new BulkWriteResult(report.successes(), report.failures()));
+                stopReason(report), report.attempted(), new BulkWriteResult(report.successes(), report.failures()));
     }
 
-    private static UnavailableException reason(Report report) {
+    private static UnavailableException stopReason(Report report) {
         return Objects.requireNonNull(report.stopped());
     }
 
@@ -173,9 +173,10 @@ public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Re
     public T block() {
         long waitNanos = CallerTimeout.beyond(bulk.stallNanos);
         try {
-            CompletableFuture<Void> next;
-            while ((next = bulk.advance(bulk.runtime::isInterrupted)) != null) {
-                bulk.runtime.await(next, waitNanos);
+            Optional<CompletableFuture<Void>> next = bulk.advance(bulk.runtime::isInterrupted);
+            while (next.isPresent()) {
+                bulk.runtime.await(next.get(), waitNanos);
+                next = bulk.advance(bulk.runtime::isInterrupted);
             }
         } catch (InterruptedException e) {
             bulk.runtime.awaitUninterruptibly(bulk.drain(), waitNanos);
@@ -204,18 +205,18 @@ public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Re
                 return !isDone() || isCancelled();
             }
         };
-        bulk.call.thread = null;
+        bulk.call.leaveThread();
         bulk.runtime.callbacks().execute(() -> resume(result));
         return bulk.call.endingWith(result);
     }
 
     private void resume(CompletableFuture<T> result) {
         try {
-            CompletableFuture<Void> next = bulk.advance(result::isDone);
-            if (next == null) {
+            Optional<CompletableFuture<Void>> next = bulk.advance(result::isDone);
+            if (next.isEmpty()) {
                 bulk.call.endingWith(result).complete(summary.apply(bulk.finish()));
             } else {
-                var unused = next.thenRunAsync(() -> resume(result), bulk.runtime.callbacks());
+                var unused = next.get().thenRunAsync(() -> resume(result), bulk.runtime.callbacks());
             }
         } catch (Throwable e) {
             bulk.call.endingWith(result).completeExceptionally(e);

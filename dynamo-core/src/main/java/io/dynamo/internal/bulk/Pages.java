@@ -21,7 +21,6 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
-import org.jspecify.annotations.Nullable;
 
 /** Reads a listing or a scan page by page. Each page has the whole timeout. */
 public record Pages<T>(
@@ -65,16 +64,18 @@ public record Pages<T>(
     public Stream<T> stream() {
         var unused = operation(); // checks the arguments before the stream is used
         Spliterator<List<T>> pages = new Spliterators.AbstractSpliterator<>(Long.MAX_VALUE, Spliterator.ORDERED) {
-            private @Nullable Page<T> last;
+            private byte[] start = FIRST;
+            private boolean isFinished;
 
             @Override
             public boolean tryAdvance(Consumer<? super List<T>> action) {
-                if (last != null && last.next().length == 0) {
+                if (isFinished) {
                     return false;
                 }
-                last = page(last == null ? FIRST : last.next(), Function.<T>identity())
-                        .block();
-                action.accept(last.items());
+                Page<T> page = page(start, Function.<T>identity()).block();
+                start = page.next();
+                isFinished = isLast(page);
+                action.accept(page.items());
                 return true;
             }
         };
@@ -108,9 +109,13 @@ public record Pages<T>(
                     .limit(limit - all.size())
                     .map(convert)
                     .forEach(all::add);
-            return page.next().length == 0 || all.size() == limit
+            return isLast(page) || all.size() == limit
                     ? new Step.Done<>(all)
                     : collect(page.next(), timeoutNanos, limit, convert, all);
         });
+    }
+
+    private static boolean isLast(Page<?> page) {
+        return page.next().length == 0;
     }
 }

@@ -69,7 +69,7 @@ public final class Environment {
         // Added before the check, so that a concurrent close either finds the call or is noticed by it.
         calls.add(call);
         var unused = call.thenRun(() -> calls.remove(call));
-        Predicate<AcceptedCall> isOuter = other -> other != call && other.thread == Thread.currentThread();
+        Predicate<AcceptedCall> isOuter = other -> other != call && other.runsOn(Thread.currentThread());
         if (isClosed || (isClosing() && !isPart && calls.stream().noneMatch(isOuter))) {
             call.complete(null);
             var refusal = new UnavailableException(name + ": its node or client is closed");
@@ -106,7 +106,7 @@ public final class Environment {
 
     /** A call that the closing thread is running cannot end first. The others may add parts meanwhile. */
     private CompletableFuture<Void> othersEnded(Thread closing) {
-        var others = calls.stream().filter(call -> call.thread != closing && !call.isDone());
+        var others = calls.stream().filter(call -> !call.runsOn(closing) && !call.isDone());
         var all = CompletableFuture.allOf(others.toArray(AcceptedCall[]::new));
         return all.isDone() ? all : all.thenCompose(ended -> othersEnded(closing));
     }

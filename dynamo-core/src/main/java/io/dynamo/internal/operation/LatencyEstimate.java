@@ -10,13 +10,16 @@ public final class LatencyEstimate {
 
     private static final long OVERDUE_MIN_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
 
-    private volatile long meanNanos;
+    /** The mean before the first sample. A measured mean is at least 1. */
+    private static final long UNMEASURED = 0;
+
+    private volatile long meanNanos = UNMEASURED;
     private volatile long deviationNanos;
 
     /** Adds the time that one answer took. */
     public void add(long sampleNanos) {
         long mean = meanNanos;
-        if (mean == 0) {
+        if (mean == UNMEASURED) {
             meanNanos = Math.max(1, sampleNanos);
             deviationNanos = sampleNanos / 2;
         } else {
@@ -28,6 +31,6 @@ public final class LatencyEstimate {
 
     /** Returns the time after which an answer is overdue; 0 before the first sample. */
     public long overdueNanos() {
-        return meanNanos == 0 ? 0 : meanNanos + 4 * deviationNanos + OVERDUE_MIN_NANOS;
+        return meanNanos == UNMEASURED ? 0 : meanNanos + 4 * deviationNanos + OVERDUE_MIN_NANOS;
     }
 }

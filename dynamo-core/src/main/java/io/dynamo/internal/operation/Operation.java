@@ -1,6 +1,5 @@
 package io.dynamo.internal.operation;
 
-import io.dynamo.api.Context;
 import io.dynamo.api.DynamoException;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.OverloadedException;
@@ -12,8 +11,8 @@ import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteResult;
 import io.dynamo.internal.runtime.CallbackThreads;
 import io.dynamo.spi.ByteStore;
-import io.dynamo.spi.ByteStore.Attempt;
 import io.dynamo.spi.ByteStore.Write;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -29,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * write.
  */
 public class Operation<R> {
+    /** The {@link Write#sinceMillis} of a write that has no stamped change of a document, and so is never too old. */
+    public static final long UNSTAMPED = 0;
+
     /** A write that waits for a permit keeps the remaining time divided by this for its work. */
     private static final int WORK_DIVISOR = 2;
     /** It keeps no more than this, so that a burst can use most of a long timeout. */
@@ -41,16 +43,13 @@ public class Operation<R> {
     public final RequestOptions options;
     public final long timeoutNanos;
 
-    /** The write that may have been applied, by this operation or by the operation that it retries. */
-    @Nullable
-    public WriteId unconfirmed;
-
-    /** The size of the value that this operation holds from its start, if that is known. */
-    public int valueBytes;
-
     private final Verb verb;
     private final long startNanos;
     private boolean isAsync;
+    /** The id of the write that {@linkplain #mayBeApplied may be applied}, if there is one. */
+    private @Nullable WriteId unconfirmed;
+
+    private int valueBytes;
     private int reservedBytes;
 
     /** Checks key and options; nothing is sent yet. The key of a listing is empty, that of a scan is its prefix. */
@@ -94,6 +93,36 @@ public class Operation<R> {
                     "a key of store " + store + " " + (key.isEmpty() ? "is empty" : "has an unpaired surrogate")
                             + "; allowed: text of at least 1 byte as UTF-8");
         }
+    }
+
+    /** Declares the size of the value that this operation holds in memory. Call it before the operation starts. */
+    public final void holdValue(int sizeBytes) {
+        valueBytes = sizeBytes;
+    }
+
+    /** Returns whether the caller has passed a write id, for a first attempt or for a retry. */
+    public final boolean hasCallerId() {
+        return options.id() != null;
+    }
+
+    /** Returns whether a write of this operation, or of the call that it retries, may take or have taken effect. */
+    public final boolean mayBeApplied() {
+        return unconfirmed != null;
+    }
+
+    /** Returns the id of the write that {@linkplain #mayBeApplied may be applied}. */
+    protected final WriteId unconfirmedId() {
+        return Objects.requireNonNull(unconfirmed);
+    }
+
+    /** From now on, every failure has the outcome UNKNOWN and reports this id. */
+    protected final void markUnconfirmed(WriteId id) {
+        unconfirmed = id;
+    }
+
+    /** Records that the unconfirmed write has not taken effect, and never will. */
+    protected final void markNotApplied() {
+        unconfirmed = null;
     }
 
     /** Runs the steps on the caller's thread. */
@@ -143,7 +172,7 @@ public class Operation<R> {
     }
 
     private void advance(AcceptedCall call, Supplier<Step<R>> next, Executor executor, CompletableFuture<R> result) {
-        call.thread = Thread.currentThread();
+        call.enterThread();
         Step<R> step;
         try {
             step = next.get();
@@ -152,7 +181,7 @@ public class Operation<R> {
             return;
         }
         if (step instanceof Step.Await<?, R> await) {
-            call.thread = null;
+            call.leaveThread();
             resume(call, await, executor, result);
         } else {
             // Before the application's callbacks run, so that a callback can begin the next operation.
@@ -183,7 +212,8 @@ public class Operation<R> {
 
     /** Counts the value of this operation towards the limit of bytes, unless it is counted already. */
     private boolean reserve(int size) {
-        if (reservedBytes == 0 && size > 0 && environment.limit.reserve(size)) {
+        boolean isCounted = reservedBytes > 0;
+        if (!isCounted && size > 0 && environment.limit.reserve(size)) {
             reservedBytes = size;
         }
         return reservedBytes > 0 || size == 0;
@@ -207,13 +237,13 @@ public class Operation<R> {
     }
 
     private DynamoException restated(DynamoException failure) {
-        return unconfirmed == null ? failure : Failures.asUnknown(unconfirmed, failure);
+        return mayBeApplied() ? Failures.asUnknown(unconfirmedId(), failure) : failure;
     }
 
     /** Runs before {@link #ended} if the operation has a result. */
     protected void succeeded(R result) {}
 
-    /** Runs once for an operation that has started. */
+    /** Runs once for an operation that has started. The failure is null after a success. */
     protected void ended(@Nullable Throwable failure) {}
 
     protected final boolean isAsync() {
@@ -240,22 +270,7 @@ public class Operation<R> {
         return new OverloadedException(this + ": " + reason, OperationLimit.RETRY_AFTER);
     }
 
-    /** Returns a put or a delete with the id and the expiry that the options give it. A document was stamped with that id. */
-    public final Write named(byte @Nullable [] value, Context seen, boolean isDocument) {
-        RequestOptions.Id given = options.id();
-        return given == null
-                ? new Write(value, seen, options.expiry(), environment.newWriteId(), Attempt.ANONYMOUS, 0, null)
-                : new Write(
-                        value,
-                        seen,
-                        options.expiry(),
-                        given.id(),
-                        given.isRetry() ? Attempt.RETRY_ELSEWHERE : Attempt.FIRST,
-                        isDocument ? given.id().epochMillis() : 0,
-                        null);
-    }
-
-    /** Sends a write. */
+    /** Sends a write. It may be applied from now on, unless it is a first attempt and fails with NOT_APPLIED. */
     public final Step<R> send(
             Write write,
             long leftNanos,
@@ -263,12 +278,14 @@ public class Operation<R> {
             Function<DynamoException, Step<R>> otherwise) {
         boolean isRetry = write.attempt().isRetry();
         // An update that retries a shared write keeps its own id.
-        unconfirmed = unconfirmed == null ? write.id() : unconfirmed;
+        if (!mayBeApplied()) {
+            markUnconfirmed(write.id());
+        }
         CompletableFuture<WriteResult> sent =
                 needsWindow() && !isRetry ? requestInWindow(write) : attempt(() -> request(write, leftNanos));
         return new Step.Await<>(sent, then, failure -> {
             if (!isRetry && failure.outcome() == Outcome.NOT_APPLIED) {
-                unconfirmed = null;
+                markNotApplied();
             }
             return otherwise.apply(failure);
         });

@@ -72,7 +72,7 @@ record ServedStore(Environment environment, ByteStore bytes, String name, Execut
                 return false; // the transport has admitted it
             }
         };
-        put.valueBytes = write.value() == null ? 0 : write.value().length;
+        put.holdValue(write.value() == null ? 0 : write.value().length);
         return put.start(() -> Operation.sendOnce(put, write, leftNanos), answers);
     }
 

@@ -116,30 +116,29 @@ public final class TypedStore<V> implements Store<V> {
 
     @Override
     public WriteResult put(String key, V value, Option... options) {
-        return writer.replace(required(key, options), Objects.requireNonNull(value, "value"), options)
+        return writer.put(required(key, options), Objects.requireNonNull(value, "value"), options)
                 .block();
     }
 
     @Override
     public WriteResult put(String key, V value, Context context, Option... options) {
-        return writer.write(required(key, context, options), Objects.requireNonNull(value, "value"), context, options)
+        return writer.put(required(key, context, options), Objects.requireNonNull(value, "value"), context, options)
                 .block();
     }
 
     @Override
     public WriteResult delete(String key, Option... options) {
-        return writer.replace(required(key, options), null, options).block();
+        return writer.delete(required(key, options), options).block();
     }
 
     @Override
     public WriteResult delete(String key, Context context, Option... options) {
-        return writer.write(required(key, context, options), null, context, options)
-                .block();
+        return writer.delete(required(key, context, options), context, options).block();
     }
 
     @Override
     public Optional<V> update(String key, UnaryOperator<Optional<V>> change, Option... options) {
-        return writer.change(required(key, options), Objects.requireNonNull(change, "change"), options)
+        return writer.update(required(key, options), Objects.requireNonNull(change, "change"), options)
                 .block();
     }
 
@@ -232,33 +231,33 @@ public final class TypedStore<V> implements Store<V> {
         public CompletionStage<WriteResult> put(String key, V value, Option... options) {
             required(key, options);
             Objects.requireNonNull(value, "value");
-            return start(() -> writer.replace(key, value, options));
+            return start(() -> writer.put(key, value, options));
         }
 
         @Override
         public CompletionStage<WriteResult> put(String key, V value, Context context, Option... options) {
             required(key, context, options);
             Objects.requireNonNull(value, "value");
-            return start(() -> writer.write(key, value, context, options));
+            return start(() -> writer.put(key, value, context, options));
         }
 
         @Override
         public CompletionStage<WriteResult> delete(String key, Option... options) {
             required(key, options);
-            return start(() -> writer.replace(key, null, options));
+            return start(() -> writer.delete(key, options));
         }
 
         @Override
         public CompletionStage<WriteResult> delete(String key, Context context, Option... options) {
             required(key, context, options);
-            return start(() -> writer.write(key, null, context, options));
+            return start(() -> writer.delete(key, context, options));
         }
 
         @Override
         public CompletionStage<Optional<V>> update(String key, UnaryOperator<Optional<V>> change, Option... options) {
             required(key, options);
             Objects.requireNonNull(change, "change");
-            return start(() -> writer.change(key, change, options));
+            return start(() -> writer.update(key, change, options));
         }
 
         @Override

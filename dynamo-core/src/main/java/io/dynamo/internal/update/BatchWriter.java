@@ -58,8 +58,9 @@ public final class BatchWriter<V> {
     private final StoreHandle<V> store;
     private final RequestOptions options;
 
+    /** The batch that accepts entries, if one is open. */
     private @Nullable Batch filling;
-    // The next batch collects entries until this completes, or until it is full.
+    /** The next batch collects entries until this completes, or until it is full. */
     private CompletableFuture<Void> previous = CompletableFuture.completedFuture(null);
 
     public BatchWriter(StoreWriter<V> writer, Option... options) {
@@ -74,26 +75,35 @@ public final class BatchWriter<V> {
     }
 
     /** Replaces what the read of a key finds, if a condition accepts that read. */
-    public @Nullable CompletableFuture<Boolean> put(
+    public Optional<CompletableFuture<Boolean>> put(
             String key, byte[] value, @Nullable Expiry expiry, Predicate<Head> condition) {
-        return offer(key, value.length, false, head -> {
-            WriteId id = store.environment().newWriteId();
-            return condition.test(head) ? new Write(value, head.context(), expiry, id, Attempt.FIRST, 0, null) : null;
-        });
+        return offer(
+                key,
+                value.length,
+                /* isUpdate= */ false,
+                head -> {
+                    WriteId id = store.environment().newWriteId();
+                    Write write =
+                            new Write(value, head.context(), expiry, id, Attempt.FIRST, Operation.UNSTAMPED, null);
+                    return condition.test(head) ? Optional.of(write) : Optional.empty();
+                });
     }
 
     /** Stores the result of an update that has found no value, if the key has no record. */
-    public @Nullable CompletableFuture<Boolean> create(String key, V value, int valueBytes) {
-        return offer(key, valueBytes, true, head -> head.hasRecord() ? null : firstUpdate(key, value, head));
+    public Optional<CompletableFuture<Boolean>> create(String key, V value, int valueBytes) {
+        return offer(
+                key,
+                valueBytes,
+                /* isUpdate= */ true,
+                head -> head.hasRecord() ? Optional.empty() : firstUpdate(key, value, head));
     }
 
-    private @Nullable Write firstUpdate(String key, V value, Head head) {
+    private Optional<Write> firstUpdate(String key, V value, Head head) {
         Siblings none = new Siblings(
                 List.of(), head.context(), true, false, List.of(), Trace.EMPTY, head.lowWatermarkMillis(), List.of());
-        return new Mutation<>(writer, key, options, new SharedWrite.State(none, null, null))
-                .apply(missing -> Optional.of(value), Snapshot.of(store, key, none))
-                .state()
-                .write();
+        Mutation.Result<V> created = new Mutation<>(writer, key, options, Changes.none(none))
+                .apply(missing -> Optional.of(value), Snapshot.of(store, key, none));
+        return Optional.ofNullable(created.changes().unsent());
     }
 
     /** Returns whether a document is compacted or stamped later than the cluster time that a read reported. */
@@ -101,27 +111,28 @@ public final class BatchWriter<V> {
         return DocumentWriter.isAhead(document, store.environment(), head.lowWatermarkMillis());
     }
 
-    private synchronized @Nullable CompletableFuture<Boolean> offer(
-            String key, int valueBytes, boolean isUpdate, Function<Head, @Nullable Write> prepare) {
+    private synchronized Optional<CompletableFuture<Boolean>> offer(
+            String key, int valueBytes, boolean isUpdate, Function<Head, Optional<Write>> prepare) {
         if (valueBytes > VALUE_BYTES_MAX || !Operation.isKey(key)) {
-            return null;
+            return Optional.empty();
         }
-        Batch batch = filling != null ? filling : new Batch(key);
-        UpdateQueue.Turn turn = writer.queue.enterIfIdle(key, batch);
-        if (turn == null) {
-            return null;
+        boolean startsBatch = filling == null;
+        Batch batch = Objects.requireNonNullElseGet(filling, () -> new Batch(key));
+        Optional<UpdateQueue.Turn> turn = writer.queue.enterIfIdle(key, batch);
+        if (turn.isEmpty()) {
+            return Optional.empty();
         }
-        Entry entry = new Entry(key, turn, isUpdate, prepare);
+        Entry entry = new Entry(key, turn.get(), isUpdate, prepare);
         batch.entries.add(entry);
         batch.size += ENTRY_BYTES + key.length() + valueBytes;
-        if (filling == null) {
+        if (startsBatch) {
             open(batch);
         }
         if (batch.size >= BYTES_MAX || batch.entries.size() == ByteStore.BATCH_KEYS_MAX) {
             seal(batch);
             batch.full.complete(null);
         }
-        return entry.result;
+        return Optional.of(entry.result);
     }
 
     private void open(Batch batch) {
@@ -161,17 +172,21 @@ public final class BatchWriter<V> {
         final String key;
         final UpdateQueue.Turn turn;
         final boolean isUpdate;
-        final Function<Head, @Nullable Write> prepare;
+        /** Builds the write from the read of the key, or declines to write the key in this batch. */
+        final Function<Head, Optional<Write>> prepare;
+
         final CompletableFuture<Boolean> result = new CompletableFuture<>();
         Fate fate = Fate.NOT_APPLIED;
 
+        /** The write, once the batch has read the key and decided to write it. */
         @Nullable
         Write write;
 
+        /** The failure of the last resend, if there was one. */
         @Nullable
         Throwable retryFailure;
 
-        Entry(String key, UpdateQueue.Turn turn, boolean isUpdate, Function<Head, @Nullable Write> prepare) {
+        Entry(String key, UpdateQueue.Turn turn, boolean isUpdate, Function<Head, Optional<Write>> prepare) {
             this.key = key;
             this.turn = turn;
             this.isUpdate = isUpdate;
@@ -197,7 +212,8 @@ public final class BatchWriter<V> {
 
         Step<Boolean> read() {
             List<String> keys = entries.stream().map(entry -> entry.key).toList();
-            return Step.await(bytes.readBatch(keys, false, options, timeForRequest(READ_DIVISOR)), this::write);
+            return Step.await(
+                    bytes.readBatch(keys, /* withValues= */ false, options, timeForRequest(READ_DIVISOR)), this::write);
         }
 
         private Step<Boolean> write(List<Optional<Head>> heads) {
@@ -205,7 +221,7 @@ public final class BatchWriter<V> {
             List<Put> puts = new ArrayList<>();
             for (int i = 0; i < entries.size(); i++) {
                 Entry entry = entries.get(i);
-                entry.write = heads.get(i).map(entry.prepare).orElse(null);
+                entry.write = heads.get(i).flatMap(entry.prepare).orElse(null);
                 if (entry.write != null) {
                     puts.add(new Put(entry.key, entry.write));
                     sent.add(entry);

@@ -9,6 +9,8 @@ import io.dynamo.api.WriteResult;
 import io.dynamo.internal.operation.Step;
 import io.dynamo.spi.ByteStore.Write;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -18,13 +20,16 @@ import org.jspecify.annotations.Nullable;
  * the others anyway (ADR 0061). They keep their places in the queue until its outcome is known.
  */
 final class CoalescingPut extends QueuedOperation<WriteResult> {
-    /** Completes with null if this put was certainly not applied, and fails if that is unknown. */
-    private final CompletableFuture<@Nullable WriteResult> outcome = new CompletableFuture<>();
-    /** The last put of this put's group, which may be this one. */
+    private static final Optional<WriteResult> NOT_APPLIED = Optional.empty();
+
+    /** Completes with this put's result or with {@link #NOT_APPLIED}, and fails if the outcome is unknown. */
+    private final CompletableFuture<Optional<WriteResult>> outcome = new CompletableFuture<>();
+    /** If an earlier put has included this one in a group, the last put of that group, which may be this one. */
     private volatile @Nullable CoalescingPut last;
 
+    /** The versions that this put's write replaces. */
     private Context replaced = Context.none();
-    /** The latest write. That of a group continues if this put's caller is interrupted. */
+    /** The request of this put's write, once it is sent. */
     private @Nullable CompletableFuture<WriteResult> sent;
 
     CoalescingPut(StoreWriter<?> writer, String key, RequestOptions options) {
@@ -32,27 +37,28 @@ final class CoalescingPut extends QueuedOperation<WriteResult> {
     }
 
     Step<WriteResult> first(Supplier<Step<WriteResult>> readAndWrite) {
-        return awaitTurn(null, alone -> run(readAndWrite));
+        return inTurnWithoutPermit(() -> run(readAndWrite));
     }
 
     private Step<WriteResult> run(Supplier<Step<WriteResult>> readAndWrite) {
-        CoalescingPut known = last;
-        CoalescingPut writer = known != null ? known : startGroup();
-        if (writer == this) {
+        CoalescingPut writer = Objects.requireNonNullElseGet(last, this::startGroup);
+        boolean isOverwritten = writer != this;
+        if (!isOverwritten) {
             return withPermit(readAndWrite);
         }
         return Step.await(withinTimeout(writer.outcome), later -> {
-            if (later != null) {
-                return new Step.Done<>(writer.forOverwritten(later));
+            if (later.isPresent()) {
+                return new Step.Done<>(writer.forOverwritten(later.get()));
             }
+            // The last put was not applied, so the others form a new group without it.
             last = null;
             return run(readAndWrite);
         });
     }
 
-    /** Lets the last of the puts that directly follow this one run at once, and returns it. */
+    /** Groups the puts that directly follow this one, and lets the last one run. Returns it, or this put if alone. */
     private CoalescingPut startGroup() {
-        List<UpdateQueue.Turn> group = behind(Long.MAX_VALUE).stream()
+        List<UpdateQueue.Turn> group = behind(UpdateQueue.ALL_ARRIVALS).stream()
                 .takeWhile(next -> next.operation instanceof CoalescingPut put && mayBeOverwrittenBy(put))
                 .toList();
         if (group.isEmpty()) {
@@ -61,12 +67,12 @@ final class CoalescingPut extends QueuedOperation<WriteResult> {
         UpdateQueue.Turn end = group.get(group.size() - 1);
         CoalescingPut writer = (CoalescingPut) end.operation;
         group.forEach(next -> ((CoalescingPut) next.operation).last = writer);
-        end.current.over().complete(null);
+        end.current.grantTurn();
         return writer;
     }
 
     private boolean mayBeOverwrittenBy(CoalescingPut later) {
-        return options.id() == null
+        return !hasCallerId()
                 && !options.trace()
                 && later.timeoutNanos >= timeoutNanos
                 && !later.outcome.isDone()
@@ -89,21 +95,24 @@ final class CoalescingPut extends QueuedOperation<WriteResult> {
     protected CompletableFuture<WriteResult> request(Write write, long leftNanos) {
         replaced = write.seen();
         sent = super.request(write, leftNanos);
-        return last == null ? sent : sent.copy();
+        // An interrupt cancels the returned future. The write of a group must continue, because other puts depend on
+        // it.
+        boolean writesForGroup = last != null;
+        return writesForGroup ? sent.copy() : sent;
     }
 
     @Override
     protected void succeeded(WriteResult result) {
-        outcome.complete(result);
+        outcome.complete(Optional.of(result));
     }
 
     @Override
     protected void ended(@Nullable Throwable failure) {
-        if (failure instanceof DynamoException && unconfirmed != null) {
+        if (failure instanceof DynamoException && mayBeApplied()) {
             CompletableFuture<WriteResult> write = sent != null ? sent : CompletableFuture.failedFuture(failure);
             var unused = write.whenComplete((result, unknown) -> {
                 if (unknown == null) {
-                    outcome.complete(result);
+                    outcome.complete(Optional.of(result));
                 } else {
                     // An earlier put must not be written now: it could replace this one.
                     outcome.completeExceptionally(new UnavailableException(
@@ -111,7 +120,8 @@ final class CoalescingPut extends QueuedOperation<WriteResult> {
                 }
             });
         } else {
-            outcome.complete(null);
+            // After a success, the outcome is already complete.
+            outcome.complete(NOT_APPLIED);
         }
         super.ended(failure);
     }

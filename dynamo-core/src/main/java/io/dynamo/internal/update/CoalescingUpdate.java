@@ -9,7 +9,6 @@ import io.dynamo.api.WriteResult;
 import io.dynamo.internal.operation.Failures;
 import io.dynamo.internal.operation.Step;
 import io.dynamo.internal.update.SharedWrite.End;
-import io.dynamo.internal.update.SharedWrite.State;
 import io.dynamo.spi.ByteStore.Write;
 import java.util.List;
 import java.util.Objects;
@@ -30,74 +29,84 @@ final class CoalescingUpdate<V> extends Update<V> {
     /** A follower resends its leader's write only if it still has the timeout divided by this. */
     private static final int CONFIRMING_DIVISOR = 4;
 
-    /** The queue's count when the read began. A later update must not use it: it could miss an acknowledged write. */
-    private long arrivals;
+    /** Only operations that had entered the queue by then may share the read. */
+    private long arrivalsBeforeRead;
 
+    /** The write that this update leads, until it has reported the outcome to the followers. */
     private @Nullable SharedWrite led;
+    /** The write of another update that contains this update's change. */
     private @Nullable SharedWrite followed;
 
     CoalescingUpdate(StoreWriter<V> writer, String key, UnaryOperator<Optional<V>> change, RequestOptions options) {
         super(writer, key, change, options);
     }
 
+    /** Begins a try: waits for the key's turn, or for an invitation to a shared write. */
     Step<Optional<V>> first() {
-        return inTurn(sharing(), shared -> {
-            if (shared == null) {
-                return run();
-            }
-            return shared.closed.isDone()
-                    ? first()
-                    : join(shared, before -> mutate(before, Snapshot.of(writer.store, key, before.visible())));
-        });
+        Optional<RequestOptions> sharing = sharing();
+        return sharing.isPresent() ? inTurnOrInvited(sharing.get(), this::run, this::invited) : inTurn(this::run);
     }
 
-    /** Returns the options that must be equal in a group; null for a retry, and for the last try, which others must not spoil. */
-    private @Nullable RequestOptions sharing() {
-        if (options.id() != null || tries >= TRIES_MAX - 1) {
-            return null;
+    private Step<Optional<V>> invited(SharedWrite shared) {
+        return shared.closed.isDone()
+                ? first()
+                : join(shared, before -> Snapshot.of(writer.store, key, before.visible()));
+    }
+
+    /** Returns the options that all updates of a shared write must have in common; empty if this one must run alone. */
+    private Optional<RequestOptions> sharing() {
+        if (hasCallerId() || isLastTry()) {
+            return Optional.empty();
         }
-        // A later update must not extend a value that would have expired before its turn.
-        Expiry expiry = options.expiry();
-        long aheadMillis =
-                expiry == null || expiry.atMillis() == 0 ? Long.MAX_VALUE : expiry.atMillis() - environment.millis();
-        if (aheadMillis > TimeUnit.NANOSECONDS.toMillis(timeoutNanos)) {
-            return options.withoutExpiry().withoutTimeouts();
+        long lifetimeMillis = millisUntilFixedExpiry();
+        if (lifetimeMillis > TimeUnit.NANOSECONDS.toMillis(timeoutNanos)) {
+            return Optional.of(options.withoutExpiry().withoutTimeouts());
         }
-        return aheadMillis > 0 ? options.withoutTimeouts() : null;
+        // The value may expire before the next update's turn, and that update must not extend its life.
+        return lifetimeMillis > 0 ? Optional.of(options.withoutTimeouts()) : Optional.empty();
+    }
+
+    /** Returns the time until the option {@code expiresAt} takes effect, which is endless without that option. */
+    private long millisUntilFixedExpiry() {
+        Expiry expiry = Objects.requireNonNullElse(options.expiry(), Expiry.NEVER);
+        boolean isFixed = expiry.atMillis() != 0;
+        return isFixed ? expiry.atMillis() - environment.millis() : Long.MAX_VALUE;
     }
 
     @Override
     Step<Optional<V>> read() {
-        arrivals = writer.queue.arrivals();
+        arrivalsBeforeRead = writer.queue.arrivals();
         return super.read();
     }
 
     @Override
     Step<Optional<V>> apply(Snapshot<V> current) {
-        RequestOptions sharing = sharing();
-        List<UpdateQueue.Turn> waiting = behind(arrivals);
-        if (sharing == null || waiting.isEmpty()) {
+        Optional<RequestOptions> sharing = sharing();
+        List<UpdateQueue.Turn> waiting = behind(arrivalsBeforeRead);
+        if (sharing.isEmpty() || waiting.isEmpty()) {
             return super.apply(current);
         }
-        long untilNanos = environment.runtime.nanoTime() + timeoutNanos / INVITING_DIVISOR;
-        SharedWrite shared = new SharedWrite(new State(current.siblings(), null, null), waiting, sharing, untilNanos);
-        return join(shared, before -> mutate(before, current));
+        long inviteUntilNanos = environment.runtime.nanoTime() + timeoutNanos / INVITING_DIVISOR;
+        SharedWrite shared =
+                new SharedWrite(Changes.none(current.siblings()), waiting, sharing.get(), inviteUntilNanos);
+        return join(shared, none -> current);
     }
 
     /** Adds this update's change to a shared write, and becomes its leader or a follower. */
-    private Step<Optional<V>> join(SharedWrite shared, UnaryOperator<State> step) {
-        State before = shared.state();
-        State after;
+    private Step<Optional<V>> join(SharedWrite shared, Function<Changes, Snapshot<V>> decode) {
+        Changes before = shared.changes();
+        boolean hasLeader = !before.isEmpty();
+        Mutation.Result<V> own;
         boolean isAdded;
         try {
-            after = step.apply(before);
-            if (after != before) {
+            own = mutate(before, decode.apply(before));
+            if (!own.isNoOp()) {
                 // Throws if the function has used up the timeout, while the outcome is still certain.
                 var unused = timeForRequest();
             }
-            isAdded = shared.add(after);
+            isAdded = shared.add(own.changes());
         } catch (RuntimeException e) {
-            if (before.write() == null) {
+            if (!hasLeader) {
                 throw e;
             }
             // The function has seen unwritten changes. If they are never applied, it may have no reason to throw.
@@ -107,35 +116,41 @@ final class CoalescingUpdate<V> extends Update<V> {
         } finally {
             shared.passOn(environment.runtime.nanoTime());
         }
-        if (after.write() == null) {
-            return done();
-        }
-        if (before.write() == null) {
-            led = shared;
-            unlessDone(shared.closed, leftNanos() / CLOSING_DIVISOR, () -> shared.closed.complete(null));
-            return Step.await(shared.closed, closed -> commit(shared.state()));
+        if (!hasLeader) {
+            return own.isNoOp() ? done() : lead(shared);
         }
         if (!isAdded) {
             return startAgain();
         }
         followed = shared;
-        unconfirmed = environment.newWriteId();
+        markUnconfirmed(environment.newWriteId());
         return follow(shared, end -> confirm(shared, end));
+    }
+
+    /** Waits for the changes of the followers, and sends the write. */
+    private Step<Optional<V>> lead(SharedWrite shared) {
+        led = shared;
+        unlessDone(shared.closed, leftNanos() / CLOSING_DIVISOR, () -> shared.closed.complete(null));
+        return Step.await(shared.closed, closed -> commit(shared.changes()));
+    }
+
+    private boolean isLeader() {
+        return led != null;
     }
 
     /** Waits for the leader, and starts again if its write was not applied. */
     private Step<Optional<V>> follow(SharedWrite shared, Function<End, Step<Optional<V>>> then) {
-        return Step.await(withinTimeout(shared.ended), end -> end.write() == null ? startAgain() : then.apply(end));
+        return Step.await(withinTimeout(shared.ended), end -> end.isNotApplied() ? startAgain() : then.apply(end));
     }
 
     private Step<Optional<V>> startAgain() {
         followed = null;
-        unconfirmed = null;
-        tries++;
+        markNotApplied();
+        countFailedTry();
         return first();
     }
 
-    /** Retries a write that its leader has given up on, perhaps only because of an interrupt or a shorter timeout. */
+    /** Succeeds with the leader, or resends its write: it may have failed only by an interrupt or a shorter timeout. */
     private Step<Optional<V>> confirm(SharedWrite shared, End end) {
         if (shared.isConfirmed) {
             return done();
@@ -143,14 +158,14 @@ final class CoalescingUpdate<V> extends Update<V> {
         if (end.failure() instanceof DynamoException known && leftNanos() < timeoutNanos / CONFIRMING_DIVISOR) {
             throw known;
         }
-        Write sent = Objects.requireNonNull(end.write());
-        return inTurn(null, alone -> shared.isConfirmed ? done() : resend(sent));
+        Write sent = Objects.requireNonNull(end.sent());
+        return inTurn(() -> shared.isConfirmed ? done() : resend(sent));
     }
 
     /** Reports a shared write that is too large or forbidden as not applied. Each update's last try gets its own error. */
     @Override
     protected CompletableFuture<WriteResult> request(Write next, long leftNanos) {
-        if (led == null) {
+        if (!isLeader()) {
             return super.request(next, leftNanos);
         }
         var sent = Failures.attempt(() -> super.request(next, leftNanos));
@@ -166,7 +181,7 @@ final class CoalescingUpdate<V> extends Update<V> {
         if (led != null) {
             led.closed.complete(null);
             led.isConfirmed = failure == null;
-            led.ended.complete(new End(write, failure));
+            led.ended.complete(endAsLeader(failure));
             led = null;
         }
     }
@@ -174,19 +189,19 @@ final class CoalescingUpdate<V> extends Update<V> {
     @Override
     boolean isWorthAnotherTry(DynamoException failure) {
         // A shared write may have been refused because of a follower's change.
-        boolean triesAgain = led != null ? takeTry() : super.isWorthAnotherTry(failure);
+        boolean triesAgain = isLeader() ? takeTry() : super.isWorthAnotherTry(failure);
         releaseFollowers(failure);
         return triesAgain;
     }
 
     @Override
     protected void ended(@Nullable Throwable failure) {
-        WriteId own = unconfirmed;
         if (followed != null && failure == null) {
             followed.isConfirmed = true;
-        } else if (followed != null && own != null) {
+        } else if (followed != null && mayBeApplied()) {
+            WriteId own = unconfirmedId();
             // The leader may still be writing. A retry waits behind it in the queue.
-            var unused = followed.ended.thenAccept(end -> remember(own, end.write()));
+            var unused = followed.ended.thenAccept(end -> remember(own, end.sent()));
         }
         releaseFollowers(failure);
         super.ended(failure);

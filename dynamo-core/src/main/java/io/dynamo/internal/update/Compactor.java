@@ -3,6 +3,7 @@ package io.dynamo.internal.update;
 import io.dynamo.api.document.Document;
 import io.dynamo.internal.operation.Step;
 import io.dynamo.spi.ByteStore.CompleteRead;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -10,8 +11,8 @@ import java.util.function.UnaryOperator;
 
 /** Drops old writers from a document before an update changes it (ADR 0045). */
 record Compactor<V>(StoreWriter<V> writer, QueuedOperation<?> update) {
-    /** The least timeout of a complete read that no update waits for. A local update may have a much shorter one. */
-    private static final long UNAWAITED_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** The shortest timeout of a background read. An update within one region may have a much shorter one. */
+    private static final long BACKGROUND_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
     /** Among nearby members, a longer wait means that one of them has stalled. */
     private static final long NEAR_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
     /** A read from nearby members takes at most the remaining time divided by this. */
@@ -19,41 +20,45 @@ record Compactor<V>(StoreWriter<V> writer, QueuedOperation<?> update) {
     /** The read's share of the remaining time across regions, where it takes two round trips and the write one. */
     private static final double DISTANT_SHARE = 5.0 / 8;
 
-    /** Continues uncompacted if the read from all members fails. If it is slow, a later update uses its result. */
+    /** Passes the snapshot to {@code then}, compacted if that is due and possible now. */
     <R> Step<R> compact(Snapshot<V> current, Function<Snapshot<V>, Step<R>> then) {
-        DocumentWriter documents = writer.documents;
-        Document history = current.history().orElse(null);
-        if (history == null
-                || !documents.shouldCompact(history, current.siblings().lowWatermarkMillis())) {
+        CompactionPolicy policy = writer.compaction;
+        Optional<Document> history = current.history();
+        if (history.isEmpty()
+                || !policy.shouldCompact(history.get(), current.siblings().lowWatermarkMillis())
+                || policy.isReadingInBackground(update.key)) {
             return then.apply(current);
         }
-        UnaryOperator<Document> prepared = documents.takeCompaction(update.key);
-        if (prepared != null) {
-            return then.apply(current.map(prepared));
+        Optional<UnaryOperator<Document>> prepared = policy.takeBackgroundResult(update.key);
+        if (prepared.isPresent()) {
+            return then.apply(current.map(prepared.get()));
         }
-        if (documents.shouldAwaitRead(history)) {
-            return new Step.Await<>(readAll(0), all -> then.apply(compacted(all)), failure -> then.apply(current));
+        if (policy.shouldAwaitRead(history.get())) {
+            return new Step.Await<>(
+                    readComplete(readTimeoutNanos()),
+                    all -> then.apply(compacted(all)),
+                    failure -> then.apply(current));
         }
-        documents.compactLater(
-                update.key,
-                readAll(UNAWAITED_NANOS)
-                        .thenApplyAsync(
-                                this::prepare,
-                                writer.store.environment().runtime.callbacks()));
+        CompletableFuture<CompleteRead> read = readComplete(Math.max(readTimeoutNanos(), BACKGROUND_NANOS_MIN));
+        policy.addBackgroundRead(
+                update.key, read.thenApplyAsync(this::prepare, update.environment.runtime.callbacks()));
         return then.apply(current);
     }
 
-    private CompletableFuture<CompleteRead> readAll(long minNanos) {
-        long startNanos = writer.store.environment().runtime.nanoTime();
+    /** Returns the part of the update's remaining time that a complete read may take. */
+    private long readTimeoutNanos() {
         long leftNanos = update.timeForRequest();
-        long waitNanos = writer.documents.wasLastReadFast()
+        return writer.compaction.wasLastReadFast()
                 ? Math.min(NEAR_NANOS_MAX, leftNanos / NEAR_DIVISOR)
                 : (long) (leftNanos * DISTANT_SHARE);
-        return writer.store
-                .bytes()
-                .getComplete(update.key, Math.max(waitNanos, minNanos))
-                .whenComplete((all, failure) ->
-                        writer.documents.readUpTo(failure == null ? all.beforeMillis() : 0, startNanos));
+    }
+
+    private CompletableFuture<CompleteRead> readComplete(long timeoutNanos) {
+        long startNanos = update.environment.runtime.nanoTime();
+        return update.bytes.getComplete(update.key, timeoutNanos).whenComplete((all, failure) -> {
+            long beforeMillis = failure == null ? all.beforeMillis() : CompactionPolicy.NOTHING_COMPLETE;
+            writer.compaction.recordRead(beforeMillis, startNanos);
+        });
     }
 
     private Snapshot<V> compacted(CompleteRead all) {

@@ -6,9 +6,7 @@ import io.dynamo.internal.operation.Environment;
 import io.dynamo.internal.operation.TypedReadResult;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,30 +14,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DocumentWriter {
     private static final int KEYS_MAX = 1 << 16;
-    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** {@link Document#stamp} stays this far above the low watermark. */
     private static final long ABOVE_LOW_WATERMARK_MILLIS = 30_000;
-    // How far a complete read is behind the clock with the default settings.
-    private static final long LAG_MILLIS = 130_000;
 
-    // Updates stop waiting for complete reads that take longer than this (ADR 0058).
-    private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
-    private static final int UNCOMPACTED_MAX = 128;
-    private static final int COMPACTIONS_MAX = 1 << 13;
-
-    private final Environment environment;
-    // The complete reads that no update has waited for, oldest first.
-    private final Map<String, CompletableFuture<UnaryOperator<Document>>> compactions = new LinkedHashMap<>();
-    private volatile boolean areReadsSlow;
-    // In least-recently-used order. After a key is evicted, its next update needs a new actor.
+    /** The last dot of each key, in least-recently-used order. */
     private final Map<String, Dot> dots = new LinkedHashMap<>(16, 0.75f, true);
-    private volatile long completeMillis;
-    private volatile long pausedUntilNanos;
 
-    DocumentWriter(Environment environment) {
-        this.environment = environment;
-        this.pausedUntilNanos = environment.runtime.nanoTime();
-    }
+    DocumentWriter() {}
 
+    /** Returns the last dot of a key, if it is remembered. */
     synchronized @Nullable Dot lastDot(String key) {
         return dots.get(key);
     }
@@ -71,50 +54,7 @@ public final class DocumentWriter {
     }
 
     /** Returns the time at which a change would be stamped now. */
-    private static long nowMillis(Environment environment, long lowWatermarkMillis) {
+    static long nowMillis(Environment environment, long lowWatermarkMillis) {
         return Math.max(environment.millis(), lowWatermarkMillis + ABOVE_LOW_WATERMARK_MILLIS);
-    }
-
-    synchronized void compactLater(String key, CompletableFuture<UnaryOperator<Document>> compaction) {
-        compactions.put(key, compaction);
-        if (compactions.size() > COMPACTIONS_MAX) {
-            compactions.remove(compactions.keySet().iterator().next());
-        }
-    }
-
-    /** Takes the result of a key's complete read: one that changes nothing while it runs, and null if it failed or is missing. */
-    synchronized @Nullable UnaryOperator<Document> takeCompaction(String key) {
-        var compaction = compactions.get(key);
-        if (compaction != null && !compaction.isDone()) {
-            return UnaryOperator.identity();
-        }
-        compactions.remove(key);
-        return compaction == null || compaction.isCompletedExceptionally() ? null : compaction.getNow(null);
-    }
-
-    /** A slow read is awaited only if the document has grown in spite of earlier ones, and the last one succeeded. */
-    boolean shouldAwaitRead(Document document) {
-        return !areReadsSlow || (completeMillis != 0 && document.uncompacted() > UNCOMPACTED_MAX);
-    }
-
-    boolean wasLastReadFast() {
-        return completeMillis != 0 && !areReadsSlow;
-    }
-
-    boolean shouldCompact(Document document, long lowWatermarkMillis) {
-        boolean isPaused = environment.runtime.nanoTime() - pausedUntilNanos < 0;
-        return document.needsCompaction(
-                isPaused ? completeMillis : nowMillis(environment, lowWatermarkMillis) - LAG_MILLIS);
-    }
-
-    /**
-     * Records the time up to which a read was complete; 0 if it failed. For the next second, only documents that need
-     * compaction at that time get another complete read.
-     */
-    void readUpTo(long beforeMillis, long startNanos) {
-        // A read that fails at once says nothing about distance.
-        areReadsSlow = environment.runtime.nanoTime() - startNanos > SLOW_NANOS || (areReadsSlow && beforeMillis == 0);
-        completeMillis = beforeMillis;
-        pausedUntilNanos = environment.runtime.nanoTime() + PAUSE_NANOS;
     }
 }

@@ -18,14 +18,23 @@ public final class FailedUpdates {
     /**
      * A failed update.
      *
-     * @param write null if it was certainly not applied
-     * @param result the update's own value; a shared write also has the changes of later updates
+     * @param write its write, unless that was certainly not applied
+     * @param result the value to return, or null after a delete; a shared write also has the changes of later updates
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Failed(String store, String key, @Nullable Write write, byte @Nullable [] result) {
+        boolean isNotApplied() {
+            return write == null;
+        }
+
         long bytes() {
-            long written = write == null || write.value() == null || write.value() == result ? 0 : write.value().length;
-            return ENTRY_BYTES + key.length() + written + (result == null ? 0 : result.length);
+            byte[] written = write == null ? null : write.value();
+            boolean isOneArray = written == result;
+            return ENTRY_BYTES + key.length() + length(result) + (isOneArray ? 0 : length(written));
+        }
+
+        private static long length(byte @Nullable [] value) {
+            return value == null ? 0 : value.length;
         }
     }
 

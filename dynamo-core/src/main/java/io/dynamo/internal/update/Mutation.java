@@ -1,11 +1,12 @@
 package io.dynamo.internal.update;
 
+import static io.dynamo.internal.operation.Operation.UNSTAMPED;
+
 import io.dynamo.api.Expiry;
 import io.dynamo.api.RequestOptions;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.document.Document;
 import io.dynamo.api.document.Document.Dot;
-import io.dynamo.internal.update.SharedWrite.State;
 import io.dynamo.spi.ByteStore.Attempt;
 import io.dynamo.spi.ByteStore.Siblings;
 import io.dynamo.spi.ByteStore.Write;
@@ -20,66 +21,87 @@ final class Mutation<V> {
     private final StoreWriter<V> writer;
     private final String key;
     private final RequestOptions options;
-    private final State before;
+    private final Changes before;
+    // These two begin with the values of the earlier changes, and advance with each stamp.
     private @Nullable Dot dot;
     private long sinceMillis;
 
-    /** {@code state} is the one from before if there is nothing new to write. */
+    /**
+     * The result of one run of the function.
+     *
+     * @param value the stamped result; empty for a delete, which has no {@code encoded} bytes either
+     * @param changes the earlier changes and this one
+     * @param isNoOp whether the function has left nothing new to write
+     */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Result<V>(Optional<V> value, byte @Nullable [] encoded, State state) {}
+    record Result<V>(Optional<V> value, byte @Nullable [] encoded, Changes changes, boolean isNoOp) {}
 
-    Mutation(StoreWriter<V> writer, String key, RequestOptions options, State before) {
+    Mutation(StoreWriter<V> writer, String key, RequestOptions options, Changes before) {
         this.writer = writer;
         this.key = key;
         this.options = options;
         this.before = before;
         this.dot = before.dot();
-        this.sinceMillis = before.write() == null ? 0 : before.write().sinceMillis();
+        this.sinceMillis = before.sinceMillis();
     }
 
+    /** Runs the function on {@code current}, which is the decoded read with the earlier changes applied. */
     Result<V> apply(UnaryOperator<Optional<V>> change, Snapshot<V> current) {
-        Optional<V> pending =
+        Optional<V> returned =
                 Objects.requireNonNull(change.apply(current.value()), "the function must not return null");
-        CartRule.checkUpdate(current.value(), pending);
+        CartRule.checkUpdate(current.value(), returned);
+
         WriteId id = writer.store.environment().newWriteId();
         Optional<Document> cleared = current.history().map(Document::clear);
         Optional<V> value = Snapshot.withDocument(
-                pending, document -> stamp(cleared.map(document::after).orElse(document), id));
+                returned, document -> stamp(cleared.map(document::after).orElse(document), id));
         byte[] encoded = value.map(writer.store::encode).orElse(null);
-        if (isUnchanged(current.siblings(), encoded)) {
-            return new Result<>(value, encoded, before);
+        if (isAlreadyStored(current.siblings(), encoded)) {
+            return new Result<>(value, encoded, before, /* isNoOp= */ true);
         }
-        byte[] tombstoneMetadata =
-                encoded == null && cleared.isPresent() ? Document.CODEC.encode(stamp(cleared.get(), id)) : null;
-        Write earlier = before.write();
-        Expiry kept =
-                earlier == null || current.value().isEmpty() ? current.read().expiry() : earlier.expiry();
-        Expiry expiry = options.expiry() != null ? options.expiry() : kept;
-        WriteId leader = earlier == null ? id : earlier.id();
-        Write all = new Write(
-                encoded, before.read().context(), expiry, leader, Attempt.FIRST, sinceMillis, tombstoneMetadata);
-        return new Result<>(value, encoded, new State(before.read(), all, dot));
+
+        boolean deletesDocument = value.isEmpty() && cleared.isPresent();
+        byte[] tombstoneMetadata = deletesDocument ? Document.CODEC.encode(stamp(cleared.get(), id)) : null;
+        Write write = new Write(
+                encoded,
+                before.read().context(),
+                expiry(current),
+                before.isEmpty() ? id : before.write().id(),
+                Attempt.FIRST,
+                sinceMillis,
+                tombstoneMetadata);
+        return new Result<>(value, encoded, new Changes(before.read(), write, dot), /* isNoOp= */ false);
     }
 
     private Document stamp(Document document, WriteId id) {
-        Dot last = dot != null ? dot : writer.documents.lastDot(key);
-        Document.Stamped stamped = document.stamp(id, before.read().lowWatermarkMillis(), last);
+        Dot previous = dot != null ? dot : writer.documents.lastDot(key);
+        Document.Stamped stamped = document.stamp(id, before.read().lowWatermarkMillis(), previous);
         dot = stamped.dot();
-        // The low watermark must not have passed any change of the write (ADR 0046).
-        if (sinceMillis == 0 || (stamped.sinceMillis() != 0 && stamped.sinceMillis() < sinceMillis)) {
-            sinceMillis = stamped.sinceMillis();
+        if (stamped.sinceMillis() != UNSTAMPED) {
+            sinceMillis =
+                    sinceMillis == UNSTAMPED ? stamped.sinceMillis() : Math.min(sinceMillis, stamped.sinceMillis());
         }
         return stamped.document();
     }
 
-    /** If the replicas disagree, the value may come from a failed write, which has not reached a quorum. */
-    private boolean isUnchanged(Siblings read, byte @Nullable [] value) {
-        boolean isEqual = value == null
+    /** An existing value keeps its expiry unless an option sets one. Null selects the store's setting. */
+    private @Nullable Expiry expiry(Snapshot<V> current) {
+        if (options.expiry() != null) {
+            return options.expiry();
+        }
+        // The value of an earlier change has its expiry only in the unsent write.
+        boolean isUnsentValue = !before.isEmpty() && current.value().isPresent();
+        return isUnsentValue ? before.write().expiry() : current.read().expiry();
+    }
+
+    private boolean isAlreadyStored(Siblings read, byte @Nullable [] encoded) {
+        boolean isDelete = encoded == null;
+        boolean isEqual = isDelete
                 ? read.values().isEmpty()
                 : read.values().size() == 1
                         && read.tombstoneMetadata().isEmpty()
                         && options.expiry() == null
-                        && ByteBuffer.wrap(value).equals(read.values().get(0).bytes());
+                        && ByteBuffer.wrap(encoded).equals(read.values().get(0).bytes());
         return isEqual && read.isConverged();
     }
 }

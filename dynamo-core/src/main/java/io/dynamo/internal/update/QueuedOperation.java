@@ -8,8 +8,10 @@ import io.dynamo.internal.operation.Step;
 import io.dynamo.internal.operation.WriteWindow;
 import io.dynamo.internal.runtime.NodeRuntime;
 import io.dynamo.internal.update.UpdateQueue.Turn;
+import io.dynamo.internal.update.UpdateQueue.Wait;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -24,8 +26,13 @@ class QueuedOperation<R> extends Operation<R> {
     /** No request is sent with less than the timeout divided by this. */
     private static final int LAST_REQUEST_DIVISOR = 32;
 
+    /** The update window counts operations, not their bytes. */
+    private static final int NO_BYTES = 0;
+
     private final UpdateQueue queue;
+    /** The place in the queue, once this operation has entered it. */
     private @Nullable Turn turn;
+
     private boolean isWaiting;
     private boolean isInWindow;
 
@@ -34,38 +41,42 @@ class QueuedOperation<R> extends Operation<R> {
         this.queue = writer.queue;
     }
 
-    /**
-     * Continues when the earlier operations on the key have ended. Gives up with a quarter of the timeout left, as a
-     * write that runs out of time has an unknown outcome.
-     *
-     * @param sharing if not null, an earlier update with these options may end the wait by passing on its write
-     */
-    final Step<R> inTurn(@Nullable RequestOptions sharing, Function<@Nullable SharedWrite, Step<R>> then) {
-        // An update that shares a read adds no load.
-        return awaitTurn(sharing, shared -> shared == null ? withPermit(() -> then.apply(null)) : then.apply(shared));
+    /** Continues when the earlier operations on the key have ended, and this one has a permit. */
+    final Step<R> inTurn(Supplier<Step<R>> then) {
+        return inTurnWithoutPermit(() -> withPermit(then));
     }
 
-    /** Waits like {@link #inTurn}, but takes no permit. */
-    final Step<R> awaitTurn(@Nullable RequestOptions sharing, Function<@Nullable SharedWrite, Step<R>> then) {
-        CompletableFuture<@Nullable SharedWrite> mine = new CompletableFuture<>();
-        turn = queue.enter(this, turn, new UpdateQueue.Wait(sharing, mine));
-        if (mine.isDone()) {
-            return begin(mine.getNow(null), then);
+    final Step<R> inTurnWithoutPermit(Supplier<Step<R>> then) {
+        return await(Wait.forTurn(), noInvitation -> then.get());
+    }
+
+    /** Waits like {@link #inTurn}, unless a shared write with equal options invites this operation first. */
+    final Step<R> inTurnOrInvited(
+            RequestOptions sharing, Supplier<Step<R>> inTurn, Function<SharedWrite, Step<R>> invited) {
+        return await(
+                Wait.forTurnOrInvitation(sharing),
+                invitation -> invitation.isPresent() ? invited.apply(invitation.get()) : withPermit(inTurn));
+    }
+
+    private Step<R> await(Wait wait, Function<Optional<SharedWrite>, Step<R>> then) {
+        CompletableFuture<Optional<SharedWrite>> over = wait.over();
+        turn = queue.enter(this, turn, wait);
+        if (over.isDone()) {
+            return then.apply(over.getNow(Optional.empty()));
         }
         isWaiting = true;
         unlessDone(
-                mine,
+                over,
                 leftNanos() - timeoutNanos / RESERVE_DIVISOR,
-                () -> mine.completeExceptionally(overloaded(
+                () -> over.completeExceptionally(overloaded(
                         "it spent most of its timeout queued behind other updates of this key: retry later")));
-        return Step.await(mine, shared -> begin(shared, then));
+        return Step.await(over, invitation -> {
+            isWaiting = false;
+            return then.apply(invitation);
+        });
     }
 
-    private Step<R> begin(@Nullable SharedWrite shared, Function<@Nullable SharedWrite, Step<R>> then) {
-        isWaiting = false;
-        return then.apply(shared);
-    }
-
+    /** Continues when an asynchronous operation has a permit of the update window. It keeps that until it ends. */
     final Step<R> withPermit(Supplier<Step<R>> then) {
         if (!isAsync() || isInWindow) {
             return then.get();
@@ -77,12 +88,12 @@ class QueuedOperation<R> extends Operation<R> {
             isInWindow = true;
             return then.get();
         };
-        CompletableFuture<Boolean> permit = acquire(environment.updateWindow, 0);
+        CompletableFuture<Boolean> permit = acquire(environment.updateWindow, NO_BYTES);
         return permit.isDone() ? next.apply(permit.getNow(false)) : Step.await(permit, next);
     }
 
     /** Waits for the outcome of another operation's write, but no longer than this operation's timeout. */
-    final <T extends @Nullable Object> CompletableFuture<T> withinTimeout(CompletableFuture<T> outcome) {
+    final <T> CompletableFuture<T> withinTimeout(CompletableFuture<T> outcome) {
         CompletableFuture<T> mine = outcome.copy();
         unlessDone(
                 mine,
@@ -118,13 +129,12 @@ class QueuedOperation<R> extends Operation<R> {
     @Override
     protected void ended(@Nullable Throwable failure) {
         if (isInWindow) {
-            environment.updateWindow.release(0);
+            environment.updateWindow.release(NO_BYTES);
         }
         if (turn != null) {
-            // An interrupt may coincide with an invitation.
-            var over = turn.current.over();
-            if (isWaiting && !over.cancel(false) && !over.isCompletedExceptionally() && over.getNow(null) != null) {
-                over.getNow(null).passOn(environment.runtime.nanoTime());
+            if (isWaiting) {
+                // An interrupt may coincide with an invitation, which must not get stuck here.
+                turn.current.giveUp().ifPresent(shared -> shared.passOn(environment.runtime.nanoTime()));
             }
             queue.leave(key, turn);
         }

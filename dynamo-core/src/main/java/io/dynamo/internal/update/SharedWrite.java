@@ -1,12 +1,8 @@
 package io.dynamo.internal.update;
 
 import io.dynamo.api.RequestOptions;
-import io.dynamo.api.document.Document.Dot;
 import io.dynamo.internal.update.UpdateQueue.Turn;
-import io.dynamo.spi.ByteStore.Sibling;
-import io.dynamo.spi.ByteStore.Siblings;
 import io.dynamo.spi.ByteStore.Write;
-import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -30,70 +26,50 @@ final class SharedWrite {
 
     private final Iterator<Turn> waiting;
     private final RequestOptions options;
-    private final long untilNanos;
-    private State state;
+    private final long inviteUntilNanos;
+    private Changes changes;
 
     /**
-     * A read and the changes made to it. It holds bytes, because a function may modify the object that it gets.
+     * The outcome of the leader.
      *
-     * @param write stores all changes; null if there is none
-     * @param dot the last dot that they were stamped with
+     * @param sent its write, unless that was certainly not applied
+     * @param failure why the leader has failed, if it has
      */
-    record State(
-            Siblings read, @Nullable Write write, @Nullable Dot dot) {
-        /** Returns the values that a read would find after the write, without their expiry. */
-        Siblings visible() {
-            if (write == null) {
-                return read;
-            }
-            List<Sibling> values =
-                    write.value() == null ? List.of() : List.of(new Sibling(ByteBuffer.wrap(write.value()), 0));
-            List<byte[]> tombstoneMetadata =
-                    write.tombstoneMetadata() == null ? List.of() : List.of(write.tombstoneMetadata());
-            return new Siblings(
-                    values,
-                    read.context(),
-                    true,
-                    false,
-                    List.of(),
-                    read.trace(),
-                    read.lowWatermarkMillis(),
-                    tombstoneMetadata);
+    record End(@Nullable Write sent, @Nullable Throwable failure) {
+        boolean isNotApplied() {
+            return sent == null;
         }
     }
 
-    /** The leader's outcome; the write is null if it was certainly not applied. */
-    record End(@Nullable Write write, @Nullable Throwable failure) {}
-
-    SharedWrite(State state, List<Turn> waiting, RequestOptions options, long untilNanos) {
-        this.state = state;
+    SharedWrite(Changes changes, List<Turn> waiting, RequestOptions options, long inviteUntilNanos) {
+        this.changes = changes;
         this.waiting = waiting.iterator();
         this.options = options;
-        this.untilNanos = untilNanos;
+        this.inviteUntilNanos = inviteUntilNanos;
     }
 
-    synchronized State state() {
-        return state;
+    synchronized Changes changes() {
+        return changes;
     }
 
-    /** Returns false if the change comes too late. */
-    synchronized boolean add(State changed) {
+    /** Replaces the changes by ones that include them. Returns false if the write is already closed. */
+    synchronized boolean add(Changes extended) {
         if (closed.isDone()) {
             return false;
         }
-        state = changed;
+        changes = extended;
         return true;
     }
 
     /** Invites the next update, or closes. Each invited update calls this once, before it leaves the queue. */
     void passOn(long nowNanos) {
-        while (!closed.isDone() && nowNanos - untilNanos < 0 && waiting.hasNext()) {
+        while (!closed.isDone() && nowNanos - inviteUntilNanos < 0 && waiting.hasNext()) {
             UpdateQueue.Wait next = waiting.next().current;
-            if (options.equals(next.sharing()) && next.over().complete(this)) {
+            if (next.invite(this, options)) {
                 return;
             }
             // Only an operation that has given up may be overtaken.
-            if (!next.over().isCompletedExceptionally()) {
+            if (!next.hasGivenUp()) {
                 break;
             }
         }

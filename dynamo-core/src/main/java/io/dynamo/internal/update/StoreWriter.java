@@ -2,10 +2,12 @@ package io.dynamo.internal.update;
 
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoException;
+import io.dynamo.api.Expiry;
 import io.dynamo.api.Option;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.RequestOptions;
 import io.dynamo.api.RequestOptions.Verb;
+import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteIdException;
 import io.dynamo.api.WriteResult;
 import io.dynamo.api.document.Document;
@@ -17,50 +19,45 @@ import io.dynamo.internal.operation.Operation;
 import io.dynamo.internal.operation.Step;
 import io.dynamo.internal.operation.StoreHandle;
 import io.dynamo.internal.operation.TombstoneMetadata;
+import io.dynamo.spi.ByteStore.Attempt;
 import io.dynamo.spi.ByteStore.Siblings;
 import io.dynamo.spi.ByteStore.Write;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Prepares the puts, deletes and updates of one store, and holds the state that they share. Thread-safe. */
 public final class StoreWriter<V> {
-    /** The read and the write of a renewal share the remaining time equally. */
-    private static final int RENEWAL_REQUESTS = 2;
+    /** When a delete is stamped again, its read and its write share the remaining time equally. */
+    private static final int RESTAMP_REQUESTS = 2;
 
     public final StoreHandle<V> store;
     final UpdateQueue queue;
     final DocumentWriter documents;
+    final CompactionPolicy compaction;
     final FailedUpdates failedUpdates;
 
     public StoreWriter(StoreHandle<V> store, FailedUpdates failedUpdates) {
-        this(store, new UpdateQueue(), new DocumentWriter(store.environment()), failedUpdates);
+        this.store = store;
+        this.queue = new UpdateQueue();
+        this.documents = new DocumentWriter();
+        this.compaction = new CompactionPolicy(store.environment());
+        this.failedUpdates = failedUpdates;
     }
 
-    private StoreWriter(
-            StoreHandle<V> store, UpdateQueue queue, DocumentWriter documents, FailedUpdates failedUpdates) {
-        this.store = store;
-        this.queue = queue;
-        this.documents = documents;
-        this.failedUpdates = failedUpdates;
+    private StoreWriter(StoreHandle<V> view, StoreWriter<V> original) {
+        this.store = view;
+        this.queue = original.queue;
+        this.documents = original.documents;
+        this.compaction = original.compaction;
+        this.failedUpdates = original.failedUpdates;
     }
 
     /** Returns a writer for another view of the same store. The writes of both are ordered together. */
     public StoreWriter<V> of(StoreHandle<V> view) {
-        return new StoreWriter<>(view, queue, documents, failedUpdates);
-    }
-
-    /**
-     * Erases the edits that have lost to a delete, which a read of an absent key has found (ADR 0045). Nothing waits for
-     * it: if it fails, the next reader tries again.
-     */
-    public void deleteLeftovers(String key, Siblings read) {
-        // A last-write-wins delete could also remove a write that the read has not seen.
-        if (!read.values().isEmpty() && store.reconciler() != Reconciler.<V>lastWriteWins()) {
-            var unused = Failures.attempt(
-                    () -> write(key, null, DocumentContext.of(read)).start());
-        }
+        return new StoreWriter<>(view, this);
     }
 
     /** Encodes the value of a put, or refuses a value that only an update may write. */
@@ -69,59 +66,128 @@ public final class StoreWriter<V> {
         return store.encode(value);
     }
 
-    public Call<WriteResult> write(String key, @Nullable V value, Context context, Option... options) {
-        Operation<WriteResult> write = store.operation(value == null ? Verb.DELETE : Verb.PUT, key, options);
-        byte[] encoded = value == null ? null : encodeForPut(value);
-        write.valueBytes = encoded == null ? 0 : encoded.length;
-        return new Call<>(write, () -> send(write, value, encoded, context, write.timeoutNanos));
+    /** Prepares a put that replaces the versions of a context. */
+    public Call<WriteResult> put(String key, V value, Context context, Option... options) {
+        Operation<WriteResult> put = store.operation(Verb.PUT, key, options);
+        byte[] encoded = encodeForPut(value);
+        put.holdValue(encoded.length);
+        return new Call<>(put, () -> sendPut(put, value, encoded, context, put.timeoutNanos));
+    }
+
+    /** Prepares a put that replaces whatever a read of the key finds. */
+    public Call<WriteResult> put(String key, V value, Option... options) {
+        return putEncoded(key, value, encodeForPut(value), options);
+    }
+
+    /** Prepares a put without a context, for a value that {@link #encodeForPut} has already encoded. */
+    public Call<WriteResult> putEncoded(String key, V value, byte[] encoded, Option... options) {
+        CoalescingPut put = new CoalescingPut(this, key, RequestOptions.of(Verb.REPLACE, options));
+        put.holdValue(encoded.length);
+        Supplier<Step<WriteResult>> readAndWrite =
+                () -> readContext(put, context -> sendPut(put, value, encoded, context, put.timeForRequest()));
+        return new Call<>(put, () -> put.first(readAndWrite));
+    }
+
+    /** Prepares a delete of the versions of a context. */
+    public Call<WriteResult> delete(String key, Context context, Option... options) {
+        Operation<WriteResult> delete = store.operation(Verb.DELETE, key, options);
+        return new Call<>(delete, () -> sendDelete(delete, context, delete.timeoutNanos));
+    }
+
+    /** Prepares a delete of whatever a read of the key finds. */
+    public Call<WriteResult> delete(String key, Option... options) {
+        // A delete removes only what its read has seen, so that read needs a primary replica: a fallback may lack the
+        // value. In a last-write-wins store, the delete wins by its timestamp instead (ADR 0022).
+        Option[] all = isLastWriteWins() ? options : new Option[] {RequestOptions.needingPrimary(options)};
+        var delete = new QueuedOperation<WriteResult>(this, Verb.REMOVE, key, RequestOptions.of(Verb.REMOVE, all));
+        Supplier<Step<WriteResult>> readAndWrite =
+                () -> readContext(delete, context -> sendDelete(delete, context, delete.timeForRequest()));
+        return new Call<>(delete, () -> delete.inTurn(readAndWrite));
+    }
+
+    /** Prepares an update, which replaces the value of a key by the result of a function. */
+    public Call<Optional<V>> update(String key, UnaryOperator<Optional<V>> change, Option... options) {
+        CoalescingUpdate<V> update = new CoalescingUpdate<>(this, key, change, RequestOptions.of(Verb.UPDATE, options));
+        if (change instanceof SizedChange<V> sized) {
+            update.holdValue(sized.bytes());
+        }
+        return new Call<>(update, update::first);
     }
 
     /**
-     * Sends a put or a delete. If a delete's stamp is below the low watermark, reads the current one and stamps the
-     * delete again (ADR 0046). If an id that the caller does not know is refused, tries once more with a new one (ADR
-     * 0029).
+     * Deletes the values that are still stored for a key that reads as absent. They are edits of a document that have
+     * lost to a concurrent delete. Nothing waits for this delete: if it fails, the next reader tries again.
      */
-    private Step<WriteResult> send(
-            Operation<WriteResult> operation,
-            @Nullable V value,
-            byte @Nullable [] encoded,
-            Context context,
-            long leftNanos) {
-        Siblings read = context instanceof DocumentContext seen ? seen.read : null;
-        Supplier<Write> named =
-                () -> operation.named(encoded, read == null ? context : read.context(), value instanceof DocumentValue);
-        if (value != null || read == null) {
-            return operation.send(named.get(), leftNanos, Step.Done::new, failure -> {
-                if (operation.options.id() != null || !mayRenew(operation, failure)) {
-                    throw failure;
-                }
-                return Operation.sendOnce(operation, named.get(), operation.leftNanos());
-            });
+    public void deleteLeftovers(String key, Siblings read) {
+        // A last-write-wins delete could also remove a write that the read has not seen.
+        if (!read.values().isEmpty() && !isLastWriteWins()) {
+            var unused =
+                    Failures.attempt(() -> delete(key, DocumentContext.of(read)).start());
         }
-        return operation.send(
-                clearing(operation, named.get(), read, read.lowWatermarkMillis()),
-                leftNanos,
-                Step.Done::new,
-                failure -> {
-                    if (!mayRenew(operation, failure)) {
-                        throw failure;
-                    }
-                    long shareNanos = operation.leftNanos() / RENEWAL_REQUESTS;
-                    return Step.await(
-                            store.bytes().get(operation.key, operation.options, shareNanos),
-                            now -> Operation.sendOnce(
-                                    operation,
-                                    clearing(operation, named.get(), read, now.lowWatermarkMillis()),
-                                    shareNanos));
-                });
     }
 
-    private static boolean mayRenew(Operation<?> operation, DynamoException failure) {
-        return failure instanceof WriteIdException && operation.unconfirmed == null && operation.leftNanos() > 0;
+    private boolean isLastWriteWins() {
+        return store.reconciler() == Reconciler.<V>lastWriteWins();
     }
 
-    /** Makes a delete clear the documents that its context has seen (ADR 0045). */
-    private Write clearing(Operation<?> operation, Write delete, Siblings read, long lowWatermarkMillis) {
+    private Step<WriteResult> readContext(
+            QueuedOperation<WriteResult> write, Function<Context, Step<WriteResult>> then) {
+        return Step.await(
+                store.bytes().get(write.key, write.options, write.timeForRequest()),
+                read -> then.apply(DocumentContext.of(read)));
+    }
+
+    private Step<WriteResult> sendPut(
+            Operation<WriteResult> put, V value, byte[] encoded, Context context, long leftNanos) {
+        Context seen = context instanceof DocumentContext withDocuments ? withDocuments.read.context() : context;
+        return send(put, () -> newWrite(put, encoded, seen, value instanceof DocumentValue), leftNanos);
+    }
+
+    private Step<WriteResult> sendDelete(Operation<WriteResult> delete, Context context, long leftNanos) {
+        return context instanceof DocumentContext withDocuments
+                ? sendDocumentDelete(delete, withDocuments.read, leftNanos)
+                : send(delete, () -> newDelete(delete, context), leftNanos);
+    }
+
+    /**
+     * Sends a write. A generated id contains the time, so it is refused if a client has missed a jump of the cluster's
+     * clock. The refusal corrects the client's clock, and the write is sent once more with a new id (ADR 0029).
+     */
+    private static Step<WriteResult> send(Operation<WriteResult> operation, Supplier<Write> newWrite, long leftNanos) {
+        return operation.send(newWrite.get(), leftNanos, Step.Done::new, failure -> {
+            if (operation.hasCallerId() || !mayRebuild(operation, failure)) {
+                throw failure;
+            }
+            return Operation.sendOnce(operation, newWrite.get(), operation.leftNanos());
+        });
+    }
+
+    /**
+     * Sends the delete of a document. If the context is old, the delete may be stamped below the cluster's low
+     * watermark, and be refused. It then reads the current low watermark, and is stamped and sent once more.
+     */
+    private Step<WriteResult> sendDocumentDelete(Operation<WriteResult> delete, Siblings read, long leftNanos) {
+        Write first = newDocumentDelete(delete, read, read.lowWatermarkMillis());
+        return delete.send(first, leftNanos, Step.Done::new, failure -> {
+            if (!mayRebuild(delete, failure)) {
+                throw failure;
+            }
+            long shareNanos = delete.leftNanos() / RESTAMP_REQUESTS;
+            return Step.await(
+                    store.bytes().get(delete.key, delete.options, shareNanos),
+                    now -> Operation.sendOnce(
+                            delete, newDocumentDelete(delete, read, now.lowWatermarkMillis()), shareNanos));
+        });
+    }
+
+    /** Returns whether a write was refused because of its id or stamp, and there is time to send another one. */
+    private static boolean mayRebuild(Operation<?> operation, DynamoException failure) {
+        return failure instanceof WriteIdException && !operation.mayBeApplied() && operation.leftNanos() > 0;
+    }
+
+    /** Builds a delete whose {@link TombstoneMetadata} removes the documents that a read has seen. */
+    private Write newDocumentDelete(Operation<?> operation, Siblings read, long lowWatermarkMillis) {
+        Write delete = newDelete(operation, read.context());
         return TombstoneMetadata.seenBy(read)
                 .map(seen -> {
                     // Only operations that are serialized per key may share an actor.
@@ -138,35 +204,20 @@ public final class StoreWriter<V> {
                 .orElse(delete);
     }
 
-    /** Does not decode the old value, so it also replaces a value that cannot be read. */
-    public Call<WriteResult> replace(String key, @Nullable V value, Option... options) {
-        if (value != null) {
-            return put(key, value, encodeForPut(value), options);
+    private static Write newDelete(Operation<?> operation, Context seen) {
+        return newWrite(operation, /* value= */ null, seen, /* isDocument= */ false);
+    }
+
+    /** Builds a write with the caller's id or a new one. A document counts as stamped at the time of a given id. */
+    private static Write newWrite(Operation<?> operation, byte @Nullable [] value, Context seen, boolean isDocument) {
+        Expiry expiry = operation.options.expiry();
+        RequestOptions.Id given = operation.options.id();
+        if (given == null) {
+            WriteId id = operation.environment.newWriteId();
+            return new Write(value, seen, expiry, id, Attempt.ANONYMOUS, Operation.UNSTAMPED, null);
         }
-        // A delete removes only what its read has seen, unless it wins by its timestamp (ADR 0022).
-        boolean needsPrimary = store.reconciler() != Reconciler.<V>lastWriteWins();
-        Option[] all = needsPrimary ? new Option[] {RequestOptions.needingPrimary(options)} : options;
-        var delete = new QueuedOperation<WriteResult>(this, Verb.REMOVE, key, RequestOptions.of(Verb.REMOVE, all));
-        return new Call<>(delete, () -> delete.inTurn(null, alone -> readAndSend(delete, null, null)));
-    }
-
-    /** Like {@link #replace}, for a value that is already encoded. */
-    public Call<WriteResult> put(String key, V value, byte[] encoded, Option... options) {
-        CoalescingPut put = new CoalescingPut(this, key, RequestOptions.of(Verb.REPLACE, options));
-        put.valueBytes = encoded.length;
-        return new Call<>(put, () -> put.first(() -> readAndSend(put, value, encoded)));
-    }
-
-    private Step<WriteResult> readAndSend(
-            QueuedOperation<WriteResult> write, @Nullable V value, byte @Nullable [] encoded) {
-        return Step.await(
-                store.bytes().get(write.key, write.options, write.timeForRequest()),
-                read -> send(write, value, encoded, DocumentContext.of(read), write.timeForRequest()));
-    }
-
-    public Call<Optional<V>> change(String key, UnaryOperator<Optional<V>> change, Option... options) {
-        CoalescingUpdate<V> update = new CoalescingUpdate<>(this, key, change, RequestOptions.of(Verb.UPDATE, options));
-        update.valueBytes = change instanceof SizedChange<V> sized ? sized.bytes() : 0;
-        return new Call<>(update, update::first);
+        Attempt attempt = given.isRetry() ? Attempt.RETRY_ELSEWHERE : Attempt.FIRST;
+        long sinceMillis = isDocument ? given.id().epochMillis() : Operation.UNSTAMPED;
+        return new Write(value, seen, expiry, given.id(), attempt, sinceMillis, null);
     }
 }

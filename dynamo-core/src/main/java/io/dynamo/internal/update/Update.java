@@ -9,9 +9,9 @@ import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteIdException;
 import io.dynamo.internal.operation.OperationLimit;
 import io.dynamo.internal.operation.Step;
-import io.dynamo.internal.update.SharedWrite.State;
 import io.dynamo.spi.ByteStore.Siblings;
 import io.dynamo.spi.ByteStore.Write;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * of a single update. {@link CoalescingUpdate} adds what happens when several wait for the same key.
  */
 abstract class Update<V> extends QueuedOperation<Optional<V>> {
-    static final int TRIES_MAX = 3;
+    private static final int TRIES_MAX = 3;
     /** The last retry of a write still has the timeout divided by this. */
     private static final int LAST_RETRY_DIVISOR = 16;
 
@@ -31,11 +31,10 @@ abstract class Update<V> extends QueuedOperation<Optional<V>> {
 
     final StoreWriter<V> writer;
     private final UnaryOperator<Optional<V>> change;
-    int tries;
+    private int failedTries;
     private long pauseNanos = PAUSE_NANOS_FIRST;
-    /** The last write that was sent. */
-    @Nullable
-    Write write;
+    /** The last write that this update has sent, unless it was certainly not applied. */
+    private @Nullable Write lastSent;
     // What the function last returned.
     private Optional<V> result = Optional.empty();
     private byte @Nullable [] encoded;
@@ -48,7 +47,7 @@ abstract class Update<V> extends QueuedOperation<Optional<V>> {
 
     /** Runs when the earlier operations on the key have ended. */
     final Step<Optional<V>> run() {
-        return unconfirmed == null ? read() : retry(unconfirmed);
+        return mayBeApplied() ? retryEarlierCall(unconfirmedId()) : read();
     }
 
     Step<Optional<V>> read() {
@@ -60,31 +59,32 @@ abstract class Update<V> extends QueuedOperation<Optional<V>> {
     }
 
     Step<Optional<V>> apply(Snapshot<V> current) {
-        return commit(mutate(new State(current.siblings(), null, null), current));
+        return commit(mutate(Changes.none(current.siblings()), current).changes());
     }
 
-    /** Runs the function. Returns {@code before} if that leaves nothing more to write. */
-    final State mutate(State before, Snapshot<V> current) {
+    /** Runs the function, and keeps its result for the caller. */
+    final Mutation.Result<V> mutate(Changes before, Snapshot<V> current) {
         Mutation.Result<V> applied = new Mutation<>(writer, key, options, before).apply(change, current);
         result = applied.value();
         encoded = applied.encoded();
-        return applied.state();
+        return applied;
     }
 
-    /** Sends a write for the first time. If it is certainly not applied, the update starts again with a read. */
-    final Step<Optional<V>> commit(State state) {
-        Write next = state.write();
-        if (next == null) {
+    /** Sends a write for the first time. If it is certainly not applied, the update may start again with a read. */
+    final Step<Optional<V>> commit(Changes changes) {
+        if (changes.isEmpty()) {
             return done();
         }
+        Write write = changes.write();
         long leftNanos = timeForRequest();
-        write = next;
-        Runnable releaseDot = next.sinceMillis() == 0 ? () -> {} : writer.documents.claimDot(key, state.dot());
-        return send(next, leftNanos, acknowledged -> done(), failure -> {
-            if (unconfirmed != null) {
-                return backOff(next, failure);
+        lastSent = write;
+        boolean isStamped = write.sinceMillis() != UNSTAMPED;
+        Runnable releaseDot = isStamped ? writer.documents.claimDot(key, changes.dot()) : () -> {};
+        return send(write, leftNanos, acknowledged -> done(), failure -> {
+            if (mayBeApplied()) {
+                return backOff(write, failure);
             }
-            write = null;
+            lastSent = null;
             releaseDot.run();
             return readAgain(failure);
         });
@@ -101,7 +101,7 @@ abstract class Update<V> extends QueuedOperation<Optional<V>> {
         return read();
     }
 
-    /** Retries a write whose outcome is unknown, with exponential backoff, until the timeout ends (ADR 0008). */
+    /** Retries a write whose outcome is unknown, with exponential backoff, until the timeout ends. */
     private Step<Optional<V>> backOff(Write sent, DynamoException failure) {
         long spareNanos = leftNanos() - timeoutNanos / LAST_RETRY_DIVISOR;
         if (!isRetryable(failure) || spareNanos <= 0) {
@@ -121,8 +121,8 @@ abstract class Update<V> extends QueuedOperation<Optional<V>> {
         });
     }
 
-    /** Never runs the function after a write that may have been applied: two values must not share one id. */
-    private Step<Optional<V>> retry(WriteId id) {
+    /** Continues the failed update that the caller has named with {@code Option.retryOf}. */
+    private Step<Optional<V>> retryEarlierCall(WriteId id) {
         FailedUpdates.Failed failed = writer.failedUpdates.find(id, store, key);
         if (failed == null) {
             throw new WriteIdException(
@@ -133,20 +133,19 @@ abstract class Update<V> extends QueuedOperation<Optional<V>> {
                     id);
         }
 
-        Write first = failed.write();
-        if (first == null) {
-            unconfirmed = null;
+        if (failed.isNotApplied()) {
+            markNotApplied();
             return read();
         }
         encoded = failed.result();
         result = Optional.ofNullable(encoded).map(writer.store.codec()::decode);
-        return resend(first);
+        return resend(Objects.requireNonNull(failed.write()));
     }
 
     final Step<Optional<V>> resend(Write sent) {
         long leftNanos = timeForRequest();
-        write = sent.again();
-        return send(write, leftNanos, acknowledged -> done(), failure -> backOff(sent, failure));
+        lastSent = sent.again();
+        return send(lastSent, leftNanos, acknowledged -> done(), failure -> backOff(sent, failure));
     }
 
     /** Called after a failure that has applied nothing. */
@@ -154,24 +153,40 @@ abstract class Update<V> extends QueuedOperation<Optional<V>> {
         return isRetryable(failure) && takeTry();
     }
 
+    /** Counts a failed try, and returns whether there are tries and time left. */
     final boolean takeTry() {
-        return ++tries < TRIES_MAX && hasTime();
+        countFailedTry();
+        return failedTries < TRIES_MAX && hasTime();
+    }
+
+    final void countFailedTry() {
+        failedTries++;
+    }
+
+    final boolean isLastTry() {
+        return failedTries >= TRIES_MAX - 1;
+    }
+
+    /** Returns the outcome that this update reports to its followers. */
+    final SharedWrite.End endAsLeader(@Nullable Throwable failure) {
+        return new SharedWrite.End(lastSent, failure);
     }
 
     private boolean isRetryable(DynamoException failure) {
-        return isTransient(failure) || (failure instanceof WriteIdException && unconfirmed == null);
+        return isTransient(failure) || (failure instanceof WriteIdException && !mayBeApplied());
     }
 
     @Override
     protected void ended(@Nullable Throwable failure) {
-        if (write != null && options.id() != null) {
-            remember(options.id().id(), write);
+        boolean hasSent = lastSent != null;
+        if (hasSent && options.id() != null) {
+            // Another retry with the caller's id must find this write, or it would run the function again.
+            remember(options.id().id(), lastSent);
         }
-        // If a retry fails before sending anything, keep what was recorded for the first attempt.
-        if (failure instanceof DynamoException known && (write != null || unconfirmed == null)) {
-            known.writeId().ifPresent(id -> remember(id, write));
+        // If a follower or a retry has sent nothing, an earlier write may still be applied, so its record must stay.
+        if (failure instanceof DynamoException known && (hasSent || !mayBeApplied())) {
+            known.writeId().ifPresent(id -> remember(id, lastSent));
         }
-
         super.ended(failure);
     }
 

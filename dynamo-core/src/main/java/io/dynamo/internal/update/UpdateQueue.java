@@ -8,23 +8,54 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Orders the updates of each key of a store. Thread-safe. */
 final class UpdateQueue {
-    /** The first entry of each queue may run. */
+    /** Makes {@link #behind} return operations whenever they have arrived. */
+    static final long ALL_ARRIVALS = Long.MAX_VALUE;
+
+    /** The first entry of each queue may run. A key without operations has no queue. */
     private final Map<String, Deque<Turn>> queues = new HashMap<>();
 
     private long arrivals;
 
     /**
-     * One wait of an operation.
+     * One wait of an operation. It ends with the operation's turn, with an invitation, or when the operation gives up.
      *
-     * @param sharing the options of the updates that it may share a write with; null for none
-     * @param over completes with null when the operation is first, or earlier with a write to share
+     * @param sharing the options of the shared writes whose invitations it accepts, if it accepts any
+     * @param over completes with the write that has invited the operation, or empty when it may run by itself
      */
-    record Wait(@Nullable RequestOptions sharing, CompletableFuture<@Nullable SharedWrite> over) {}
+    record Wait(@Nullable RequestOptions sharing, CompletableFuture<Optional<SharedWrite>> over) {
+        static Wait forTurn() {
+            return new Wait(null, new CompletableFuture<>());
+        }
+
+        static Wait forTurnOrInvitation(RequestOptions sharing) {
+            return new Wait(sharing, new CompletableFuture<>());
+        }
+
+        void grantTurn() {
+            over.complete(Optional.empty());
+        }
+
+        /** Returns whether the operation has accepted the invitation. */
+        boolean invite(SharedWrite shared, RequestOptions options) {
+            return options.equals(sharing) && over.complete(Optional.of(shared));
+        }
+
+        boolean hasGivenUp() {
+            return over.isCompletedExceptionally();
+        }
+
+        /** Gives up, and returns the invitation if one has arrived first. */
+        Optional<SharedWrite> giveUp() {
+            over.cancel(false);
+            return hasGivenUp() ? Optional.empty() : over.getNow(Optional.empty());
+        }
+    }
 
     /** An operation's place in the queue, which it keeps until it ends. */
     static final class Turn {
@@ -40,8 +71,8 @@ final class UpdateQueue {
     }
 
     /**
-     * Begins a wait, in the caller's place if it has one. {@link #leave} must follow, even if the caller gives up before
-     * its turn.
+     * Begins a wait: at the end of the queue, or in the operation's old place if it has waited before. {@link #leave}
+     * must follow, even if the operation gives up before its turn.
      */
     synchronized Turn enter(Operation<?> operation, @Nullable Turn place, Wait wait) {
         Deque<Turn> queue = queues.computeIfAbsent(operation.key, ignored -> new ArrayDeque<>(1));
@@ -51,26 +82,28 @@ final class UpdateQueue {
             queue.add(turn);
         }
         if (queue.peek() == turn) {
-            wait.over().complete(null);
+            wait.grantTurn();
         }
         return turn;
     }
 
-    /** Takes the turn of a key unless another operation has it. If so, {@link #leave} must follow. */
-    synchronized @Nullable Turn enterIfIdle(String key, Operation<?> operation) {
+    /** Takes the turn of a key if no other operation is queued for it. In that case {@link #leave} must follow. */
+    synchronized Optional<Turn> enterIfIdle(String key, Operation<?> operation) {
         if (queues.containsKey(key)) {
-            return null;
+            return Optional.empty();
         }
-        Turn turn = new Turn(operation, arrivals++, new Wait(null, CompletableFuture.completedFuture(null)));
+        Turn turn = new Turn(operation, arrivals++, Wait.forTurn());
+        turn.current.grantTurn();
         queues.computeIfAbsent(key, idle -> new ArrayDeque<>(1)).add(turn);
-        return turn;
+        return Optional.of(turn);
     }
 
+    /** Returns how many operations have entered so far, for any key. */
     synchronized long arrivals() {
         return arrivals;
     }
 
-    /** Returns the next operations after a turn, of those that were among the first {@code arrivals}. */
+    /** Returns the next operations after a turn, without those that entered after {@link #arrivals()} was taken. */
     synchronized List<Turn> behind(String key, Turn turn, long arrivals) {
         Deque<Turn> queue = Objects.requireNonNull(queues.get(key));
         return queue.getLast() == turn
@@ -92,6 +125,6 @@ final class UpdateQueue {
             }
             first = queue.getFirst().current;
         }
-        first.over().complete(null);
+        first.grantTurn();
     }
 }

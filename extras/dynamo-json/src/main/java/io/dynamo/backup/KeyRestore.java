@@ -121,7 +121,7 @@ final class KeyRestore {
         SavedKey.Value value = wanted.values().get(0);
         Expiry expiry =
                 RequestOptions.of(Verb.PUT, SavedKey.expiry(wanted.values())).expiry();
-        CompletableFuture<Boolean> batched =
+        Optional<CompletableFuture<Boolean>> batched =
                 batches.put(wanted.key(), value.bytes().array(), expiry, head -> {
                     seen = head.context();
                     return !head.hasRecord()
@@ -129,10 +129,11 @@ final class KeyRestore {
                                     .filter(saved -> batches.isAhead(saved, head))
                                     .isEmpty();
                 });
-        if (batched == null) {
+        if (batched.isEmpty()) {
             return next();
         }
-        return batched.handle((isStored, failure) -> {
+        return batched.get()
+                .handle((isStored, failure) -> {
                     if (failure == null && !isStored) {
                         seen = null;
                         return next();

@@ -23,13 +23,13 @@ final class DocumentBugs {
                     .in("Document", "draft.finish(), from.millis)", "draft.finish(), millis)")
                     .failsTest("LowWatermarkTest", "add_onACopyThatMissedCompaction_countsOnce"),
             named("a shared write has the stamp of its last change")
-                    .in("update/Mutation", "before.write() == null ? 0 : before.write().sinceMillis()", "0")
+                    .in("update/Mutation", "before.sinceMillis()", "UNSTAMPED")
                     .failsTest("SharedWriteTest", "group_whoseFirstChangeFallsBelowTheLowWatermark_countsOnce"),
             named("updates that share a write report one id")
                     .in(
                             "CoalescingUpdate",
-                            "unconfirmed = environment.newWriteId()",
-                            "unconfirmed = before.write().id()")
+                            "markUnconfirmed(environment.newWriteId())",
+                            "markUnconfirmed(before.write().id())")
                     .failsTest("SharedWriteTest", "unknownWrite_givesEachUpdateItsOwnId_whoseRetryCountsOnce"),
             named("an update shares a read that began before its call")
                     .in("UpdateQueue", " && other.arrival < arrivals", "")

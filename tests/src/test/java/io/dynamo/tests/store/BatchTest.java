@@ -270,9 +270,9 @@ class BatchTest {
         var batches = new BatchWriter<>(TypedStore.of(store).writer());
         CompletableFuture<Void> offered = new CompletableFuture<>();
         batches.collectUntil(offered);
-        var first = batches.put("{g}1", new byte[1], null, head -> true);
+        var first = batches.put("{g}1", new byte[1], null, head -> true).orElseThrow();
         cluster.time.run(Duration.ofMillis(50));
-        var second = batches.put("{g}2", new byte[1], null, head -> true);
+        var second = batches.put("{g}2", new byte[1], null, head -> true).orElseThrow();
         offered.complete(null);
 
         assertThat(await(first.thenCombine(second, Boolean::logicalAnd))).isTrue();
@@ -298,7 +298,9 @@ class BatchTest {
         var handle = new StoreHandle<>(real.environment(), denying, real.name(), real.codec(), real.reconciler());
         cluster.network.lose(BatchTest::isBatchWrite);
 
-        var stored = new BatchWriter<>(writer.of(handle)).put("k0", new byte[1], null, head -> true);
+        var stored = new BatchWriter<>(writer.of(handle))
+                .put("k0", new byte[1], null, head -> true)
+                .orElseThrow();
 
         assertThatThrownBy(() -> await(stored)).hasRootCauseInstanceOf(SecurityException.class);
         assertThat(denials).hasSize(1);
