@@ -16,7 +16,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Reads the keys of a large {@code getAll} in batches (ADR 0060). Used by one thread at a time. */
+/**
+ * Reads the keys of a large {@code getAll} in batches. Used by one thread at a time.
+ *
+ * <p>The keys are divided into consecutive parts of 512. Asking for the first key of a part starts the batch for the
+ * whole part, and the other keys share its result. A batch is only a shortcut: if it fails or has no result for a key,
+ * {@link Bulk} reads that key with a single get.
+ *
+ * <p>Unlike a single get, a batch does not ask another replica when one is slow. It is therefore abandoned after the
+ * failover delay. The next seven parts then go straight to single gets, so that a slow replica does not delay each of
+ * them again.
+ */
 final class BatchReader<V> {
     /** Up to here, one round of single gets is enough, and they avoid a slow replica at once. */
     static final int SINGLE_KEYS_MAX = 128;
@@ -57,7 +67,7 @@ final class BatchReader<V> {
         return batch.map(started -> started.thenApply(reads -> found.computeIfAbsent(key, reads::get) != null));
     }
 
-    /** A batch is not hedged, so it gives its keys up after the failover delay. A failure is left to the single gets. */
+    /** Starts a batch. Its result has no keys if it fails or is too slow. */
     private CompletableFuture<Map<String, ReadResult<V>>> start(List<String> part, int index) {
         NodeRuntime runtime = store.environment().runtime;
         var read = new Operation<Map<String, ReadResult<V>>>(

@@ -1,8 +1,12 @@
 package io.dynamo.internal.bulk;
 
 /**
- * Limits the entries that a bulk call has in batches. The limit doubles with each round of fast batches, and is halved
- * by a round of slow or failed ones. Not thread-safe.
+ * Limits the entries that a bulk call has in batches. Not thread-safe.
+ *
+ * <p>Large batches are efficient, but a batch that times out leaves all its writes with unknown outcomes. The limit is
+ * therefore the window of single operations plus an allowance that starts at zero. Each key that succeeds quickly adds
+ * one to the allowance, and any other key subtracts a half. So the limit about doubles with each round of fast batches,
+ * and is about halved by a round of slow or failed ones.
  */
 final class BatchWindow {
     private static final int EXTRA_KEYS_MAX = 4_096;

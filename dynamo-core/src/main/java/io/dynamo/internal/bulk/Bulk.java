@@ -37,14 +37,28 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one asynchronous operation for each of many keys, within a window. The window grows with each success, and is
- * halved when an operation has to be retried. When no key has succeeded for a few timeouts, no more operations start,
- * and the call ends unless one of those in flight succeeds.
+ * Runs one asynchronous operation for each of many keys, as fast as the cluster accepts them. {@link BulkCall} supplies
+ * the tasks, and calls {@link #advance} until the call ends.
  *
- * <p>A key may first try a batch, within a window of its own. It becomes a single operation unless the batch succeeds.
+ * <p><b>Window.</b> Starting all operations at once would overload the cluster, and no fixed limit suits every cluster
+ * and value size. As in TCP's congestion control, the number of single operations in flight is limited by a window that
+ * grows a little with each success, and is halved with each retry. Keys in batches count towards a {@link BatchWindow}
+ * instead.
  *
- * <p>One thread at a time advances the call, and any thread may stop it. The source and the codec run outside the lock.
- * Operations report their end through a queue.
+ * <p><b>Attempts.</b> A key is first offered to a batch, and becomes a single operation unless the batch succeeds. An
+ * attempt that is rejected as overloaded is repeated for as long as the call lasts. One that gets no quorum or no
+ * response is retried once, under the same write id if its outcome is unknown. Any other {@link DynamoException} is
+ * final for its key. Retries start before new entries.
+ *
+ * <p><b>Order.</b> A key is <em>open</em> from its first attempt until its final result. The source pauses at a second
+ * entry for an open key, so a retry of the earlier entry cannot overtake the later one.
+ *
+ * <p><b>Stalls.</b> The call has no deadline, because its source may have any length. Instead it is <em>stalled</em>
+ * when an operation fails and no key has succeeded for three timeouts. No more operations start, and the call ends
+ * unless one of those in flight succeeds.
+ *
+ * <p><b>Threads.</b> One thread at a time advances the call, and any thread may stop it. The source and the codec run
+ * outside the lock. An operation that ends only adds its result to a queue and wakes the advancing thread.
  *
  * @param <R> the result of an operation
  */

@@ -40,9 +40,31 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Runs {@code getAll} and {@code putAll}, blocking or asynchronously.
+ * Runs one {@code getAll} or {@code putAll}: turns its keys into tasks for a {@link Bulk}, drives that to its end, and
+ * converts the report into the caller's result.
  *
- * @param summary builds the result of a call that has ended by itself
+ * <p>Each task describes two ways to handle its key: joining a batch, which is preferred, and an ordinary single
+ * operation. The tasks of a {@code putAll} are created one at a time as {@code Bulk} asks for them, so its stream may
+ * be larger than the heap.
+ *
+ * <p>{@code Bulk} has no thread. {@link Bulk#advance} does the work that is possible now, and returns a future that
+ * signals when to call it again. {@link #block} runs this loop on the caller's thread, and {@link #start} on callback
+ * threads. The application's stream is read inside the loop, so it never blocks a thread of the node or of the network.
+ *
+ * <p>A call ends in one of these ways:
+ *
+ * <ul>
+ *   <li>Every key was attempted. The result lists the keys that have failed.
+ *   <li>The call gives up early, because it makes no progress or its node or client is closed. {@code getAll} knows all
+ *       its keys, and lists the remaining ones as failed. {@code putAll} throws {@link BulkWriteException}, because a
+ *       result cannot name entries that were never read, and the caller would miss them.
+ *   <li>The caller interrupts or cancels the call. It fails, but first waits for its writes in flight. Otherwise a
+ *       second run of the same import could be concurrent with them, and create siblings.
+ *   <li>The stream, or an operation, throws something other than a {@link DynamoException}. The call waits for its
+ *       operations in flight, and rethrows it. </ul>
+ * </ul>
+ *
+ * @param summary builds the result of a call that has finished or given up
  * @param abandoned builds the failure of a call that was interrupted or cancelled
  */
 public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Report, UnavailableException> abandoned) {

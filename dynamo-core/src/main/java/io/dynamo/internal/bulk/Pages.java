@@ -22,7 +22,12 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-/** Reads a listing or a scan page by page. Each page has the whole timeout. */
+/**
+ * Reads a listing or a scan page by page. Each page carries the position of the next one, and has the whole timeout,
+ * because the number of pages is unlimited.
+ *
+ * @param isLive rejects a scanned key whose stored values have all lost to a delete; see {@link TombstoneMetadata}
+ */
 public record Pages<T>(
         StoreHandle<?> store, Verb verb, String prefix, RequestOptions options, Source<T> source, Predicate<T> isLive) {
     private static final byte[] FIRST = {};

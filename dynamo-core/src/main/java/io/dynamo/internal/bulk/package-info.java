@@ -1,4 +1,7 @@
-/** Implements the calls that cover many keys: bulk calls, scans and listings. Depends on {@code update}. */
+/**
+ * Implements the calls that cover many keys. Start with {@link io.dynamo.internal.bulk.BulkCall} for {@code getAll} and
+ * {@code putAll}, and with {@link io.dynamo.internal.bulk.Pages} for scans and listings. Depends on {@code update}.
+ */
 @NullMarked
 package io.dynamo.internal.bulk;
 

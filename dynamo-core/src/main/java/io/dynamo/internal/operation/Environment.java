@@ -13,7 +13,16 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** The runtime, the clock and the limits that all stores of one node or client share. Thread-safe. */
+/**
+ * Holds the runtime, the clock and the limits that all stores of one node or client share, and lets running calls
+ * finish when it closes. Thread-safe.
+ *
+ * <p>Every call is {@linkplain #accept registered} until it ends. {@link #close} refuses new calls, and waits for the
+ * registered ones up to a time limit. Two cases need to know which thread is running a call. First, a registered call
+ * may need further calls to finish, such as a get inside an update's function, so a call is still accepted on a thread
+ * that is running another. Second, such a function may itself close the node, so closing does not wait for the calls on
+ * its own thread.
+ */
 @SuppressWarnings("CollectionUndefinedEquality") // calls are compared by identity
 public final class Environment {
     // The low bits of a write id are a counter, so that recent writes use different slots in the replicas' tables.

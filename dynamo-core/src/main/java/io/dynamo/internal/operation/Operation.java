@@ -22,10 +22,21 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of a store, from its first request to its result, within one deadline. Used by one thread at a time.
+ * Runs one call of a store, from its first request to its result, within one deadline. Used by one thread at a time.
  *
- * <p>One rule gives every failure its outcome: while a write may have been applied, each failure is UNKNOWN and names that
- * write.
+ * <p>The logic of a call is written once, as a chain of {@link Step}s, and is run in one of two ways. {@link #call}
+ * runs the steps on the caller's thread, and blocks between them. {@link #start} returns a future, and continues on an
+ * executor after each request. Blocking on that future would be simpler than having both, but the application's codec
+ * and function would then run on another thread, and each call would need more thread switches.
+ *
+ * <p>This class also decides the outcome of a failure, by one rule: <b>while a write
+ * {@linkplain #mayBeApplied may be applied}, every {@link DynamoException} has the outcome {@code UNKNOWN} and names
+ * that write.</b> The last error alone cannot decide this. A retry that is refused has changed nothing, but the attempt
+ * before it may still take effect. So a write becomes <em>unconfirmed</em> before it is sent, or from the start if the
+ * caller is retrying it. It stays so until the operation succeeds, or the write is known not to be applied.
+ *
+ * <p>From its start to its end, an operation counts towards the {@link OperationLimit}, and is registered with the
+ * {@link Environment} so that closing waits for it.
  */
 public class Operation<R> {
     /** The {@link Write#sinceMillis} of a write that has no stamped change of a document, and so is never too old. */

@@ -8,9 +8,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongPredicate;
 
 /**
- * Limits the operations in flight on a node or client, and with them all the work that they queue.
+ * Limits the operations in flight on a node or client, and with them all the work that they queue. Thread-safe.
  *
- * <p>Thread-safe.
+ * <p>It counts the operations, and also the bytes of the values that asynchronous writes hold, because a few large
+ * values can exhaust the heap. An operation that exceeds either limit is rejected at once, since waiting would hold the
+ * same memory. A value always fits if no other is counted, so that a small heap does not rule out large values.
  */
 public final class OperationLimit {
 

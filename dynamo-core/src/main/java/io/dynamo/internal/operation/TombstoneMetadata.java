@@ -11,8 +11,15 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Merges the tombstone metadata of deleted documents. It is the cleared document that a tombstone carries. Merged into
- * a concurrent update, it removes everything that the delete has seen (ADR 0045).
+ * Applies the deletes of documents to the values of a read.
+ *
+ * <p>An update that is concurrent with a delete survives as a sibling of the tombstone. Its value is the whole
+ * document, so it would bring back everything that was deleted. The tombstone of a document therefore carries
+ * <em>tombstone metadata</em>: the cleared document, which has no names or values but records which changes the delete
+ * has seen. Merging it into the surviving siblings removes exactly those changes. If the merged document has no root,
+ * the key reads as absent although values are still stored.
+ *
+ * <p>Replicas never decode values, so the reader does this merge, before the store's codec runs.
  */
 public final class TombstoneMetadata {
     private TombstoneMetadata() {}

@@ -7,10 +7,18 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits concurrent asynchronous writes: a fair semaphore with a bounded queue (ADR 0065). A write that waits here
- * can still be rejected as not applied. One that times out at a replica has an unknown outcome.
+ * Limits concurrent asynchronous writes, as a fair semaphore with a bounded queue. Thread-safe.
  *
- * <p>Thread-safe.
+ * <p>A loop can start asynchronous writes much faster than a cluster completes them. If all were sent, they would time
+ * out with unknown outcomes. If the excess were rejected, even an idle cluster would fail a short burst. So a limited
+ * number of writes run, and the others wait here in order of arrival, where they can still fail as not applied.
+ *
+ * <p>Queueing does not help under sustained overload. Once {@link #WRITES_MIN} writes are running or waiting, another
+ * is rejected at once in two cases: if the oldest has been waiting for more than half of the time that the new one may
+ * wait, or if more than half of the {@link OperationLimit} is in use. The second rule keeps room for reads.
+ *
+ * <p>A window may begin with few permits, and then gains one for every eight releases. This gives a new process time to
+ * compile its code.
  */
 @SuppressWarnings("CollectionUndefinedEquality") // requests are compared by identity
 public final class WriteWindow {

@@ -1,4 +1,7 @@
-/** Runs one call of a store within its timeout and the limits of its node or client. Depends on {@code runtime}. */
+/**
+ * Runs one call of a store within its timeout and the limits of its node or client. Start with
+ * {@link io.dynamo.internal.operation.Operation}. Depends on {@code runtime}.
+ */
 @NullMarked
 package io.dynamo.internal.operation;
 

@@ -34,11 +34,25 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the entries of a bulk load into batches. Each batch reads the contexts of its keys, and then writes them (ADR
- * 0060). The caller limits the entries in flight. Thread-safe.
+ * Collects the entries of a bulk load into batches, so that many keys share the messages of one read and one write. The
+ * caller limits the entries in flight. Thread-safe.
  *
- * <p>An entry that cannot join a batch gets null instead of a future. The future reports whether the entry was stored; if
- * not, nothing was applied. It fails with the outcome UNKNOWN and a write id if the entry must be retried under that id.
+ * <p>A batch does for many keys what a put without a context does for one: it reads their contexts, and then writes
+ * each value with its context and its own write id. One batch at a time accepts entries. It starts a millisecond after
+ * it is full or the previous batch is answered, so batches grow with the load and with the latency.
+ *
+ * <p>A batch handles only the usual case, and leaves any other key to a single operation of the caller. An entry joins
+ * only if its value is small and no operation is queued for its key. It then holds the key's turn in the
+ * {@link UpdateQueue} until its result is reported. {@link #put} and {@link #create} return an empty optional if the
+ * entry cannot join, and otherwise a future with one of three results:
+ *
+ * <ul>
+ *   <li>True means that the entry is stored.
+ *   <li>False means that nothing was applied, so the caller may write the entry by itself.
+ *   <li>A failure with the outcome {@code UNKNOWN} means that the write is unconfirmed, even after the batch has tried
+ *       to resend it. The caller must retry under the reported write id, because a new write could be applied in
+ *       addition to this one. </ul>
+ * </ul>
  */
 public final class BatchWriter<V> {
 

@@ -16,8 +16,19 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A put without a context. Of consecutive puts that wait for one key, only the last is written, because it would replace
- * the others anyway (ADR 0061). They keep their places in the queue until its outcome is known.
+ * Runs a put without a context, and skips it if the next put of the key would overwrite it anyway.
+ *
+ * <p>The put that has the turn forms a group with the compatible puts directly behind it, and lets the last one read
+ * and write at once. The others keep their places in the queue, so no other operation comes between them, and wait for
+ * the outcome of the last put:
+ *
+ * <ul>
+ *   <li>If it succeeds, they succeed too, as if each had been written and overwritten immediately. They return an
+ *       {@link OverwrittenContext}.
+ *   <li>If it is not applied, they continue without it.
+ *   <li>If its outcome is unknown, they fail as not applied. Writing one of them now could replace the later value by
+ *       an earlier one. </ul>
+ * </ul>
  */
 final class CoalescingPut extends QueuedOperation<WriteResult> {
     private static final Optional<WriteResult> NOT_APPLIED = Optional.empty();

@@ -19,7 +19,31 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Lets the waiting updates of a key share one read and one {@link SharedWrite}, as its leader or followers (ADR 0061). */
+/**
+ * Lets the waiting updates of a key share one read and one write. Otherwise each update of a hot key would take two
+ * round trips of its own, one update after the other.
+ *
+ * <p>The update that has the turn reads the key, and opens a {@link SharedWrite} for the updates behind it. One after
+ * the other, they apply their functions to the result of the previous one. The first update that changes something
+ * becomes the <em>leader</em>, and sends the final value. Those after it are <em>followers</em>, and wait for its
+ * outcome. Each function runs within its own operation, and not in the leader's, because the function of a blocking
+ * call may depend on thread-local state.
+ *
+ * <p>Every caller must get a result that it could also have got if the updates had run one at a time:
+ *
+ * <ul>
+ *   <li>Only updates that were queued before the read began take part. A later one could miss a write that was
+ *       acknowledged before its call.
+ *   <li>If the write is not applied, all updates start again. That includes a follower whose function threw or changed
+ *       nothing, because it saw a value that never existed. An update makes its last try alone, so that another
+ *       update's change, such as an oversized value, cannot make it fail.
+ *   <li>If the leader gives up with an unknown outcome, no function runs again. The followers that have enough time
+ *       left resend the leader's write, each in its turn, until one succeeds.
+ *   <li>Each follower reports a failure under a write id of its own, which {@link FailedUpdates} maps to the shared
+ *       write and to that follower's result. With one id for all, the retry of a refused write would run one function,
+ *       and then report success for the others. </ul>
+ * </ul>
+ */
 final class CoalescingUpdate<V> extends Update<V> {
     /** A leader waits for its followers for at most the remaining time divided by this. */
     private static final int CLOSING_DIVISOR = 2;

@@ -9,7 +9,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
-/** Decides when the documents of one store get a complete read, and whether an update waits for it. Thread-safe. */
+/**
+ * Decides when a document of one store gets a complete read for its {@link Compactor}, and whether the update waits for
+ * that read. Thread-safe.
+ *
+ * <p>A complete read sends a request to every member, so it is worthwhile only if the document has enough metadata that
+ * is older than the time which the read will report. That time is not known in advance, and is estimated from the
+ * clock. The estimate is wrong while a member is down or the low watermark lags, and every update would then make a
+ * useless read. So for one second after each complete read, the time that it has reported replaces the estimate, for
+ * all keys. After a failed read, nothing is compacted during that second.
+ *
+ * <p>An update waits for the read unless the last one took more than 10 ms, as it does across regions. In that case the
+ * read runs in the background, and its result is kept here for the next update of the key. That does not always keep a
+ * document small. So if a document has more than 128 metadata entries and no background read, its update waits even for
+ * a slow read, provided that the last one was useful.
+ */
 final class CompactionPolicy {
     /** The time up to which a failed read is complete. A cluster without a low watermark reports the same. */
     static final long NOTHING_COMPLETE = 0;

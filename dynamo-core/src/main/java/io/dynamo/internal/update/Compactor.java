@@ -9,7 +9,28 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/** Drops old writers from a document before an update changes it (ADR 0045). */
+/**
+ * Compacts the CRDT metadata of a document between an update's read and its function. The update's own write then
+ * stores the result. A separate write could be concurrent with a delete, and bring the key back.
+ *
+ * <p>Compacting up to a time T drops the metadata of the writers that were last seen before T. From then on, the
+ * document claims to have seen every change before T, and a merge discards any such change that it lacks. The update's
+ * quorum read cannot justify that claim, because an acknowledged change may exist only on another replica or in a hint.
+ * Compaction therefore needs a <em>complete read</em>, which asks every member and reports a safe T. That time comes
+ * from the cluster's <em>low watermark</em>, below which coordinators accept no more changes (ADR 0046).
+ *
+ * <p>When compaction is due, {@link CompactionPolicy} chooses one of two ways:
+ *
+ * <ul>
+ *   <li>The update waits for the complete read, for a part of its remaining time, and continues with that read instead
+ *       of its own.
+ *   <li>The complete read runs in the background, and the update continues uncompacted. A later update of the key
+ *       compacts the document that it has read, provided that this contains every change that the complete read found.
+ *       </ul>
+ * </ul>
+ *
+ * <p>If the complete read fails, for example because a member is down, the update continues without compaction.
+ */
 record Compactor<V>(StoreWriter<V> writer, QueuedOperation<?> update) {
     /** The shortest timeout of a background read. An update within one region may have a much shorter one. */
     private static final long BACKGROUND_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);

@@ -10,7 +10,22 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers the last dot of each document of one store, and decides when they are compacted (ADR 0045). Thread-safe.
+ * Remembers the last dot with which this node or client has stamped each document of one store. Thread-safe.
+ *
+ * <p>A <em>dot</em> identifies one update of a {@link Document}. It consists of an <em>actor</em>, which is a random
+ * writer id, that actor's counter, and a time. A document keeps metadata for each of its actors until it is compacted.
+ * Using a new actor for every update would be correct, but a busy document would grow with each update. An update
+ * therefore passes the key's last dot to {@link Document#stamp}, which continues that actor only if the document that
+ * was read contains exactly this dot, and otherwise starts a new one.
+ *
+ * <p>The invariant is that <b>two different changes that may be applied never have the same dot</b>, because a merge
+ * would take them for one. So a dot is {@linkplain #claimDot recorded} before its write is sent, not when it is
+ * acknowledged. Suppose that the write of dot 5 times out, and the next read still shows dot 4. If 4 were remembered,
+ * the next update would stamp a second dot 5. As 5 is remembered and the read lacks it, that update starts a new actor.
+ * The record is undone only if the write was certainly not applied.
+ *
+ * <p>Forgetting a dot is always safe, and costs one new actor. The dots are therefore kept only in memory, and only for
+ * the most recently used keys.
  */
 public final class DocumentWriter {
     private static final int KEYS_MAX = 1 << 16;

@@ -7,7 +7,14 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Remembers the writes of the last failed updates of a node or client, so that they can be retried. Thread-safe. */
+/**
+ * Remembers the writes of the recent failed updates of a node or client, by the write id that the caller was given.
+ * Thread-safe.
+ *
+ * <p>The caller of a put can pass the same value again when it retries. The caller of an update has only a function,
+ * which might return another value for the same id, so the retry takes the original write from here. The oldest entries
+ * are dropped beyond 8 MiB. A retry that finds no entry fails, and changes nothing.
+ */
 public final class FailedUpdates {
     private static final long BYTES_MAX = 8 << 20;
     private static final long ENTRY_BYTES = 512;

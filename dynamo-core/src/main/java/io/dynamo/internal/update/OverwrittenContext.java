@@ -5,8 +5,12 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * The context that a coalesced put returns when a later put has overwritten it (ADR 0061). As a session token it demands
- * the later put. In a write it covers only what that put has replaced, because its caller has not seen the later value.
+ * Combines two contexts for a {@link CoalescingPut} that was skipped in favour of a later put.
+ *
+ * <p>No single context suits both of its uses. As a session token, it must demand the later put, or the caller could
+ * read a value older than its own put. As the context of a write, it must not cover the later put, or the caller would
+ * replace a value that it has never seen. So reads use the context that the later put has returned, and writes use the
+ * context that it has replaced.
  */
 public final class OverwrittenContext extends Context {
     // Every other token begins with its format, which is positive.

@@ -18,7 +18,18 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** An operation that reads a key and then writes it. A store runs those of a key in order of arrival (ADR 0010). */
+/**
+ * Waits in the {@link UpdateQueue} for its key's turn, before it reads the key and writes it.
+ *
+ * <p>An operation that gives up in the queue is certainly not applied, whereas a write that times out has an unknown
+ * outcome. So the wait ends with {@link io.dynamo.api.OverloadedException} while a quarter of the timeout is left, and
+ * no request is sent in the last moments of the timeout.
+ *
+ * <p>An asynchronous operation also needs a permit of the update window, which limits how many such operations a node
+ * or client runs at once. It asks for the permit only when it has the turn, so that the queue of one hot key cannot
+ * hold all permits. An update that is invited to a shared write needs none, because its group makes only one read and
+ * one write.
+ */
 class QueuedOperation<R> extends Operation<R> {
     /** An operation stops waiting for its turn when the timeout divided by this is left. */
     private static final int RESERVE_DIVISOR = 4;

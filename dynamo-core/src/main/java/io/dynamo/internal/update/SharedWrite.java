@@ -9,10 +9,16 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes one read along the waiting updates of a key, and collects their changes in one write (ADR 0061). The first
- * update that changes something is the <em>leader</em>, and sends the write. Those after it are <em>followers</em>.
+ * Passes one read along the waiting updates of a key, and collects their changes in one write. {@link CoalescingUpdate}
+ * explains the roles of the leader and the followers. Thread-safe.
  *
- * <p>Thread-safe.
+ * <p>It works like a baton, which only one update holds at a time. The holder takes the {@link #changes}, runs its
+ * function, {@linkplain #add adds} the result, and {@linkplain #passOn invites} the next update in the queue. The write
+ * closes when no candidate is left, when the time for invitations is over, or when the next operation cannot join, as a
+ * put or an update with other options cannot. Skipping that operation would break the order of the queue.
+ *
+ * <p>The leader also closes the write if a slow function keeps it waiting. That function's change is then refused by
+ * {@link #add}, and its update starts again. So the changes never vary once the write is closed.
  */
 final class SharedWrite {
     static final int UPDATES_MAX = 64;

@@ -28,7 +28,14 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Prepares the puts, deletes and updates of one store, and holds the state that they share. Thread-safe. */
+/**
+ * Prepares the puts, deletes and updates of one store, and holds the state that they share. Thread-safe.
+ *
+ * <p>A put or delete with a context needs no read, because the context already says which versions it replaces. Without
+ * a context, the operation first reads the key to get one: a blind write would replace nothing, and become a sibling of
+ * the stored value. The store's codec is not applied to that read, so an unreadable value can still be replaced. Like
+ * updates, operations without a context take turns in the {@link UpdateQueue}.
+ */
 public final class StoreWriter<V> {
     /** When a delete is stamped again, its read and its write share the remaining time equally. */
     private static final int RESTAMP_REQUESTS = 2;

@@ -18,8 +18,22 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a key, changes its merged value, and writes it, so that the change counts once; see the package. This is the path
- * of a single update. {@link CoalescingUpdate} adds what happens when several wait for the same key.
+ * Reads a key, applies a function to its merged value, and writes the result, so that the change counts at most once.
+ * This is the path of a single update; {@link CoalescingUpdate} adds what happens when several wait for the same key.
+ *
+ * <p>The invariant is that <b>the function never runs again while its last write may be applied</b>. Simply starting
+ * over after every failure would be wrong: a write that has timed out can still take effect, and no read can prove that
+ * it will not, so an increment could count twice. The outcome of a failed write therefore decides what happens next:
+ *
+ * <ul>
+ *   <li>After {@code NOT_APPLIED}, the update starts again with a new read, if the cause may be temporary. It makes
+ *       three tries in all, and a failed read also counts as one.
+ *   <li>After {@code UNKNOWN}, it resends the same bytes under the same write id, which the cluster applies only once.
+ *       It does so with exponential backoff, until it succeeds, fails permanently, or runs out of time. </ul>
+ * </ul>
+ *
+ * <p>If the update fails with an unknown outcome, its write is kept in {@link FailedUpdates}. A later call with
+ * {@code Option.retryOf} finds the write there, and resends it in the same way.
  */
 abstract class Update<V> extends QueuedOperation<Optional<V>> {
     private static final int TRIES_MAX = 3;

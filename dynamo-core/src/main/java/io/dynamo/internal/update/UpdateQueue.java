@@ -12,7 +12,19 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Orders the updates of each key of a store. Thread-safe. */
+/**
+ * Orders the operations of one store that read a key and then write it. Thread-safe.
+ *
+ * <p>If two such operations ran at the same time, both would read the same versions, and their writes would become
+ * siblings. Each key therefore has a first-in, first-out queue, in which the first operation has the <em>turn</em>. An
+ * operation keeps its place until it ends, even while it retries. A waiting operation is represented by a future,
+ * because a lock per key would block the threads of asynchronous calls. The order is local: writes through other nodes
+ * or clients remain concurrent.
+ *
+ * <p>Coalescing ends a wait early, but leaves the operation in its place. A {@link SharedWrite} invites the updates
+ * behind the first one, and a {@link CoalescingPut} lets the last put of its group run. Arrivals are numbered, so that
+ * an update can tell which operations were already waiting when its read began.
+ */
 final class UpdateQueue {
     /** Makes {@link #behind} return operations whenever they have arrived. */
     static final long ALL_ARRIVALS = Long.MAX_VALUE;

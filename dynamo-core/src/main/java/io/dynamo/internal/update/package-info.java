@@ -1,21 +1,17 @@
 /**
- * Implements puts, deletes and updates, and coalesces those of one key. Depends on {@code operation}.
+ * Implements puts, deletes and updates, and coalesces those of one key. Depends on {@code operation}. "The life of an
+ * update" in {@code docs/internals/architecture.md} shows how the classes work together.
  *
- * <pre>{@code
- * update(key, change), all within one timeout
+ * <p>Start with {@link io.dynamo.internal.update.StoreWriter}, which creates the operations. Each class in the
+ * following hierarchy adds one concern to its superclass:
  *
- *   WAITING ---- earlier operations on the key have ended ------> READING
- *     +--------- an earlier update passes on its change ------> FOLLOWING
- *     \--------- three quarters of the timeout have passed ----> FAILED
- *   READING ---- get, apply the change to the merged value -----> WRITING
- *     \--------- nothing to change or to merge ----------------> DONE
- *   WRITING ---- put succeeds ----------------------------------> DONE
- *     +-> WRITING: outcome UNKNOWN: send the same write again after a pause, until the timeout ends
- *     +-> READING: NOT_APPLIED, too few replicas or overload: start again; three tries in all
- *   FOLLOWING -- add the change; the leader's put succeeds -----> DONE
- *     +-> WRITING: the leader gives up with UNKNOWN: send its write again
- *     +-> WAITING: NOT_APPLIED, or too late for the write; the third try shares nothing (ADR 0061)
- * }</pre>
+ * <pre>
+ * Operation                   the deadline, and the outcome of a failure
+ *   QueuedOperation           waiting for the key's turn
+ *     CoalescingPut           skipping a put that the next one would overwrite
+ *     Update                  the read, the function, the write and its retries
+ *       CoalescingUpdate      sharing the read and the write with other updates
+ * </pre>
  */
 @NullMarked
 package io.dynamo.internal.update;
