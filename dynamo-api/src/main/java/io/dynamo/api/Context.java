@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 public abstract class Context {
 
     /**
-     * The maximum size of a token that is accepted, in bytes. Most tokens have fewer than 300. A token grows by about 18
-     * bytes with each start of a node that writes the key, until the cluster has run for long enough to prune it.
+     * The maximum size of a token that is accepted, in bytes. Most tokens have fewer than 300. A token grows by about
+     * 18 bytes with each start of a node that writes the key, until the cluster has run for long enough to prune it.
      */
     public static final int MAX_BYTES = 1 << 20;
 

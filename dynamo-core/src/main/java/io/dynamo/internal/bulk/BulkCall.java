@@ -56,12 +56,13 @@ import java.util.stream.Stream;
  * <ul>
  *   <li>Every key was attempted. The result lists the keys that have failed.
  *   <li>The call gives up early, because it makes no progress or its node or client is closed. {@code getAll} knows all
- *       its keys, and lists the remaining ones as failed. {@code putAll} throws {@link BulkWriteException}, because a
- *       result cannot name entries that were never read, and the caller would miss them.
+ *       its keys, and lists the remaining ones as failed. If {@code putAll} has not reached the end of its stream, it
+ *       throws {@link BulkWriteException}, because a result cannot name entries that were never read, and the caller
+ *       would miss them.
  *   <li>The caller interrupts or cancels the call. It fails, but first waits for its writes in flight. Otherwise a
  *       second run of the same import could be concurrent with them, and create siblings.
- *   <li>The stream, or an operation, throws something other than a {@link DynamoException}. The call waits for its
- *       operations in flight, and rethrows it. </ul>
+ *   <li>The stream throws an exception, or an operation throws one that is not a {@link DynamoException}. The call
+ *       waits for its operations in flight, and rethrows it.
  * </ul>
  *
  * @param summary builds the result of a call that has finished or given up
@@ -135,12 +136,15 @@ public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Re
                 int bytes = writer.store.encode(sample.document()).length;
                 return new Task<>(key, update, () -> batches.create(key, created, bytes), bytes);
             } catch (RuntimeException e) {
-                return Task.unbatched(key, update); // The single update reports it.
+                return Task.unbatched(key, update); // The single update runs the change again, and fails.
             }
         });
     }
 
-    /** Turns a change's refusal of the stored value into a failure of its key alone, so that the call goes on. */
+    /**
+     * An {@link IllegalStateException} means that the change cannot replace the stored value. Reads the key to build a
+     * failure of this key alone, so that the call continues.
+     */
     private static <R> CompletionStage<R> asFailureOfKey(StoreHandle<?> store, String key, Throwable failure) {
         if (!(failure instanceof IllegalStateException)) {
             return CompletableFuture.failedFuture(failure);

@@ -22,7 +22,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one call of a store, from its first request to its result, within one deadline. Used by one thread at a time.
+ * Runs one call of a store, from its first request to its result. Its requests share one timeout, except that
+ * each page of a scan has its own. Used by one thread at a time.
  *
  * <p>The logic of a call is written once, as a chain of {@link Step}s, and is run in one of two ways. {@link #call}
  * runs the steps on the caller's thread, and blocks between them. {@link #start} returns a future, and continues on an
@@ -30,10 +31,11 @@ import org.jspecify.annotations.Nullable;
  * and function would then run on another thread, and each call would need more thread switches.
  *
  * <p>This class also decides the outcome of a failure, by one rule: <b>while a write
- * {@linkplain #mayBeApplied may be applied}, every {@link DynamoException} has the outcome {@code UNKNOWN} and names
- * that write.</b> The last error alone cannot decide this. A retry that is refused has changed nothing, but the attempt
- * before it may still take effect. So a write becomes <em>unconfirmed</em> before it is sent, or from the start if the
- * caller is retrying it. It stays so until the operation succeeds, or the write is known not to be applied.
+ * {@linkplain #mayBeApplied may be applied}, every {@link DynamoException} has the outcome {@code UNKNOWN} and an id
+ * for retrying that write.</b> The last error alone cannot decide this. A retry that is refused has changed nothing,
+ * but the attempt before it may still take effect. So a write becomes <em>unconfirmed</em> before it is sent, or from
+ * the start if the caller is retrying it. It stays so until the operation succeeds, or the write is known not to be
+ * applied.
  *
  * <p>From its start to its end, an operation counts towards the {@link OperationLimit}, and is registered with the
  * {@link Environment} so that closing waits for it.
@@ -42,7 +44,7 @@ public class Operation<R> {
     /** The {@link Write#sinceMillis} of a write that has no stamped change of a document, and so is never too old. */
     public static final long UNSTAMPED = 0;
 
-    /** A write that waits for a permit keeps the remaining time divided by this for its work. */
+    /** A write stops waiting for a permit in time to leave its remaining time, divided by this, for sending. */
     private static final int WORK_DIVISOR = 2;
     /** It keeps no more than this, so that a burst can use most of a long timeout. */
     private static final long WORK_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
@@ -195,7 +197,7 @@ public class Operation<R> {
             call.leaveThread();
             resume(call, await, executor, result);
         } else {
-            // Before the application's callbacks run, so that a callback can begin the next operation.
+            // Leaving frees this operation's slot before the callbacks run, which may start another operation.
             call.endingWith(result).complete(leave((Step.Done<R>) step));
         }
     }

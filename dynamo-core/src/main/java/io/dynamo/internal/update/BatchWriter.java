@@ -51,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>False means that nothing was applied, so the caller may write the entry by itself.
  *   <li>A failure with the outcome {@code UNKNOWN} means that the write is unconfirmed, even after the batch has tried
  *       to resend it. The caller must retry under the reported write id, because a new write could be applied in
- *       addition to this one. </ul>
+ *       addition to this one.
  * </ul>
  */
 public final class BatchWriter<V> {
@@ -254,8 +254,8 @@ public final class BatchWriter<V> {
         }
 
         /**
-         * Retries unconfirmed writes as single writes until the timeout ends, and returns whether none is left. They keep
-         * their turns: a queued update that missed one would add its sums again.
+         * Retries unconfirmed writes as single writes until the timeout ends, and returns whether none is left. They
+         * keep their turns: a queued update that missed one would add its sums again.
          */
         private Step<Boolean> resend() {
             release(entry -> entry.fate != Fate.UNKNOWN || !mayRetry(entry));

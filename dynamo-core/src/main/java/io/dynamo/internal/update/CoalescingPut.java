@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *       {@link OverwrittenContext}.
  *   <li>If it is not applied, they continue without it.
  *   <li>If its outcome is unknown, they fail as not applied. Writing one of them now could replace the later value by
- *       an earlier one. </ul>
+ *       an earlier one.
  * </ul>
  */
 final class CoalescingPut extends QueuedOperation<WriteResult> {

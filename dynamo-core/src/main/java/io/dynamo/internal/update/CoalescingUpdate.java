@@ -38,10 +38,11 @@ import org.jspecify.annotations.Nullable;
  *       nothing, because it saw a value that never existed. An update makes its last try alone, so that another
  *       update's change, such as an oversized value, cannot make it fail.
  *   <li>If the leader gives up with an unknown outcome, no function runs again. The followers that have enough time
- *       left resend the leader's write, each in its turn, until one succeeds.
+ *       left resend the leader's write, each in its turn, until one succeeds. A follower whose function threw only
+ *       rethrows its exception.
  *   <li>Each follower reports a failure under a write id of its own, which {@link FailedUpdates} maps to the shared
- *       write and to that follower's result. With one id for all, the retry of a refused write would run one function,
- *       and then report success for the others. </ul>
+ *       write and to that follower's result. With one id for all, the first retry of a refused write would store only
+ *       its own change, and the other retries would mistake that for their own success.
  * </ul>
  */
 final class CoalescingUpdate<V> extends Update<V> {
@@ -86,7 +87,8 @@ final class CoalescingUpdate<V> extends Update<V> {
         if (lifetimeMillis > TimeUnit.NANOSECONDS.toMillis(timeoutNanos)) {
             return Optional.of(options.withoutExpiry().withoutTimeouts());
         }
-        // The value may expire before the next update's turn, and that update must not extend its life.
+        // The value expires within the timeout. Only updates with the same expiry may share its write, or a later one
+        // could keep it alive. If it has expired already, this update runs alone.
         return lifetimeMillis > 0 ? Optional.of(options.withoutTimeouts()) : Optional.empty();
     }
 

@@ -91,7 +91,10 @@ final class CompactionPolicy {
         return read != null && !read.isDone();
     }
 
-    /** Removes the background read of a key, and returns its result if it has succeeded. */
+    /**
+     * Removes the background read of a key, and returns its result if it has succeeded. Only the update that has the
+     * key's turn may call this, once that read has ended.
+     */
     synchronized Optional<UnaryOperator<Document>> takeBackgroundResult(String key) {
         return Optional.ofNullable(backgroundReads.remove(key))
                 .filter(read -> !read.isCompletedExceptionally())

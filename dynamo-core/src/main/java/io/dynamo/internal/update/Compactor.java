@@ -26,7 +26,6 @@ import java.util.function.UnaryOperator;
  *       of its own.
  *   <li>The complete read runs in the background, and the update continues uncompacted. A later update of the key
  *       compacts the document that it has read, provided that this contains every change that the complete read found.
- *       </ul>
  * </ul>
  *
  * <p>If the complete read fails, for example because a member is down, the update continues without compaction.

@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  * was read contains exactly this dot, and otherwise starts a new one.
  *
  * <p>The invariant is that <b>two different changes that may be applied never have the same dot</b>, because a merge
- * would take them for one. So a dot is {@linkplain #claimDot recorded} before its write is sent, not when it is
- * acknowledged. Suppose that the write of dot 5 times out, and the next read still shows dot 4. If 4 were remembered,
- * the next update would stamp a second dot 5. As 5 is remembered and the read lacks it, that update starts a new actor.
- * The record is undone only if the write was certainly not applied.
+ * would take them for one. So a dot that continues an actor is {@linkplain #claimDot recorded} before its write is
+ * sent, not when it is acknowledged. Suppose that the write of dot 5 times out, and the next read still shows dot 4. If
+ * 4 were remembered, the next update would stamp a second dot 5. As 5 is remembered and the read lacks it, that update
+ * starts a new actor. The record is undone only if the write was certainly not applied.
  *
  * <p>Forgetting a dot is always safe, and costs one new actor. The dots are therefore kept only in memory, and only for
  * the most recently used keys.
@@ -64,6 +64,7 @@ public final class DocumentWriter {
 
     static boolean isAhead(Document document, Environment environment, long lowWatermarkMillis) {
         long soonMillis = nowMillis(environment, lowWatermarkMillis) + TimeUnit.MINUTES.toMillis(1);
+        // Metadata that survives this compaction was stamped more than a minute in the future.
         return document.compactedMillis() > lowWatermarkMillis
                 || document.compact(soonMillis).uncompacted() > 0;
     }

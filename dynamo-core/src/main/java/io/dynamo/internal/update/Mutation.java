@@ -29,19 +29,20 @@ import org.jspecify.annotations.Nullable;
  *       first sent, so that every retry sends the same bytes and an increment counts once.
  *   <li><b>Keeping the history.</b> A merge treats an entry as removed only if the other document has seen its dot and
  *       lacks it. A document that the function has built from scratch has seen nothing, so a merge with a concurrent
- *       update would bring the old content back. Its changes are therefore replayed on the stored document, after that
- *       has been cleared. For the same reason, a delete leaves the cleared document in its tombstone. </ul>
+ *       update would bring the old content back. So the stored document is cleared, which keeps its record of seen
+ *       dots, and the function's changes are replayed on it. For the same reason, a delete leaves the cleared document
+ *       in its tombstone.
  * </ul>
  *
  * <p>Coalesced updates form a chain: each mutation starts from the {@link Changes} of the previous one, and replaces
  * their write. The new write keeps the id of the first, and its {@code sinceMillis} is the oldest of all stamps. A
- * coordinator refuses a write whose {@code sinceMillis} is below the low watermark, because compaction assumes that no
- * such change can still arrive (see {@link Compactor}). With only the newest stamp, an older change in the same write
- * could pass that check.
+ * coordinator refuses a write whose {@code sinceMillis} is below the low watermark, the time before which compaction
+ * assumes that no more changes arrive (see {@link Compactor}). With only the newest stamp, an older change in the same
+ * write could pass that check.
  *
- * <p>Nothing is written if the result equals what is stored and all responding replicas agree. Equal bytes alone are
- * not enough: they may come from a failed write that has reached only one replica, and the update would then report
- * success for a value that no quorum has.
+ * <p>Nothing is written if the result equals the only stored version, no option sets an expiry, and all responding
+ * replicas agree. Equal bytes alone are not enough: they may come from a failed write that has reached only one
+ * replica, and the update would then report success for a value that no quorum has.
  */
 final class Mutation<V> {
     private final StoreWriter<V> writer;

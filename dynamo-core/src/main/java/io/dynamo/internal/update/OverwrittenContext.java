@@ -9,8 +9,8 @@ import java.util.Arrays;
  *
  * <p>No single context suits both of its uses. As a session token, it must demand the later put, or the caller could
  * read a value older than its own put. As the context of a write, it must not cover the later put, or the caller would
- * replace a value that it has never seen. So reads use the context that the later put has returned, and writes use the
- * context that it has replaced.
+ * replace a value that it has never seen. So reads use {@code written}, the result of the later put. Writes use
+ * {@code replaced}, the versions that the later put has overwritten.
  */
 public final class OverwrittenContext extends Context {
     // Every other token begins with its format, which is positive.

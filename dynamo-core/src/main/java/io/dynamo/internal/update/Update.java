@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>After {@code NOT_APPLIED}, the update starts again with a new read, if the cause may be temporary. It makes
  *       three tries in all, and a failed read also counts as one.
  *   <li>After {@code UNKNOWN}, it resends the same bytes under the same write id, which the cluster applies only once.
- *       It does so with exponential backoff, until it succeeds, fails permanently, or runs out of time. </ul>
+ *       It does so with exponential backoff, until it succeeds, fails permanently, or runs out of time.
  * </ul>
  *
  * <p>If the update fails with an unknown outcome, its write is kept in {@link FailedUpdates}. A later call with
