@@ -48,10 +48,13 @@
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
-    <!-- Every compiler warning fails on 17. Newer compilers know more warnings, and only report them: see the profile. -->
     <!-- Failsafe ignores -DskipTests by itself. -->
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
+    <!-- A test that is selected with -Dtest or -Dit.test exists in only one of the modules. -->
+    <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+    <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
+    <!-- Every compiler warning fails on 17. Newer compilers know more warnings, and only report them: see the profile. -->
     <javac.failOnWarning>true</javac.failOnWarning>
     <javac.doclint>-Xdoclint:none</javac.doclint>
     <!-- Checks of Error Prone that are switched off, each as -Xep:Name:OFF, with the reason in docs/internals/gates.md. -->
@@ -667,6 +670,18 @@
       </activation>
       <properties>
         <javac.failOnWarning>false</javac.failOnWarning>
+      </properties>
+    </profile>
+    <!-- Selecting an integration test skips the unit tests, unless -Dtest selects some of them too. -->
+    <profile>
+      <id>selected-integration-tests</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <test>none</test>
       </properties>
     </profile>
     <!-- The checks that depend on compiler internals. CI and contributors run them on JDK 17. -->
