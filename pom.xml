@@ -40,6 +40,7 @@
     <module>extras/dynamo-server</module>
     <module>extras/dynamo-spring-boot-starter</module>
     <module>extras/dynamo-bom</module>
+    <module>test-support</module>
     <module>tests</module>
     <module>examples</module>
   </modules>
@@ -166,6 +167,11 @@
       <dependency>
         <groupId>io.dynamo</groupId>
         <artifactId>dynamo-testkit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.dynamo</groupId>
+        <artifactId>dynamo-test-support</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -58,7 +58,7 @@
 
   <build>
     <plugins>
-      <!-- OutputOnFailure is in the testkit, which depends on core. So the nodes of these tests log to target/surefire-reports. -->
+      <!-- These tests do not use OutputOnFailure, so their nodes log to target/surefire-reports. -->
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>

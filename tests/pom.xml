@@ -28,6 +28,11 @@
     </dependency>
     <dependency>
       <groupId>io.dynamo</groupId>
+      <artifactId>dynamo-test-support</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.dynamo</groupId>
       <artifactId>dynamo-json</artifactId>
     </dependency>
     <!-- The snippets of the documents need these two. -->

@@ -45,6 +45,10 @@
       <artifactId>dynamo-testkit</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.dynamo</groupId>
+      <artifactId>dynamo-test-support</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.openjdk.jmh</groupId>
       <artifactId>jmh-core</artifactId>
     </dependency>

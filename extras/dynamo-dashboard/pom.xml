@@ -34,7 +34,7 @@
     </dependency>
     <dependency>
       <groupId>io.dynamo</groupId>
-      <artifactId>dynamo-testkit</artifactId>
+      <artifactId>dynamo-test-support</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

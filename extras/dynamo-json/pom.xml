@@ -30,6 +30,11 @@
     </dependency>
     <dependency>
       <groupId>io.dynamo</groupId>
+      <artifactId>dynamo-test-support</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.dynamo</groupId>
       <artifactId>dynamo-transport-grpc</artifactId>
       <scope>test</scope>
     </dependency>

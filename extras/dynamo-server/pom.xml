@@ -62,6 +62,11 @@
       <artifactId>dynamo-testkit</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.dynamo</groupId>
+      <artifactId>dynamo-test-support</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- The history checker, and the runner of snippets. -->
     <dependency>
       <groupId>io.dynamo</groupId>

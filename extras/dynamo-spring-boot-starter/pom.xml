@@ -111,6 +111,11 @@
     </dependency>
     <dependency>
       <groupId>io.dynamo</groupId>
+      <artifactId>dynamo-test-support</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.dynamo</groupId>
       <artifactId>dynamo-tests</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>

@@ -26,7 +26,7 @@ class ModulePathIT {
     private static final String SOURCES = "src/test/resources/modular-application/";
     private static final List<Path> JARS = Stream.of(
                     System.getProperty("java.class.path").split(File.pathSeparator))
-            .filter(entry -> entry.endsWith(".jar"))
+            .filter(entry -> entry.endsWith(".jar") && !entry.contains("dynamo-test-support"))
             .map(Path::of)
             .toList();
 

@@ -15,7 +15,7 @@ import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.api.inspect.EventSubscription;
 import io.dynamo.api.inspect.Inspectable;
 import io.dynamo.core.admin.StagingInspector;
-import io.dynamo.testkit.contract.NullArguments;
+import io.dynamo.testkit.NullArguments;
 import io.dynamo.tests.repository.PatientNodes;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -15,10 +15,6 @@ import java.util.Objects;
 
 /**
  * A certificate and its private key, for tests with TLS.
- *
- * <p><b>Internal:</b> only the modules of this library use it, and any release may change it.
- *
- * @hidden
  */
 public record Certificates(Path cert, Path key) {
 

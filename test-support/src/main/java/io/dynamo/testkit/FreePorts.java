@@ -13,10 +13,6 @@ import java.util.stream.IntStream;
  * <p>The ports lie below the range that systems use for outgoing connections (from 32768 or 49152). A free port of that
  * range could be taken by a connection before the node listens on it. No port is given out twice, not even by two JVMs:
  * a JVM claims a block of ports by listening on the first one until it ends.
- *
- * <p><b>Internal:</b> only the modules of this library use it, and any release may change it.
- *
- * @hidden
  */
 public final class FreePorts {
 

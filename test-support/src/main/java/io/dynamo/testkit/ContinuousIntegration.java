@@ -7,10 +7,6 @@ import org.junit.jupiter.api.Assumptions;
 /**
  * Skips tests that need a program that is not installed. If the environment variable {@code CI} is set, such tests fail
  * instead.
- *
- * <p><b>Internal:</b> only the modules of this library use it, and any release may change it.
- *
- * @hidden
  */
 public final class ContinuousIntegration {
 

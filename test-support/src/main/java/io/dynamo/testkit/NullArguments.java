@@ -1,4 +1,4 @@
-package io.dynamo.testkit.contract;
+package io.dynamo.testkit;
 
 import java.lang.reflect.Array;
 import java.lang.reflect.InvocationTargetException;
@@ -13,10 +13,6 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Calls public methods with null in place of each argument in turn, as a caller without a null checker may.
- *
- * <p><b>Internal:</b> only the modules of this library use it, and any release may change it.
- *
- * @hidden
  */
 public final class NullArguments {
 

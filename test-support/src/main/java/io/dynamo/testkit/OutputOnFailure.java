@@ -13,10 +13,6 @@ import org.opentest4j.TestAbortedException;
  * Captures the output of tests and their nodes. When a test fails, it prints the end of that output and the stack
  * trace. A JUnit extension; it is active with
  * {@code -Djunit.jupiter.extensions.autodetection.enabled=true -Ddynamo.test.quiet=true}.
- *
- * <p><b>Internal:</b> only the modules of this library use it, and any release may change it.
- *
- * @hidden
  */
 public final class OutputOnFailure implements BeforeAllCallback, AfterEachCallback, AfterAllCallback {
     // One for the JVM, and never undone: loggers keep the stream that they saw first.

@@ -15,10 +15,6 @@ import org.awaitility.core.ConditionFactory;
 
 /**
  * Runs a program for a test. Its output goes to a file, and into the message of an assertion that fails.
- *
- * <p><b>Internal:</b> only the modules of this library use it, and any release may change it.
- *
- * @hidden
  */
 public class ChildProcess implements AutoCloseable {
 

@@ -2,10 +2,6 @@ package io.dynamo.testkit;
 
 /**
  * Decides how long a test runs if it has both the tags {@code deep} and {@code nightly}.
- *
- * <p><b>Internal:</b> only the modules of this library use it, and any release may change it.
- *
- * @hidden
  */
 public final class Tier {
 
