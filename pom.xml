@@ -113,6 +113,7 @@
     <playwright.version>1.62.0</playwright.version>
     <testcontainers.version>2.0.5</testcontainers.version>
     <!-- build -->
+    <checkstyle.version>12.3.1</checkstyle.version>
     <errorprone.version>2.42.0</errorprone.version>
     <forbiddenapis.version>3.10</forbiddenapis.version>
     <nullaway.version>0.14.3</nullaway.version>
@@ -690,7 +691,7 @@
         <test>none</test>
       </properties>
     </profile>
-    <!-- The checks that depend on compiler internals. CI and contributors run them on JDK 17. -->
+    <!-- The formatter, Checkstyle, Error Prone and NullAway. CI and contributors run them on JDK 17. -->
     <profile>
       <id>lint</id>
       <build>
@@ -732,6 +733,35 @@
                     <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/(target/generated-sources|testkit/contract)/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true ${errorprone.off}</arg>
                   </compilerArgs>
                 </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-checkstyle-plugin</artifactId>
+            <version>3.6.0</version>
+            <dependencies>
+              <dependency>
+                <groupId>com.puppycrawl.tools</groupId>
+                <artifactId>checkstyle</artifactId>
+                <version>${checkstyle.version}</version>
+              </dependency>
+            </dependencies>
+            <configuration>
+              <configLocation>${maven.multiModuleProjectDirectory}/.ci/checkstyle.xml</configLocation>
+              <!-- Without generated sources. -->
+              <sourceDirectories>${project.build.sourceDirectory}</sourceDirectories>
+              <includeTestSourceDirectory>true</includeTestSourceDirectory>
+              <includeResources>false</includeResources>
+              <includeTestResources>false</includeTestResources>
+              <!-- Checkstyle cannot parse module declarations. -->
+              <excludes>**/module-info.java</excludes>
+            </configuration>
+            <executions>
+              <execution>
+                <phase>process-sources</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
               </execution>
             </executions>
           </plugin>

@@ -10,6 +10,8 @@ updates:
     # See "Dependencies that are not updated" in CONTRIBUTING.md.
     ignore:
       - dependency-name: com.google.errorprone:error_prone_core
+      - dependency-name: com.puppycrawl.tools:checkstyle
+        versions: ["[13,)"]
       - dependency-name: io.github.ascopes:protobuf-maven-plugin
         versions: ["[4,)"]
       - dependency-name: io.grpc:*

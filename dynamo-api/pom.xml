@@ -14,7 +14,7 @@
   <description>What an application types against, and the SPI of storage engines, transports and runtimes.</description>
 
   <properties>
-    <!-- "missing" would demand a tag for every parameter and result. SourceRules demands the comments. -->
+    <!-- "missing" would demand a tag for every parameter and result. Checkstyle demands the comments. -->
     <javac.doclint>-Xdoclint:all/protected,-missing</javac.doclint>
   </properties>
 

@@ -28,7 +28,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Checks the allowed dependencies between packages. {@code SourceRulesTest} checks what bytecode does not show. */
+/** Checks the allowed dependencies between packages. */
 @AnalyzeClasses(packages = "io.dynamo", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
     private static final String GENERATED = "io.dynamo.core.codec.proto..";

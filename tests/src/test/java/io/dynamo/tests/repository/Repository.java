@@ -39,10 +39,6 @@ final class Repository {
                 "no .mvn/jvm.config above " + Path.of("").toAbsolutePath());
     }
 
-    Set<Path> modules() {
-        return modules;
-    }
-
     /** Returns the hand-written files, sorted by name. */
     List<Path> files() {
         List<Path> found = new ArrayList<>();
