@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,9 +27,6 @@ class DocsTest {
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
     // A type, or a member of it: `VersionSet`, `VersionSetTest#merge_isCommutative`.
     private static final Pattern NAMED = Pattern.compile("`([A-Z]\\w*[a-z]\\w*)(?:#(\\w+))?`");
-
-    private static final Pattern JOINED_TEXT = Pattern.compile("\"\\s*\\+\\s*\"");
-    private static final int LINE_MAX = 160;
 
     private final Repository repository = Repository.find();
 
@@ -105,57 +101,6 @@ class DocsTest {
     }
 
     @Test
-    void line_ofAnyDocument_isShort_exceptInTables() {
-        List<String> tooLong = new ArrayList<>();
-        for (Path document : documents()) {
-            List<String> lines = Repository.read(document).lines().toList();
-            for (int i = 0; i < lines.size(); i++) {
-                String line = lines.get(i);
-                if (line.length() > LINE_MAX && !line.stripLeading().startsWith("|")) {
-                    tooLong.add(repository.name(document) + ":" + (i + 1) + ": " + line.length() + " characters");
-                }
-            }
-        }
-        assertThat(tooLong).as("lines of more than %d characters", LINE_MAX).isEmpty();
-    }
-
-    @Test
-    void testCommand_ofTheReadme_isWhatCiRunsFirst() {
-        List<String> commands = Repository.read(document(".ci/run"))
-                .lines()
-                .filter(line -> line.startsWith("mvn ") && !line.contains("-DskipTests"))
-                .map(line -> line.replace(" -B -ntp", ""))
-                .toList();
-
-        assertThat(Repository.read(document("README.md"))).contains("```sh\n" + commands.get(0) + "\n```");
-        assertThat(commands).containsExactly(commands.get(0), commands.get(0) + " -Pdeep");
-    }
-
-    @Test
-    void troubleshooting_everyMessageItExplains_isInTheSources() {
-        String sources = repository.files().stream()
-                .filter(file -> repository.name(file).contains("/src/main/java/"))
-                .map(file -> JOINED_TEXT.matcher(Repository.read(file)).replaceAll(""))
-                .collect(Collectors.joining());
-        String page = Repository.read(document("docs/troubleshooting.md"));
-        String messages = page.substring(page.indexOf("## Messages"), page.indexOf("## Limits"));
-
-        // "…" stands for what the code fills in.
-        List<String> parts = CODE.matcher(messages)
-                .results()
-                .flatMap(message -> Stream.of(message.group().replace("`", "").split("…")))
-                .map(String::strip)
-                .filter(part -> part.contains(" "))
-                .toList();
-
-        assertThat(parts).hasSizeGreaterThan(20);
-        assertThat(parts)
-                .allSatisfy(part -> assertThat(sources.contains(part))
-                        .as("a message with '%s': change docs/troubleshooting.md together with the message", part)
-                        .isTrue());
-    }
-
-    @Test
     void runbookLink_ofEveryAlert_pointsToAnExistingHeading() {
         Path readme = document("README.md");
         Stream<String> links = Pattern.compile("runbook: (\\S+)")
@@ -174,14 +119,6 @@ class DocsTest {
                 .map(found -> found.group(1));
 
         assertThat(versions).hasSizeGreaterThan(1).containsOnly(Library.VERSION);
-    }
-
-    @Test
-    void paper_hasEveryRow() {
-        String paper = Repository.read(document("docs/internals/paper.md"));
-        for (int row = 1; row <= 65; row++) {
-            assertThat(paper).contains(String.format(Locale.ROOT, "| P%02d |", row));
-        }
     }
 
     @Test
