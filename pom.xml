@@ -58,7 +58,8 @@
     <!-- Every compiler warning fails on 17. Newer compilers know more warnings, and only report them: see the profile. -->
     <javac.failOnWarning>true</javac.failOnWarning>
     <javac.doclint>-Xdoclint:none</javac.doclint>
-    <!-- Checks of Error Prone that are switched off, each as -Xep:Name:OFF, with the reason in docs/internals/gates.md. -->
+    <!-- ReferenceEquality: a merge that changes nothing returns its argument, and callers compare references to detect that. -->
+    <!-- InvalidBlockTag: it rejects @hidden on methods. Doclint checks the tags instead. -->
     <errorprone.off>-Xep:ReferenceEquality:OFF -Xep:InvalidBlockTag:OFF</errorprone.off>
     <forbidden.output.skip>false</forbidden.output.skip>
     <forbidden.jdk>jdk-non-portable</forbidden.jdk>
