@@ -1,3 +1,4 @@
+# This workflow has been checked with actionlint, but it has not run on GitHub yet.
 name: CI
 
 on:
@@ -10,17 +11,29 @@ on:
 permissions:
   contents: read
 
+# A new push cancels the previous run of its branch or pull request, but not the nightly run.
+concurrency:
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
+  cancel-in-progress: true
+
 jobs:
   test:
     strategy:
       fail-fast: false
       matrix:
+        # The deep tier has three parts: the unit tests, the server's integration tests, and all other integration tests.
+        # The last part is defined by exclusion, so that no test is left out.
         script: >-
-          ${{ fromJSON(github.event_name != 'schedule' && '["run"]' || '["setup && .ci/check-release", "nightly library",
+          ${{ fromJSON(github.event_name != 'schedule' && '["run lint", "run fast",
+          "run deep -DskipITs",
+          "run deep -Dit.test=io/dynamo/server/**/*IT",
+          "run deep -Dit.test=*IT,!io/dynamo/server/**/*IT"]'
+          || '["setup && .ci/check-release", "nightly library",
           "nightly storage", "nightly network", "nightly simulation", "nightly processes", "nightly examples",
           "nightly upgrade", "nightly compatibility", "nightly portability", "nightly coverage",
           "nightly network -Dgrpc.version=1.85.1"]') }}
     runs-on: ubuntu-latest
+    timeout-minutes: ${{ github.event_name == 'schedule' && 60 || 40 }}
     # The scripts install Debian's packages, and start a container engine of their own.
     container:
       image: debian:bookworm
@@ -37,6 +50,11 @@ jobs:
           # The upgrade test builds an earlier commit.
           fetch-depth: 0
       - run: git config --global --add safe.directory "$PWD"
+      - uses: actions/cache@v4
+        with:
+          # In a container, "~" is not the home directory that Java uses.
+          path: /root/.m2/repository
+          key: maven-${{ matrix.script == 'run lint' && 'lint' || 'test' }}-${{ hashFiles('**/pom.xml') }}
       - if: matrix.script == 'nightly portability'
         uses: actions/setup-java@v4
         with:
@@ -47,6 +65,11 @@ jobs:
         with:
           gradle-version: 9.3.1
       - run: .ci/${{ matrix.script }}
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: reports-${{ strategy.job-index }}
+          path: "**/target/*-reports"
       - if: matrix.script == 'nightly coverage'
         uses: actions/upload-artifact@v4
         with:
@@ -83,6 +106,7 @@ jobs:
           - { os: windows-latest, java: 17 }
           - { os: macos-latest, java: 21 }
     runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-java@v4
@@ -91,3 +115,8 @@ jobs:
           java-version: ${{ matrix.java }}
           cache: maven
       - run: mvn -B -ntp verify
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: reports-${{ matrix.os }}
+          path: "**/target/*-reports"
