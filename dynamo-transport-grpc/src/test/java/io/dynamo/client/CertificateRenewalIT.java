@@ -7,8 +7,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.spi.Address;
-import io.dynamo.testkit.Certificates;
-import io.dynamo.testkit.ChildProcess;
+import io.dynamo.testsupport.Certificates;
+import io.dynamo.testsupport.ChildProcess;
 import io.grpc.Attributes;
 import io.grpc.ConnectivityState;
 import io.grpc.Grpc;

@@ -24,7 +24,7 @@ import io.dynamo.internal.admin.MembershipMapper;
 import io.dynamo.proto.ClusterStatus;
 import io.dynamo.proto.NodeStatus;
 import io.dynamo.spi.Address;
-import io.dynamo.testkit.NullArguments;
+import io.dynamo.testsupport.NullArguments;
 import io.grpc.ManagedChannel;
 import java.time.Duration;
 import java.util.ArrayList;

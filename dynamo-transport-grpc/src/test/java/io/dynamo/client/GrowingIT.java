@@ -14,7 +14,7 @@ import io.dynamo.api.admin.ClusterAdmin.Move;
 import io.dynamo.api.admin.ClusterAdmin.Phase;
 import io.dynamo.api.admin.MemberChange;
 import io.dynamo.api.admin.StoreQuorum;
-import io.dynamo.testkit.FreePorts;
+import io.dynamo.testsupport.FreePorts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

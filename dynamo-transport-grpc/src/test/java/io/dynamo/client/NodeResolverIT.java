@@ -1,11 +1,11 @@
 package io.dynamo.client;
 
-import static io.dynamo.testkit.ChildProcess.patiently;
+import static io.dynamo.testsupport.ChildProcess.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.spi.Address;
-import io.dynamo.testkit.FreePorts;
+import io.dynamo.testsupport.FreePorts;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;

@@ -1,6 +1,6 @@
 package io.dynamo.client;
 
-import static io.dynamo.testkit.ChildProcess.patiently;
+import static io.dynamo.testsupport.ChildProcess.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.Codec;
@@ -9,9 +9,9 @@ import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
-import io.dynamo.testkit.Certificates;
-import io.dynamo.testkit.ChildProcess;
-import io.dynamo.testkit.FreePorts;
+import io.dynamo.testsupport.Certificates;
+import io.dynamo.testsupport.ChildProcess;
+import io.dynamo.testsupport.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

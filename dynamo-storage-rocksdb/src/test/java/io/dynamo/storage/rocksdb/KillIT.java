@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageEngine;
-import io.dynamo.testkit.ChildProcess;
-import io.dynamo.testkit.Tier;
+import io.dynamo.testsupport.ChildProcess;
+import io.dynamo.testsupport.Tier;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -20,7 +20,7 @@ import io.dynamo.client.proto.WriteOptions;
 import io.dynamo.internal.admin.MembershipMapper;
 import io.dynamo.spi.ClientService;
 import io.dynamo.spi.PluginConfig;
-import io.dynamo.testkit.FreePorts;
+import io.dynamo.testsupport.FreePorts;
 import io.grpc.CallOptions;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;

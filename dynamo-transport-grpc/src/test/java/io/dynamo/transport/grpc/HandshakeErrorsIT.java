@@ -1,6 +1,6 @@
 package io.dynamo.transport.grpc;
 
-import static io.dynamo.testkit.ChildProcess.patiently;
+import static io.dynamo.testsupport.ChildProcess.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,7 +8,7 @@ import io.dynamo.api.DynamoConfig;
 import io.dynamo.client.DynamoClient;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.Frame;
-import io.dynamo.testkit.Certificates;
+import io.dynamo.testsupport.Certificates;
 import io.grpc.ChannelCredentials;
 import io.grpc.Grpc;
 import io.grpc.ManagedChannel;

@@ -3,7 +3,7 @@ package io.dynamo.transport.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.spi.Address;
-import io.dynamo.testkit.ChildProcess;
+import io.dynamo.testsupport.ChildProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -12,7 +12,7 @@ import io.dynamo.api.Store;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.client.DynamoClient;
 import io.dynamo.spi.Address;
-import io.dynamo.testkit.FreePorts;
+import io.dynamo.testsupport.FreePorts;
 import java.time.Duration;
 import java.util.Map;
 import org.awaitility.Awaitility;

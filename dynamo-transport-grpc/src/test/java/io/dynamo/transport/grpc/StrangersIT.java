@@ -9,7 +9,7 @@ import io.dynamo.client.proto.GetRequest;
 import io.dynamo.client.proto.GetResponse;
 import io.dynamo.client.proto.KeyValueGrpc;
 import io.dynamo.spi.TransportProvider.Identity;
-import io.dynamo.testkit.FreePorts;
+import io.dynamo.testsupport.FreePorts;
 import io.dynamo.transport.grpc.proto.PipeGrpc;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;

@@ -3,7 +3,7 @@ package io.dynamo.backup;
 import static io.dynamo.backup.Contents.bytes;
 import static io.dynamo.backup.Contents.cluster;
 import static io.dynamo.backup.Contents.store;
-import static io.dynamo.testkit.ChildProcess.patiently;
+import static io.dynamo.testsupport.ChildProcess.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -8,7 +8,7 @@ import io.dynamo.api.document.Document;
 import io.dynamo.json.ListMergeTest.Board;
 import io.dynamo.json.ListMergeTest.Task;
 import io.dynamo.testkit.SimulatedCluster;
-import io.dynamo.testkit.Tier;
+import io.dynamo.testsupport.Tier;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;

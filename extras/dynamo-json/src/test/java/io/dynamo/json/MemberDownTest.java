@@ -6,7 +6,7 @@ import io.dynamo.api.Codec;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.Reconciler;
 import io.dynamo.testkit.SimulatedCluster;
-import io.dynamo.testkit.Tier;
+import io.dynamo.testsupport.Tier;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.dynamo.json;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dynamo.testkit.FreePorts;
+import io.dynamo.testsupport.FreePorts;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -26,7 +26,7 @@ class ModulePathIT {
     private static final String SOURCES = "src/test/resources/modular-application/";
     private static final List<Path> JARS = Stream.of(
                     System.getProperty("java.class.path").split(File.pathSeparator))
-            .filter(entry -> entry.endsWith(".jar") && !entry.contains("dynamo-test-support"))
+            .filter(entry -> entry.endsWith(".jar"))
             .map(Path::of)
             .toList();
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dynamo.api.ValueException;
 import io.dynamo.api.document.Document;
 import io.dynamo.json.RecordClasses.Compiled;
-import io.dynamo.testkit.Tier;
+import io.dynamo.testsupport.Tier;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,6 +1,6 @@
 package io.dynamo.server;
 
-import static io.dynamo.testkit.ChildProcess.patiently;
+import static io.dynamo.testsupport.ChildProcess.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.DynamoConfig.Setting;

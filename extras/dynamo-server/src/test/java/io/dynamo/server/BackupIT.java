@@ -1,6 +1,6 @@
 package io.dynamo.server;
 
-import static io.dynamo.testkit.ChildProcess.patiently;
+import static io.dynamo.testsupport.ChildProcess.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.Codec;
@@ -15,11 +15,11 @@ import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.backup.Backup;
 import io.dynamo.client.DynamoClient;
-import io.dynamo.testkit.FreePorts;
 import io.dynamo.tests.check.History;
 import io.dynamo.tests.check.HistoryChecker;
 import io.dynamo.tests.check.ReadEvent;
 import io.dynamo.tests.check.WriteEvent;
+import io.dynamo.testsupport.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;

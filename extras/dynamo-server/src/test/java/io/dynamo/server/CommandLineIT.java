@@ -1,7 +1,7 @@
 package io.dynamo.server;
 
-import static io.dynamo.testkit.ChildProcess.MAX_WAIT;
-import static io.dynamo.testkit.ChildProcess.patiently;
+import static io.dynamo.testsupport.ChildProcess.MAX_WAIT;
+import static io.dynamo.testsupport.ChildProcess.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.Codec;
@@ -16,7 +16,7 @@ import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.admin.ClusterAdmin.Phase;
 import io.dynamo.server.CommandLineCluster.Run;
-import io.dynamo.testkit.FreePorts;
+import io.dynamo.testsupport.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -2,8 +2,8 @@ package io.dynamo.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dynamo.testkit.ContinuousIntegration;
-import io.dynamo.testkit.Tier;
+import io.dynamo.testsupport.ContinuousIntegration;
+import io.dynamo.testsupport.Tier;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

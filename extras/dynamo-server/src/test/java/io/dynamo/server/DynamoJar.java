@@ -2,7 +2,7 @@ package io.dynamo.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dynamo.testkit.ChildProcess;
+import io.dynamo.testsupport.ChildProcess;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.dynamo.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dynamo.testkit.FreePorts;
 import io.dynamo.tests.repository.Snippets;
+import io.dynamo.testsupport.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;

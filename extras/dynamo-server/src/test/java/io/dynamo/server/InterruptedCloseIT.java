@@ -14,7 +14,7 @@ import io.dynamo.api.Store;
 import io.dynamo.api.inspect.EventSubscription;
 import io.dynamo.client.DynamoClient;
 import io.dynamo.dashboard.Dashboard;
-import io.dynamo.testkit.FreePorts;
+import io.dynamo.testsupport.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -1,6 +1,6 @@
 package io.dynamo.server;
 
-import io.dynamo.testkit.Tier;
+import io.dynamo.testsupport.Tier;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.Stream;

@@ -1,8 +1,8 @@
 package io.dynamo.server;
 
 import io.dynamo.client.proto.HealthResponse;
-import io.dynamo.testkit.ChildProcess;
-import io.dynamo.testkit.FreePorts;
+import io.dynamo.testsupport.ChildProcess;
+import io.dynamo.testsupport.FreePorts;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

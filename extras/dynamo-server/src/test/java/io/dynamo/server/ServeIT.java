@@ -2,9 +2,9 @@ package io.dynamo.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dynamo.testkit.Certificates;
-import io.dynamo.testkit.ChildProcess;
-import io.dynamo.testkit.FreePorts;
+import io.dynamo.testsupport.Certificates;
+import io.dynamo.testsupport.ChildProcess;
+import io.dynamo.testsupport.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

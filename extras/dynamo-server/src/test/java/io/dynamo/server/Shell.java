@@ -3,7 +3,7 @@ package io.dynamo.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.dynamo.testkit.ChildProcess;
+import io.dynamo.testsupport.ChildProcess;
 import java.nio.file.Path;
 import java.util.List;
 

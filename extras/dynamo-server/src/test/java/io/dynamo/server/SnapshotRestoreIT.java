@@ -1,9 +1,9 @@
 package io.dynamo.server;
 
-import static io.dynamo.testkit.ChildProcess.patiently;
+import static io.dynamo.testsupport.ChildProcess.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dynamo.testkit.ChildProcess;
+import io.dynamo.testsupport.ChildProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

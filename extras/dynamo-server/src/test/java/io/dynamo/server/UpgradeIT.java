@@ -1,6 +1,6 @@
 package io.dynamo.server;
 
-import static io.dynamo.testkit.ChildProcess.patiently;
+import static io.dynamo.testsupport.ChildProcess.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.Codec;
@@ -13,7 +13,7 @@ import io.dynamo.json.Id;
 import io.dynamo.json.Json;
 import io.dynamo.json.Records;
 import io.dynamo.json.Sum;
-import io.dynamo.testkit.ChildProcess;
+import io.dynamo.testsupport.ChildProcess;
 import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

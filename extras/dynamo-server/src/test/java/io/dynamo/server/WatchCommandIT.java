@@ -1,6 +1,6 @@
 package io.dynamo.server;
 
-import static io.dynamo.testkit.ChildProcess.patiently;
+import static io.dynamo.testsupport.ChildProcess.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.Codec;
@@ -10,7 +10,7 @@ import io.dynamo.api.DynamoNode;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.json.Counters;
-import io.dynamo.testkit.ChildProcess;
+import io.dynamo.testsupport.ChildProcess;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package io.dynamo.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dynamo.testkit.ChildProcess;
-import io.dynamo.testkit.FreePorts;
+import io.dynamo.testsupport.ChildProcess;
+import io.dynamo.testsupport.FreePorts;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dynamo.api.Dynamo;
 import io.dynamo.api.Store;
 import io.dynamo.api.document.Document;
-import io.dynamo.testkit.FreePorts;
+import io.dynamo.testsupport.FreePorts;
 import java.net.http.HttpResponse;
 import java.util.Base64;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.dynamo.spring;
 
-import io.dynamo.testkit.ChildProcess;
+import io.dynamo.testsupport.ChildProcess;
 import java.net.CookieManager;
 import java.net.HttpCookie;
 import java.net.URI;

@@ -2,8 +2,8 @@ package io.dynamo.tests.change;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dynamo.testkit.Tier;
 import io.dynamo.tests.sim.Simulation;
+import io.dynamo.testsupport.Tier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;

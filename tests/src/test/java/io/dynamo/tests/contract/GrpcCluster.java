@@ -4,7 +4,7 @@ import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.LocalCluster;
 import io.dynamo.client.DynamoClient;
-import io.dynamo.testkit.FreePorts;
+import io.dynamo.testsupport.FreePorts;
 import java.util.Map;
 
 /** Runs real nodes with gRPC on consecutive free ports. */

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
-import io.dynamo.testkit.Certificates;
-import io.dynamo.testkit.ChildProcess;
-import io.dynamo.testkit.FreePorts;
+import io.dynamo.testsupport.Certificates;
+import io.dynamo.testsupport.ChildProcess;
+import io.dynamo.testsupport.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.dynamo.tests.repository;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dynamo.testkit.FreePorts;
+import io.dynamo.testsupport.FreePorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

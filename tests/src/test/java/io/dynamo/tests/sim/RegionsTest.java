@@ -2,7 +2,7 @@ package io.dynamo.tests.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dynamo.testkit.Tier;
+import io.dynamo.testsupport.Tier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;

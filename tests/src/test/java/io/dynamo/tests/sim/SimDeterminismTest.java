@@ -3,8 +3,8 @@ package io.dynamo.tests.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.dynamo.testkit.Tier;
 import io.dynamo.testkit.internal.SimulationProfile;
+import io.dynamo.testsupport.Tier;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

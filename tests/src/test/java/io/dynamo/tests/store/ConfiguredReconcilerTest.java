@@ -14,7 +14,7 @@ import io.dynamo.api.document.Document;
 import io.dynamo.backup.Backup;
 import io.dynamo.backup.Restore;
 import io.dynamo.client.DynamoClient;
-import io.dynamo.testkit.FreePorts;
+import io.dynamo.testsupport.FreePorts;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -14,7 +14,7 @@ import io.dynamo.api.ReconcilerLaws;
 import io.dynamo.api.cart.AddWinsCart;
 import io.dynamo.api.cart.UnionCart;
 import io.dynamo.api.document.Document;
-import io.dynamo.testkit.NullArguments;
+import io.dynamo.testsupport.NullArguments;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -23,7 +23,7 @@ import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.ContextTokens;
 import io.dynamo.core.versioning.Dot;
 import io.dynamo.core.versioning.Incarnation;
-import io.dynamo.testkit.FreePorts;
+import io.dynamo.testsupport.FreePorts;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;

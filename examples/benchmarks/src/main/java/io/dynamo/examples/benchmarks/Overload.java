@@ -19,7 +19,7 @@ import io.dynamo.client.proto.Seen;
 import io.dynamo.client.proto.WriteResponse;
 import io.dynamo.proto.MemberStatus;
 import io.dynamo.proto.Mode;
-import io.dynamo.testkit.FreePorts;
+import io.dynamo.testsupport.FreePorts;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.InsecureChannelCredentials;

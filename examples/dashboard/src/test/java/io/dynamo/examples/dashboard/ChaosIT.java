@@ -3,7 +3,7 @@ package io.dynamo.examples.dashboard;
 import static io.dynamo.examples.dashboard.ApiClient.eventually;
 
 import io.dynamo.api.DynamoConfig;
-import io.dynamo.testkit.Tier;
+import io.dynamo.testsupport.Tier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

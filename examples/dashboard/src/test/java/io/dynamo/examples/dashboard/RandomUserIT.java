@@ -9,7 +9,7 @@ import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.ReducedMotion;
-import io.dynamo.testkit.Tier;
+import io.dynamo.testsupport.Tier;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -12,7 +12,7 @@ import com.microsoft.playwright.assertions.LocatorAssertions.IsInViewportOptions
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.ReducedMotion;
 import io.dynamo.api.DynamoConfig;
-import io.dynamo.testkit.Tier;
+import io.dynamo.testsupport.Tier;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;

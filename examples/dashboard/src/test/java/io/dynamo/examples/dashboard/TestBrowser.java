@@ -11,7 +11,7 @@ import com.microsoft.playwright.Playwright;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.ReducedMotion;
-import io.dynamo.testkit.ContinuousIntegration;
+import io.dynamo.testsupport.ContinuousIntegration;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;

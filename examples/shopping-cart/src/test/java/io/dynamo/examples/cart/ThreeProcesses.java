@@ -1,6 +1,6 @@
 package io.dynamo.examples.cart;
 
-import io.dynamo.testkit.FreePorts;
+import io.dynamo.testsupport.FreePorts;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.dynamo.testkit;
+package io.dynamo.testsupport;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assertions;

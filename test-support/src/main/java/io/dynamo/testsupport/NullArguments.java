@@ -1,4 +1,4 @@
-package io.dynamo.testkit;
+package io.dynamo.testsupport;
 
 import java.lang.reflect.Array;
 import java.lang.reflect.InvocationTargetException;

@@ -1,4 +1,4 @@
-package io.dynamo.testkit;
+package io.dynamo.testsupport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.dynamo.testkit;
+package io.dynamo.testsupport;
 
 import java.io.OutputStream;
 import java.io.PrintStream;

@@ -1,4 +1,4 @@
-package io.dynamo.testkit;
+package io.dynamo.testsupport;
 
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,4 +1,4 @@
-package io.dynamo.testkit;
+package io.dynamo.testsupport;
 
 /**
  * Decides how long a test runs if it has both the tags {@code deep} and {@code nightly}.
