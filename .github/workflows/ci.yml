@@ -50,10 +50,11 @@ jobs:
           # The upgrade test builds an earlier commit.
           fetch-depth: 0
       - run: git config --global --add safe.directory "$PWD"
+      # In a container, HOME is not the home directory that Java uses.
+      - run: echo "MAVEN_REPOSITORY=$(echo ~root)/.m2/repository" >> "$GITHUB_ENV"
       - uses: actions/cache@v4
         with:
-          # In a container, "~" is not the home directory that Java uses.
-          path: /root/.m2/repository
+          path: ${{ env.MAVEN_REPOSITORY }}
           key: maven-${{ matrix.script == 'run lint' && 'lint' || 'test' }}-${{ hashFiles('**/pom.xml') }}
       - if: matrix.script == 'nightly portability'
         uses: actions/setup-java@v4
