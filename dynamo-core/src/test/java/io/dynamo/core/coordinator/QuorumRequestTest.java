@@ -2,28 +2,15 @@ package io.dynamo.core.coordinator;
 
 import static io.dynamo.core.coordinator.FakeLane.STORE;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.dynamo.api.Expiry;
 import io.dynamo.api.Outcome;
-import io.dynamo.api.QuorumException;
 import io.dynamo.api.ReplicaAnswer;
-import io.dynamo.api.WriteId;
-import io.dynamo.core.peer.Peer;
-import io.dynamo.core.peer.RoutingTable;
-import io.dynamo.core.ring.StoredKey;
-import io.dynamo.core.runtime.FakeRuntime;
-import io.dynamo.core.runtime.Lane;
-import io.dynamo.core.versioning.Actor;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.Dot;
 import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.versioning.WriteCommand;
-import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
-import io.dynamo.core.wire.ReplicaProtocol.GetReplicaResponse;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
-import io.dynamo.spi.ByteStore.Attempt;
 import io.dynamo.spi.Durability;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageEngine;
@@ -31,28 +18,10 @@ import io.dynamo.spi.WriteBatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** One lane's coordinator reaches a quorum while routing tables change, and with preference lists longer than N. */
-class QuorumRequestTest {
-
-    private static final StoredKey KEY = StoredKey.of("s", "k".getBytes(), 8);
-    private static final long SECOND = 1_000_000_000L;
-    private static final ReadPlan READ = new ReadPlan(2, 0, false, SECOND, false);
-    private static final WritePlan WRITE = new WritePlan(2, 0, 0, SECOND, false);
-
-    private final FakeRuntime runtime = new FakeRuntime();
-    private final FakePeer self = new FakePeer("a", true);
-    private final FakePeer b = new FakePeer("b", false);
-    private final FakePeer c = new FakePeer("c", false);
-    private final FakePeer d = new FakePeer("d", false);
-    private final FakePeer e = new FakePeer("e", false);
-    private RoutingTable routing = list(1, self, b, c);
-    private final FakeLane home = new FakeLane(runtime, self, () -> routing, 1 << 20);
-    private final Lane lane = home.lane;
-    private final Coordinator coordinator = home.coordinator;
+class QuorumRequestTest extends CoordinatorFixture {
 
     @Test
     void placementChangesMidRequest_newOwnersMustGiveAQuorumToo() {
@@ -377,67 +346,5 @@ class QuorumRequestTest {
         assertThat(result).isCompleted();
         assertThat(written).isCompleted();
         assertThat(home.requests.size()).isZero();
-    }
-
-    private CompletableFuture<CoordinatedWrite> put() {
-        return put(WRITE);
-    }
-
-    private CompletableFuture<CoordinatedWrite> put(WritePlan plan) {
-        return put(plan, command());
-    }
-
-    private CompletableFuture<CoordinatedWrite> put(WritePlan plan, WriteCommand command) {
-        CompletableFuture<CoordinatedWrite> result = new CompletableFuture<>();
-        lane.execute(() -> coordinator.put(STORE, KEY, command, plan, result));
-        return result;
-    }
-
-    private static WriteCommand command() {
-        return command(7, null);
-    }
-
-    private static WriteCommand command(int number, @Nullable CausalContext seen) {
-        return new WriteCommand(
-                new WriteId(1_000, number),
-                seen == null ? CausalContext.EMPTY : seen,
-                seen == null,
-                0,
-                ("value" + number).getBytes(),
-                Expiry.NEVER,
-                Attempt.ANONYMOUS,
-                false,
-                0,
-                null);
-    }
-
-    private CompletableFuture<CoordinatedRead> get(ReadPlan plan) {
-        CompletableFuture<CoordinatedRead> result = new CompletableFuture<>();
-        lane.execute(() -> coordinator.get(STORE, KEY, plan, result));
-        return result;
-    }
-
-    private void acknowledge(FakePeer peer) {
-        assertThat(peer.last()).isInstanceOf(PutReplicaRequest.class);
-        lane.execute(() -> home.requests.onResponse(peer, peer.lastId, peer.acknowledgement()));
-    }
-
-    private void answer(FakePeer peer, VersionSet set) {
-        assertThat(peer.last()).isInstanceOf(GetReplicaRequest.class);
-        lane.execute(() -> home.requests.onResponse(peer, peer.lastId, new GetReplicaResponse(set)));
-    }
-
-    private static VersionSet set() {
-        Dot dot = new Dot(new Actor(1, 2, 3), 1);
-        return VersionSet.of(CausalContext.EMPTY, List.of(new Version(dot, 1, 0, new WriteId(1, 1), "x".getBytes())));
-    }
-
-    private static QuorumException failureOf(CompletableFuture<?> result) {
-        CompletionException failure = catchThrowableOfType(CompletionException.class, result::join);
-        return (QuorumException) failure.getCause();
-    }
-
-    private static RoutingTable list(long digest, Peer... peers) {
-        return new FakeRoutingTable(digest, 3, peers);
     }
 }

@@ -54,6 +54,7 @@ class DocsTest {
         "docs/internals/invariants.md, 85",
         "docs/internals/scorecard.md, 60",
         "docs/internals/traps.md, 5",
+        "docs/internals/formats.md, 30",
         "docs/reliability.md, 0"
     })
     void document_everyClassAndTestItNames_isInTheSources(String document, int namesMin) {

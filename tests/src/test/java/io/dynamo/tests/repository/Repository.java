@@ -7,25 +7,16 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
-/** Lists the files of this checkout that belong to the build. */
+/** Lists the files of this checkout, without those that a build or a tool has made. */
 final class Repository {
-    private static final Pattern MODULE = Pattern.compile("<module>([^<]+)</module>");
     private static final Set<String> SKIPPED =
             Set.of("target", ".git", ".idea", ".vscode", "node_modules", "data", ".cifuzz-corpus");
-    private static final Pattern TEXT = Pattern.compile(
-            ".*\\.(java|proto|xml|conf|properties|md|txt|yml|yaml|json|sh|html|css|js|config)|setup|run|\\.gitignore");
 
     private final Path root;
-    private final Set<Path> modules;
 
     private Repository(Path root) {
         this.root = root;
-        List<Path> found = new ArrayList<>();
-        addModules(root, found);
-        this.modules = Set.copyOf(found);
     }
 
     /** Finds the root above the working directory of the test. */
@@ -59,28 +50,13 @@ final class Repository {
         }
     }
 
-    private static void addModules(Path directory, List<Path> into) {
-        into.add(directory);
-        Matcher module = MODULE.matcher(read(directory.resolve("pom.xml")));
-        while (module.find()) {
-            addModules(directory.resolve(module.group(1)), into);
-        }
-    }
-
     private void addFiles(Path directory, List<Path> into) {
-        boolean ownBuild = Files.exists(directory.resolve("pom.xml")) && !modules.contains(directory);
-        if (ownBuild) {
-            return;
-        }
         try (var entries = Files.newDirectoryStream(directory)) {
             for (Path entry : entries) {
-                String name = entry.getFileName().toString();
-                if (Files.isDirectory(entry)) {
-                    if (!SKIPPED.contains(name)) {
-                        addFiles(entry, into);
-                    }
-                } else if (TEXT.matcher(name).matches()) {
+                if (!Files.isDirectory(entry)) {
                     into.add(entry);
+                } else if (!SKIPPED.contains(entry.getFileName().toString())) {
+                    addFiles(entry, into);
                 }
             }
         } catch (IOException e) {
