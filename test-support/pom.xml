@@ -23,8 +23,13 @@
     <forbidden.output.skip>true</forbidden.output.skip>
   </properties>
 
-  <!-- The parent gives these to the tests of every module. -->
+  <!-- The tests of every module already have these. -->
   <dependencies>
+    <dependency>
+      <groupId>io.dynamo</groupId>
+      <artifactId>dynamo-api</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.cart.AddWinsCart;
 import io.dynamo.api.document.Document;
+import io.dynamo.testsupport.Golden;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 

@@ -1,8 +1,8 @@
 package io.dynamo.core.change;
 
 import io.dynamo.api.DynamoConfig;
-import io.dynamo.core.Golden;
 import io.dynamo.core.config.SettingsReader;
+import io.dynamo.testsupport.Golden;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

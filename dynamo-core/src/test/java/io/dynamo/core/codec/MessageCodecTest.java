@@ -70,10 +70,8 @@ import io.dynamo.proto.AdminResponse;
 import io.dynamo.proto.NodeStatus;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.ByteStore.Attempt;
-import java.io.IOException;
+import io.dynamo.testsupport.Golden;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -95,7 +93,6 @@ import org.junit.jupiter.api.Test;
 class MessageCodecTest {
 
     private static final long INCARNATION = 0x2122_2324_2526_2728L;
-    private static final Path GOLDEN = Path.of("src", "test", "resources", "golden", "messages.txt");
     static final byte[] KEY = "cart-1".getBytes(StandardCharsets.UTF_8);
     private static final Actor ACTOR = new Actor(1, 2, 3);
     static final Dot DOT = new Dot(ACTOR, 5);
@@ -447,7 +444,7 @@ class MessageCodecTest {
     }
 
     @Test
-    void everyMessage_matchesItsGoldenBytes() throws IOException {
+    void everyMessage_matchesItsGoldenBytes() {
         Map<String, String> now = new TreeMap<>();
         int number = 0;
         for (Message message : samples()) {
@@ -456,12 +453,7 @@ class MessageCodecTest {
         }
         StringBuilder text = new StringBuilder();
         now.forEach((name, hex) -> text.append(name).append(' ').append(hex).append('\n'));
-        if (Boolean.getBoolean("golden.write")) {
-            Files.writeString(GOLDEN, text);
-        }
-        assertThat(Files.readString(GOLDEN))
-                .as("bytes on the wire; a change needs a new protocol version")
-                .isEqualTo(text.toString());
+        Golden.check("messages", text.toString());
     }
 
     @Test

@@ -1,7 +1,7 @@
 package io.dynamo.core.link;
 
-import io.dynamo.core.Golden;
 import io.dynamo.spi.Address;
+import io.dynamo.testsupport.Golden;
 import org.junit.jupiter.api.Test;
 
 class KnownAddressesTest {

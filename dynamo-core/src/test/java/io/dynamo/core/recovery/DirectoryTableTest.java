@@ -3,9 +3,9 @@ package io.dynamo.core.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dynamo.core.Golden;
 import io.dynamo.core.datadir.DirectoryId;
 import io.dynamo.core.recovery.DirectoryTable.Entry;
+import io.dynamo.testsupport.Golden;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.api.WriteId;
-import io.dynamo.core.Golden;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.Actor;
 import io.dynamo.core.versioning.CausalContext;
@@ -14,6 +13,7 @@ import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageException;
 import io.dynamo.spi.WriteBatch;
+import io.dynamo.testsupport.Golden;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.api.admin.StoreQuorum;
-import io.dynamo.core.Golden;
 import io.dynamo.core.ring.ClusterState.Member;
 import io.dynamo.core.ring.ClusterState.Phase;
 import io.dynamo.core.ring.ClusterState.Standing;
 import io.dynamo.spi.Address;
+import io.dynamo.testsupport.Golden;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;

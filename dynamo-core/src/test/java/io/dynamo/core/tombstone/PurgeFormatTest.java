@@ -2,7 +2,6 @@ package io.dynamo.core.tombstone;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.dynamo.core.Golden;
 import io.dynamo.core.datadir.MetaStore;
 import io.dynamo.core.merkle.Digest;
 import io.dynamo.core.replica.CommitBatch;
@@ -10,6 +9,7 @@ import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.storage.MemoryStorageProvider;
 import io.dynamo.spi.PluginConfig;
 import io.dynamo.spi.StorageEngine;
+import io.dynamo.testsupport.Golden;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 

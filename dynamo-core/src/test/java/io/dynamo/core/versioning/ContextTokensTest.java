@@ -7,7 +7,7 @@ import io.dynamo.api.Context;
 import io.dynamo.api.InvalidContextException;
 import io.dynamo.api.Outcome;
 import io.dynamo.core.Cases;
-import io.dynamo.core.Golden;
+import io.dynamo.testsupport.Golden;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;

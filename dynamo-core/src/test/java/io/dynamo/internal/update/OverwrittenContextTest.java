@@ -3,7 +3,7 @@ package io.dynamo.internal.update;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.Context;
-import io.dynamo.core.Golden;
+import io.dynamo.testsupport.Golden;
 import org.junit.jupiter.api.Test;
 
 class OverwrittenContextTest {

@@ -11,12 +11,12 @@ import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
 import io.dynamo.spi.WriteBatch;
+import io.dynamo.testsupport.Golden;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.HexFormat;
 import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.BeforeEach;
@@ -50,10 +50,7 @@ class FileFormatIT {
             file.write(7, 9);
         }
 
-        assertThat(HexFormat.of().formatHex(Files.readAllBytes(empty.resolve("sequence"))))
-                .as("other bytes need a new format number, see docs/internals/formats.md")
-                .isEqualTo(Files.readString(Path.of("src/test/resources/golden/sequence.hex"))
-                        .strip());
+        Golden.check("sequence", Files.readAllBytes(empty.resolve("sequence")));
     }
 
     @Test

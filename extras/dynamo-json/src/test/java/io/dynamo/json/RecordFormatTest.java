@@ -1,12 +1,7 @@
 package io.dynamo.json;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.dynamo.api.document.Document;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.HexFormat;
+import io.dynamo.testsupport.Golden;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -14,7 +9,6 @@ import org.junit.jupiter.api.Test;
 
 /** Compares the paths and values of a record with a golden file; {@code -Dgolden.write=true} writes it anew. */
 class RecordFormatTest {
-    private static final Path GOLDEN = Path.of("src/test/resources/golden/record.hex");
 
     record Task(@Id int id, @Sum int votes) {}
 
@@ -27,7 +21,7 @@ class RecordFormatTest {
             @Whole List<Integer> ranks) {}
 
     @Test
-    void recordOfEveryShape_matchesItsGoldenBytes() throws IOException {
+    void recordOfEveryShape_matchesItsGoldenBytes() {
         Writers writers = new Writers();
         Board empty = new Board(null, Set.of(), Map.of(), List.of(), List.of(), null);
         List<Task> tasks = List.of(new Task(1, 1), new Task(2, 0));
@@ -39,12 +33,6 @@ class RecordFormatTest {
             board.tasks.add(board.tasks.remove(0));
         });
 
-        String hex = HexFormat.of().formatHex(Document.CODEC.encode(changed));
-        if (Boolean.getBoolean("golden.write")) {
-            Files.writeString(GOLDEN, hex + "\n");
-        }
-        assertThat(hex)
-                .as("other bytes need a new format number, see docs/internals/formats.md")
-                .isEqualTo(Files.readString(GOLDEN).strip());
+        Golden.check("record", Document.CODEC.encode(changed));
     }
 }

@@ -1,14 +1,10 @@
 package io.dynamo.spring;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.Store;
 import io.dynamo.api.document.Document;
 import io.dynamo.testkit.SimulatedCluster;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import io.dynamo.testsupport.Golden;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -17,10 +13,9 @@ import org.junit.jupiter.api.Test;
 
 /** Compares the keys and documents of HTTP sessions with a golden file; {@code -Dgolden.write=true} writes it anew. */
 class SessionFormatTest {
-    private static final Path GOLDEN = Path.of("src/test/resources/golden/sessions.txt");
 
     @Test
-    void session_itsIndexEntry_andALogout_matchTheirGoldenFile() throws IOException {
+    void session_itsIndexEntry_andALogout_matchTheirGoldenFile() {
         Store<Document> store = SimulatedCluster.start(
                         1, 1, DynamoConfig.empty().with("storage.engine", "memory"))
                 .open("a")
@@ -41,11 +36,6 @@ class SessionFormatTest {
                 .map(entry -> entry.key() + " " + entry.read().value().orElseThrow() + "\n")
                 .sorted()
                 .collect(Collectors.joining());
-        if (Boolean.getBoolean("golden.write")) {
-            Files.writeString(GOLDEN, text);
-        }
-        assertThat(text)
-                .as("other paths or values need a new format number, see docs/internals/formats.md")
-                .isEqualTo(Files.readString(GOLDEN));
+        Golden.check("sessions", text);
     }
 }

@@ -14,10 +14,8 @@ import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.testkit.internal.SimulatedSettings;
 import io.dynamo.tests.scripted.OtherMembers;
-import java.io.IOException;
+import io.dynamo.testsupport.Golden;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +29,6 @@ import org.junit.jupiter.api.Test;
 class DeleteTest {
 
     private static final String KEY = "cart";
-    private static final Path GOLDEN = Path.of("src", "test", "resources", "golden", "transcripts");
 
     /** Long enough for a tombstone to age, be scanned, be voted on and be purged. */
     private static final Duration LONG_ENOUGH = Duration.ofSeconds(40);
@@ -69,7 +66,7 @@ class DeleteTest {
     }
 
     @Test
-    void tombstone_isPurged() throws IOException {
+    void tombstone_isPurged() {
         Context seen = story.put(first, KEY, "book", Context.none(), Option.w(3));
         story.delete(second, KEY, seen);
         story.narrate("The tombstone is old enough after a few seconds. " + first
@@ -82,7 +79,7 @@ class DeleteTest {
     }
 
     @Test
-    void crashedOwner_blocksPurge_andResurrectsNothing() throws IOException {
+    void crashedOwner_blocksPurge_andResurrectsNothing() {
         Context seen = story.put(first, KEY, "book", Context.none(), Option.w(3));
         story.narrate(third + " crashes with the book on its disk, and the book is deleted.");
         story.cluster.crash(third);
@@ -102,7 +99,7 @@ class DeleteTest {
     }
 
     @Test
-    void ownerDownLongerThanAnyGracePeriod_resurrectsNothing() throws IOException {
+    void ownerDownLongerThanAnyGracePeriod_resurrectsNothing() {
         Context seen = story.put(first, KEY, "book", Context.none(), Option.w(3));
         story.narrate(third + " is cut off, and the book is deleted.");
         story.cluster.isolate(third);
@@ -122,7 +119,7 @@ class DeleteTest {
     }
 
     @Test
-    void tombstoneOfAFallback_doesNotDeleteANewerWrite() throws IOException {
+    void tombstoneOfAFallback_doesNotDeleteANewerWrite() {
         Context seen = story.put(first, KEY, "book", Context.none(), Option.w(3));
         story.narrate(third + " is down when the book is deleted: " + fallback + " stores a hint.");
         story.cluster.crash(third);
@@ -151,7 +148,7 @@ class DeleteTest {
     }
 
     @Test
-    void pendingHint_ofAnyAge_blocksPurge() throws IOException {
+    void pendingHint_ofAnyAge_blocksPurge() {
         story.narrate(third + " is down when the book is put: " + fallback + " stores a hint, and crashes, too.");
         story.cluster.crash(third);
         story.silently(() -> story.cluster.run(Duration.ofSeconds(6)));
@@ -176,7 +173,7 @@ class DeleteTest {
     }
 
     @Test
-    void ownerThatMissedThePurge_resurrectsNothingByAntiEntropy() throws IOException {
+    void ownerThatMissedThePurge_resurrectsNothingByAntiEntropy() {
         Context seen = story.put(first, KEY, "book", Context.none(), Option.w(3));
         story.delete(first, KEY, seen, Option.w(3));
         story.narrate("The request to purge does not reach " + third + ".");
@@ -193,7 +190,7 @@ class DeleteTest {
     }
 
     @Test
-    void directoryRestoredAfterThePurge_resurrectsNothing() throws IOException {
+    void directoryRestoredAfterThePurge_resurrectsNothing() {
         Context seen = story.put(first, KEY, "book", Context.none(), Option.w(3));
         story.narrate(
                 "The data directory of " + third + " is copied. Then the book is deleted, and the tombstone purged.");
@@ -246,7 +243,7 @@ class DeleteTest {
     }
 
     @Test
-    void partitionThatMovesAwayAndBack_resurrectsNothing() throws IOException {
+    void partitionThatMovesAwayAndBack_resurrectsNothing() {
         List<String> three = List.of(fallback, first, second);
         story.narrate("At first " + third + " is not a member: the three others are the replicas of cart.");
         restartWith(three);
@@ -275,7 +272,7 @@ class DeleteTest {
     }
 
     @Test
-    void memberRejoiningOnItsOldDisk_resurrectsNothing() throws IOException {
+    void memberRejoiningOnItsOldDisk_resurrectsNothing() {
         Context seen = story.put(first, KEY, "book", Context.none(), Option.w(3));
         story.narrate(third + " leaves with the book on its disk; " + fallback + " replaces it as a replica.");
         restartWith(List.of(fallback, first, second));
@@ -300,13 +297,8 @@ class DeleteTest {
         isAsWritten("purge-and-a-member-that-comes-back");
     }
 
-    private void isAsWritten(String name) throws IOException {
-        Path file = GOLDEN.resolve(name + ".txt");
+    private void isAsWritten(String name) {
         String text = "# The replicas of " + KEY + " are " + String.join(", ", owners) + ".\n" + story.text();
-        if (Boolean.getBoolean("golden.write")) {
-            Files.createDirectories(GOLDEN);
-            Files.writeString(file, text);
-        }
-        assertThat(text).isEqualTo(Files.readString(file));
+        Golden.check("transcripts/" + name, text);
     }
 }

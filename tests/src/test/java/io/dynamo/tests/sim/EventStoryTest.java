@@ -12,10 +12,8 @@ import io.dynamo.api.inspect.NodeEvent.HintStored;
 import io.dynamo.api.inspect.NodeEvent.MemberChanged;
 import io.dynamo.api.inspect.NodeEvent.RecordChanged;
 import io.dynamo.api.inspect.NodeEvent.RequestDone;
-import java.io.IOException;
+import io.dynamo.testsupport.Golden;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.SortedSet;
@@ -29,7 +27,6 @@ import org.junit.jupiter.api.Test;
  */
 class EventStoryTest {
 
-    private static final Path GOLDEN = Path.of("src/test/resources/golden/events/hinted-handoff.txt");
     private static final String KEY = "cart";
 
     private final Transcript story = new Transcript(5);
@@ -37,7 +34,7 @@ class EventStoryTest {
     private final SortedSet<String> views = new TreeSet<>();
 
     @Test
-    void hintedHandoff_emitsTheGoldenEvents() throws IOException {
+    void hintedHandoff_emitsTheGoldenEvents() {
         String coordinator = story.owners(KEY).get(0);
         String victim = story.owners(KEY).get(2);
         story.cluster.ids().forEach(this::listen);
@@ -58,11 +55,7 @@ class EventStoryTest {
         story.cluster.run(Duration.ofSeconds(6));
         tellViews();
 
-        if (Boolean.getBoolean("golden.write")) {
-            Files.createDirectories(GOLDEN.getParent());
-            Files.writeString(GOLDEN, text);
-        }
-        assertThat(text.toString()).isEqualTo(Files.readString(GOLDEN));
+        Golden.check("events/hinted-handoff", text.toString());
     }
 
     private void listen(String id) {

@@ -1,7 +1,5 @@
 package io.dynamo.tests.sim;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.dynamo.api.Context;
 import io.dynamo.api.Option;
 import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse;
@@ -9,9 +7,7 @@ import io.dynamo.core.wire.MerkleProtocol.CompareTreesRequest;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import io.dynamo.testsupport.Golden;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -22,7 +18,6 @@ import org.junit.jupiter.api.Test;
  */
 class TranscriptTest {
 
-    private static final Path GOLDEN = Path.of("src/test/resources/golden/transcripts");
     private static final String KEY = "cart";
 
     private final Transcript story = new Transcript(5);
@@ -36,7 +31,7 @@ class TranscriptTest {
             .orElseThrow();
 
     @Test
-    void put() throws IOException {
+    void put() {
         story.narrate(
                 "The coordinator is in the key's preference list. It stores the put, sends it to both other replicas, and waits for W = 2.");
         story.put(first, KEY, "book", Context.none());
@@ -46,7 +41,7 @@ class TranscriptTest {
     }
 
     @Test
-    void forwardedPut() throws IOException {
+    void forwardedPut() {
         story.narrate("A node outside the preference list forwards a put to a coordinator in the list.");
         story.put(outsider, KEY, "book", Context.none());
         story.narrate("Any node may coordinate a get.");
@@ -55,7 +50,7 @@ class TranscriptTest {
     }
 
     @Test
-    void concurrentPuts() throws IOException {
+    void concurrentPuts() {
         Context seen = story.put(first, KEY, "book", Context.none());
         story.narrate("Two clients have read the book and write through the same node, without knowing of each other.");
         story.put(first, KEY, "book+pen", seen);
@@ -69,7 +64,7 @@ class TranscriptTest {
     }
 
     @Test
-    void chainedPuts() throws IOException {
+    void chainedPuts() {
         Context one = story.put(first, KEY, "one", Context.none());
         story.narrate("Another client writes without a context.");
         story.put(second, KEY, "other", Context.none());
@@ -82,7 +77,7 @@ class TranscriptTest {
     }
 
     @Test
-    void deleteAndOldContext() throws IOException {
+    void deleteAndOldContext() {
         Context seen = story.put(first, KEY, "book", Context.none());
         story.narrate("A delete stores a tombstone, so that the book cannot come back.");
         story.delete(second, KEY, seen);
@@ -94,7 +89,7 @@ class TranscriptTest {
     }
 
     @Test
-    void readRepair() throws IOException {
+    void readRepair() {
         story.narrate("Writes to " + third + " are lost. W = 2 is reached without it.");
         story.lose((route, message) -> route.endsWith(third) && message instanceof PutReplicaRequest);
         story.put(first, KEY, "book", Context.none());
@@ -108,7 +103,7 @@ class TranscriptTest {
     }
 
     @Test
-    void equalReplicas() throws IOException {
+    void equalReplicas() {
         story.put(first, KEY, "book", Context.none());
         story.narrate("Equal replicas need only one request and one response.");
         story.compare(first, KEY);
@@ -116,7 +111,7 @@ class TranscriptTest {
     }
 
     @Test
-    void missedWrite() throws IOException {
+    void missedWrite() {
         story.narrate("Writes to " + third + " are lost, and no read repairs the key.");
         story.lose((route, message) -> route.endsWith(third) && message instanceof PutReplicaRequest);
         story.put(first, KEY, "book", Context.none());
@@ -131,7 +126,7 @@ class TranscriptTest {
     }
 
     @Test
-    void bothBehind() throws IOException {
+    void bothBehind() {
         story.narrate("Two replicas each store a write that the other misses.");
         story.lose((route, message) -> message instanceof PutReplicaRequest
                 && (route.equals(first + " -> " + third) || route.equals(third + " -> " + first)));
@@ -148,7 +143,7 @@ class TranscriptTest {
     }
 
     @Test
-    void missedWriteIsSent() throws IOException {
+    void missedWriteIsSent() {
         story.narrate("Two writes to " + third + " are lost. No fallback is available, so " + first
                 + " remembers the missed writes.");
         story.lose((route, message) -> route.endsWith(third) && message instanceof PutReplicaRequest);
@@ -171,7 +166,7 @@ class TranscriptTest {
     }
 
     @Test
-    void lostReplyAndRetry() throws IOException {
+    void lostReplyAndRetry() {
         story.narrate("The coordinator's first response is lost. The request is repeated, but executed only once.");
         int[] answers = {0};
         story.lose((route, message) -> message instanceof CoordinatePutResponse && answers[0]++ < 1);
@@ -181,7 +176,7 @@ class TranscriptTest {
     }
 
     @Test
-    void secondCoordinator() throws IOException {
+    void secondCoordinator() {
         story.narrate(
                 "The first coordinator's responses are lost. The second one is told of the earlier attempt, finds the write, and does not repeat it.");
         story.lose((route, message) -> message instanceof CoordinatePutResponse && !route.startsWith(second));
@@ -192,7 +187,7 @@ class TranscriptTest {
     }
 
     @Test
-    void tooFewAcknowledgements() throws IOException {
+    void tooFewAcknowledgements() {
         story.narrate(
                 "Both other replicas store the write, but their acknowledgements are lost: the outcome is unknown.");
         story.lose((route, message) -> message instanceof PutReplicaResponse);
@@ -204,7 +199,7 @@ class TranscriptTest {
     }
 
     @Test
-    void isolatedNode() throws IOException {
+    void isolatedNode() {
         Context seen = story.put(first, KEY, "book", Context.none());
         story.narrate(first + " is cut off. Once it notices, it refuses writes without applying them.");
         story.cluster.isolate(first);
@@ -220,7 +215,7 @@ class TranscriptTest {
     }
 
     @Test
-    void powerCut() throws IOException {
+    void powerCut() {
         story.put(first, KEY, "book", Context.none());
         story.narrate("All nodes lose power at once, and restart.");
         story.cluster.ids().forEach(story.cluster::crash);
@@ -232,7 +227,7 @@ class TranscriptTest {
     }
 
     @Test
-    void pausedReplica() throws IOException {
+    void pausedReplica() {
         story.put(first, KEY, "book", Context.none());
         story.get(first, KEY);
         story.narrate(second + ", which answers faster than " + third
@@ -243,7 +238,7 @@ class TranscriptTest {
     }
 
     @Test
-    void suspectedReplica() throws IOException {
+    void suspectedReplica() {
         story.put(first, KEY, "book", Context.none());
         story.get(first, KEY);
         story.narrate(second + " answers only heartbeats. The first read waits for it, then reads another replica.");
@@ -266,7 +261,7 @@ class TranscriptTest {
     }
 
     @Test
-    void storageThatRolledBack() throws IOException {
+    void storageThatRolledBack() {
         story.cluster.machine(third).disk.remember();
         story.put(first, KEY, "book", Context.none(), Option.w(3));
         story.narrate(
@@ -290,7 +285,7 @@ class TranscriptTest {
     }
 
     @Test
-    void wipedNode() throws IOException {
+    void wipedNode() {
         Context seen = story.put(first, KEY, "book", Context.none());
         story.narrate(third + " restarts with an empty disk. The others accept it once its previous incarnation"
                 + " has surely ended.");
@@ -317,7 +312,7 @@ class TranscriptTest {
     }
 
     @Test
-    void fallback() throws IOException {
+    void fallback() {
         Context seen = story.put(first, KEY, "book", Context.none());
         story.narrate(third + " is down. A fallback stores the write with a hint, and its acknowledgement counts.");
         story.cluster.crash(third);
@@ -332,7 +327,7 @@ class TranscriptTest {
     }
 
     @Test
-    void allOwnersDown() throws IOException {
+    void allOwnersDown() {
         story.narrate("All replicas of the key are down. The remaining nodes are fallbacks and store the write.");
         List.of(first, second, third).forEach(story.cluster::crash);
         story.cluster.run(Duration.ofSeconds(6));
@@ -349,7 +344,7 @@ class TranscriptTest {
     }
 
     @Test
-    void latePrimaryAndItsFallback() throws IOException {
+    void latePrimaryAndItsFallback() {
         List<String> others = story.cluster.ids().stream()
                 .filter(id -> !story.owners(KEY).contains(id))
                 .toList();
@@ -365,14 +360,9 @@ class TranscriptTest {
         isAsWritten("late-primary-and-its-fallback");
     }
 
-    private void isAsWritten(String name) throws IOException {
-        Path file = GOLDEN.resolve(name + ".txt");
+    private void isAsWritten(String name) {
         String text = "# The replicas of " + KEY + " are " + String.join(", ", List.of(first, second, third)) + ".\n"
                 + story.text();
-        if (Boolean.getBoolean("golden.write")) {
-            Files.createDirectories(GOLDEN);
-            Files.writeString(file, text);
-        }
-        assertThat(text).isEqualTo(Files.readString(file));
+        Golden.check("transcripts/" + name, text);
     }
 }

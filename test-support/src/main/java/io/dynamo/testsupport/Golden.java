@@ -1,4 +1,4 @@
-package io.dynamo.core;
+package io.dynamo.testsupport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.stream.Collectors;
 
-/** Compares encodings with the files in {@code src/test/resources/golden}; {@code -Dgolden.write=true} writes them anew. */
+/** Compares results with the files in {@code src/test/resources/golden}; {@code -Dgolden.write=true} rewrites them. */
 public final class Golden {
     private static final HexFormat HEX = HexFormat.of();
 
@@ -39,10 +39,10 @@ public final class Golden {
         Path file = Path.of("src", "test", "resources", "golden", name);
         try {
             if (Boolean.getBoolean("golden.write")) {
-                Files.writeString(file, text + "\n");
+                Files.writeString(file, text.strip() + "\n");
             }
-            assertThat(text)
-                    .as("%s: other bytes need a new format number, see docs/internals/formats.md", file)
+            assertThat(text.strip())
+                    .as("%s; a changed encoding needs a new format number, see docs/internals/formats.md", file)
                     .isEqualToNormalizingNewlines(Files.readString(file).strip());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
