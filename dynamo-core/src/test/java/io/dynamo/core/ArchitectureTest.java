@@ -5,7 +5,6 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyP
 import static com.tngtech.archunit.lang.conditions.ArchPredicates.are;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.codeUnits;
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -22,8 +21,6 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
-import com.tngtech.archunit.library.dependencies.SliceAssignment;
-import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -40,7 +37,7 @@ class ArchitectureTest {
     private static final Set<String> JAVA_BASE = Object.class.getModule().getPackages();
 
     @ArchTest
-    static final ArchRule packages_haveNoCycles = slices().assignedFrom(new ByPackage())
+    static final ArchRule packages_haveNoCycles = slices().matching("io.dynamo.(**)")
             .should()
             .beFreeOfCycles()
             .because("a cycle makes two packages one: move the shared part into the lower of the two, or behind an"
@@ -74,16 +71,6 @@ class ArchitectureTest {
             .dependOnClassesThat()
             .resideInAnyPackage("io.grpc..", "org.rocksdb..", "io.dynamo.storage..", "io.dynamo.transport..")
             .because("plug-ins are found by ServiceLoader: take the SPI of io.dynamo.spi instead");
-
-    @ArchTest
-    static final ArchRule staticFields_areFinal = fields().that()
-            .areStatic()
-            .and()
-            .areDeclaredInClassesThat(are(handWritten()))
-            .should()
-            .beFinal()
-            .allowEmptyShould(true)
-            .because("several nodes live in one JVM: keep state in an object of the node, not in a static");
 
     @ArchTest
     static final ArchRule staticFields_holdNoState = noFields()
@@ -189,20 +176,6 @@ class ArchitectureTest {
                     .filter(type -> !isExported(type) && !javaBase().test(type))
                     .forEach(type -> events.add(SimpleConditionEvent.violated(
                             unit, unit.getFullName() + " shows " + type.getName() + ", which is not exported")));
-        }
-    }
-
-    private static final class ByPackage implements SliceAssignment {
-        @Override
-        public SliceIdentifier getIdentifierOf(JavaClass type) {
-            return type.getPackageName().startsWith("io.dynamo.")
-                    ? SliceIdentifier.of(type.getPackageName())
-                    : SliceIdentifier.ignore();
-        }
-
-        @Override
-        public String getDescription() {
-            return "packages";
         }
     }
 }
