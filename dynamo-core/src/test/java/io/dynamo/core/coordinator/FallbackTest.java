@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dynamo.api.Expiry;
 import io.dynamo.api.OverloadedException;
 import io.dynamo.api.WriteId;
-import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.core.admission.BackgroundMemory;
 import io.dynamo.core.admission.BackgroundRateLimiter;
 import io.dynamo.core.admission.BackgroundThrottle;
@@ -39,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -72,36 +72,17 @@ class FallbackTest {
     private void open(long hintBytes) {
         a.isSuspected = true;
         b.isSuspected = true;
-        RoutingTable routing = new RoutingTable() {
-            @Override
-            public long digest() {
-                // Different lists get different digests.
-                return Arrays.toString(list).hashCode();
-            }
-
-            @Override
-            public Peer[] preferenceList(int partition) {
-                return list;
-            }
-
-            @Override
-            public StoreQuorum quorum(String store) {
-                return new StoreQuorum(store, replicasMax(), 1, 1);
-            }
-
-            @Override
-            public int replicasMax() {
-                return 2;
-            }
-        };
-        home = new FakeLane(runtime, self, () -> routing, hintBytes);
+        // Different lists get different digests.
+        Supplier<RoutingTable> routing =
+                () -> new FakeRoutingTable(Arrays.toString(list).hashCode(), 2, list);
+        home = new FakeLane(runtime, self, routing, hintBytes);
         replica = home.data.replica();
         coordinator = home.coordinator;
         lane = home.lane;
         BackgroundRateLimiter limiter = new BackgroundRateLimiter(
                 runtime,
                 Long.MAX_VALUE,
-                new BackgroundThrottle(runtime, new NodeStats(), SECOND, () -> routing),
+                new BackgroundThrottle(runtime, new NodeStats(), SECOND, routing),
                 new BackgroundMemory(1 << 20));
         new Handoff(home.services, home.data.handoffs(), limiter);
     }

@@ -10,7 +10,6 @@ import io.dynamo.api.Reconciler;
 import io.dynamo.testsupport.ChildProcess;
 import io.dynamo.testsupport.ContinuousIntegration;
 import io.dynamo.testsupport.FreePorts;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,10 +49,7 @@ class MonitoringIT {
 
     @BeforeAll
     static void scrapeANode() {
-        if (Stream.of(System.getenv("PATH").split(File.pathSeparator))
-                .noneMatch(bin -> Files.isExecutable(Path.of(bin, "promtool")))) {
-            ContinuousIntegration.skip("MonitoringIT needs promtool; .ci/setup installs it");
-        }
+        ContinuousIntegration.require("promtool");
         int port = FreePorts.inARow(1);
         DynamoConfig config = DynamoConfig.of(Map.of(
                 "storage.engine", "rocksdb", "storage.rocksdb.path", directory.toString(), "request.timeout", "10s"));

@@ -17,7 +17,6 @@ import io.dynamo.api.inspect.NodeEvent.ThrottleChanged;
 import io.dynamo.api.inspect.NodeEvent.TombstoneRemoved;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.tests.scripted.TestCluster;
-import io.dynamo.tests.scripted.TestEngine;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,9 +42,7 @@ class BackgroundEventsTest {
             assertThat(told(GossipRound.class)).extracting(GossipRound::to).contains("b", "c");
             assertThat(told(GossipRound.class)).noneMatch(GossipRound::changed);
 
-            cluster.kill("c");
-            cluster.changeEngine("c", new TestEngine());
-            cluster.start("c");
+            cluster.restartEmpty("c");
             cluster.time.run(MINUTE);
 
             assertThat(told(GossipRound.class)).as("c has new data").anyMatch(GossipRound::changed);
@@ -93,9 +90,7 @@ class BackgroundEventsTest {
     @Test
     void recovery_emitsProgressUntilDone() {
         try (TestCluster cluster = TestCluster.of(3, "cluster.partitions", "8")) {
-            cluster.kill("a");
-            cluster.changeEngine("a", new TestEngine());
-            cluster.start("a");
+            cluster.restartEmpty("a");
             cluster.node("a").listen(told::add);
             cluster.link();
             cluster.time.run(MINUTE);

@@ -22,7 +22,6 @@ import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.proto.MemberStatus.State;
 import io.dynamo.tests.scripted.TestCluster;
-import io.dynamo.tests.scripted.TestEngine;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -119,9 +118,7 @@ class EventsAndCountersTest {
 
     /** The node copies its data from the others. */
     private void replaceDisk(TestCluster cluster, String id) {
-        cluster.kill(id);
-        cluster.changeEngine(id, new TestEngine());
-        cluster.start(id);
+        cluster.restartEmpty(id);
         listen(cluster, id);
         cluster.link();
         cluster.time.run(MINUTE);

@@ -33,12 +33,6 @@ class GossipTest {
     private static final List<String> FOUR = List.of("a", "b", "c", "d");
     private static final Duration THREE_ROUNDS = Duration.ofMillis(3_100);
 
-    private static void wipe(TestCluster cluster, String id) {
-        cluster.kill(id);
-        cluster.changeEngine(id, new TestEngine());
-        cluster.start(id);
-    }
-
     private static void comeOn(TestCluster cluster, String id, TestEngine disk) {
         cluster.changeEngine(id, disk);
         cluster.start(id);
@@ -86,7 +80,7 @@ class GossipTest {
         try (TestCluster cluster = TestCluster.of(3, FEW)) {
             cluster.network.lose(message ->
                     message.is(GossipMessage.class) && !message.from().equals(beginner));
-            wipe(cluster, "c");
+            cluster.restartEmpty("c");
             cluster.link();
             cluster.time.run(Duration.ofSeconds(10));
 
@@ -110,7 +104,7 @@ class GossipTest {
     @Test
     void wipedNode_hasTheTableOfTheOthers_withinThreeRounds() {
         try (TestCluster cluster = TestCluster.of(4, FEW)) {
-            wipe(cluster, "c");
+            cluster.restartEmpty("c");
             cluster.link();
             cluster.network.forget();
             cluster.time.run(THREE_ROUNDS);
@@ -129,7 +123,7 @@ class GossipTest {
         try (TestCluster cluster = TestCluster.of(4, FEW)) {
             TestEngine old = cluster.engine("a");
             cluster.kill("d");
-            wipe(cluster, "a");
+            cluster.restartEmpty("a");
             cluster.link();
             cluster.kill("a");
             cluster.start("d");
@@ -148,9 +142,9 @@ class GossipTest {
     void wipedMember_learnsOfARetirement_andEnforcesItAfterARestart() {
         try (TestCluster cluster = TestCluster.of(4, FEW)) {
             TestEngine old = cluster.engine("a");
-            wipe(cluster, "a");
+            cluster.restartEmpty("a");
             cluster.link();
-            wipe(cluster, "d");
+            cluster.restartEmpty("d");
             cluster.link();
             cluster.time.run(THREE_ROUNDS);
             cluster.kill("a", "b", "c");
@@ -171,7 +165,7 @@ class GossipTest {
         try (TestCluster cluster = TestCluster.of(4, FEW)) {
             cluster.kill("a");
             cluster.noticeSilence();
-            wipe(cluster, "d");
+            cluster.restartEmpty("d");
             cluster.time.run(Duration.ofSeconds(8));
             cluster.kill("b", "c");
             cluster.network.forget();
@@ -191,7 +185,7 @@ class GossipTest {
     void returningMember_admitsTheNewDirectory_afterGossip() {
         try (TestCluster cluster = TestCluster.of(4, FEW)) {
             cluster.kill("d");
-            wipe(cluster, "a");
+            cluster.restartEmpty("a");
             cluster.link();
             cluster.start("d");
             cluster.time.run(Duration.ofMillis(500));
@@ -210,11 +204,11 @@ class GossipTest {
         try (TestCluster cluster = TestCluster.of(4, FEW)) {
             TestEngine first = cluster.engine("a");
             cluster.network.lose(message -> message.isBetween("a", "c") || message.isBetween("a", "d"));
-            wipe(cluster, "a");
+            cluster.restartEmpty("a");
             cluster.time.run(Duration.ofSeconds(4));
             TestEngine second = cluster.engine("a");
             cluster.network.heal();
-            wipe(cluster, "a");
+            cluster.restartEmpty("a");
             cluster.link();
             cluster.time.run(THREE_ROUNDS);
             assertAlike(cluster, "a", "b", "c", "d");
@@ -237,7 +231,7 @@ class GossipTest {
             TestEngine first = cluster.engine("a");
             // d has lost its data, and meets only a second node with the id a.
             cluster.network.lose(message -> message.touches("d") && !message.isOfJoin());
-            wipe(cluster, "d");
+            cluster.restartEmpty("d");
             cluster.time.run(TestCluster.SECOND);
             cluster.kill("a");
             cluster.network.lose(message -> message.isBetween("d", "b") || message.isBetween("d", "c"));
@@ -300,7 +294,7 @@ class GossipTest {
             cluster.network.lose(message -> message.touches("a"));
             cluster.noticeSilence();
             cluster.network.lose(message -> message.touches("d"));
-            wipe(cluster, "a");
+            cluster.restartEmpty("a");
             cluster.time.run(Duration.ofSeconds(4));
             cluster.kill("a");
             cluster.network.lose(
@@ -320,7 +314,7 @@ class GossipTest {
     void lostTable_isResent() {
         try (TestCluster cluster = TestCluster.of(4, FEW)) {
             cluster.network.lose(message -> message.is(GossipMessage.class));
-            wipe(cluster, "a");
+            cluster.restartEmpty("a");
             cluster.link();
             cluster.time.run(Duration.ofSeconds(5));
             assertThat(tables(cluster, FOUR)).hasSize(2);
@@ -336,7 +330,7 @@ class GossipTest {
         try (TestCluster cluster = TestCluster.of(4, FEW);
                 TestCluster other = TestCluster.of(4, FEW)) {
             long before = cluster.core("b").membership().table();
-            wipe(other, "a");
+            other.restartEmpty("a");
             other.link();
             byte[] strange = stored(other.engine("c"));
             byte[] damaged = strange.clone();
@@ -360,7 +354,7 @@ class GossipTest {
     void memberWithAnotherConfiguration_exchangesNoTable() {
         try (TestCluster cluster = TestCluster.of(3, FEW)) {
             cluster.kill("c");
-            wipe(cluster, "a");
+            cluster.restartEmpty("a");
             cluster.link();
             cluster.time.run(THREE_ROUNDS);
             cluster.network.forget();
@@ -378,7 +372,7 @@ class GossipTest {
         try (TestCluster cluster = TestCluster.of(4, FEW)) {
             TestEngine old = cluster.engine("a");
             cluster.kill("d");
-            wipe(cluster, "a");
+            cluster.restartEmpty("a");
             cluster.link();
             cluster.kill("a");
             cluster.start("d");
@@ -403,7 +397,7 @@ class GossipTest {
             TestEngine oldA = cluster.engine("a");
             TestEngine oldC = cluster.engine("c");
             cluster.kill("d");
-            wipe(cluster, "c");
+            cluster.restartEmpty("c");
             cluster.link();
             cluster.kill("a");
             cluster.noticeSilence();
@@ -432,7 +426,7 @@ class GossipTest {
     void directoriesOfAMember_surviveItsTemporaryRemoval() {
         try (TestCluster cluster = TestCluster.of(4, FEW)) {
             TestEngine old = cluster.engine("d");
-            wipe(cluster, "d");
+            cluster.restartEmpty("d");
             cluster.link();
             cluster.time.run(THREE_ROUNDS);
             ClusterState four = cluster.core("a").membership().state();
@@ -444,7 +438,7 @@ class GossipTest {
                     three.start(id);
                 }
                 three.link();
-                wipe(three, "c");
+                three.restartEmpty("c");
                 three.link();
                 three.time.run(THREE_ROUNDS);
                 assertAlike(three, "a", "b", "c");

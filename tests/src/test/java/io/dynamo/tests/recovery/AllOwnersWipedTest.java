@@ -4,7 +4,6 @@ import static io.dynamo.tests.recovery.Recoveries.alone;
 import static io.dynamo.tests.recovery.Recoveries.catchUp;
 import static io.dynamo.tests.recovery.Recoveries.letIn;
 import static io.dynamo.tests.recovery.Recoveries.recoveryProgress;
-import static io.dynamo.tests.recovery.Recoveries.wipe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.Context;
@@ -30,7 +29,7 @@ class AllOwnersWipedTest {
             cluster.text("b").put("k", "one", Context.none(), Option.w(3));
             cluster.network.lose(message -> message.is(CompareTreesRequest.class));
             for (String id : List.of("a", "b", "c")) {
-                wipe(cluster, id);
+                cluster.restartEmpty(id);
                 letIn(cluster, id);
             }
             cluster.text("c").put("k", "two", Context.none(), Option.w(3));
@@ -50,7 +49,7 @@ class AllOwnersWipedTest {
     void onlyOwnerWiped_servesAtOnce_andReportsDataLoss() {
         try (TestCluster cluster =
                 TestCluster.of(3, "cluster.partitions", "8", "quorum.n", "1", "quorum.r", "1", "quorum.w", "1")) {
-            wipe(cluster, "a");
+            cluster.restartEmpty("a");
             letIn(cluster, "a");
             catchUp(cluster, "a");
 
@@ -67,8 +66,8 @@ class AllOwnersWipedTest {
             cluster.network.lose(message -> message.is(CompareTreesRequest.class)
                     && message.touches("a")
                     && apartFromA.stream().anyMatch(message::touches));
-            wipe(cluster, "b");
-            wipe(cluster, "c");
+            cluster.restartEmpty("b");
+            cluster.restartEmpty("c");
             cluster.time.runUntil(
                     () -> recoveryProgress(cluster, "b").equals(Optional.of(Recoveries.progress(8, "a"))),
                     LIMIT.multipliedBy(5));
@@ -76,7 +75,7 @@ class AllOwnersWipedTest {
             catchUp(cluster, "c");
 
             apartFromA.add("c");
-            wipe(cluster, "a");
+            cluster.restartEmpty("a");
             apartFromA.remove("b");
             catchUp(cluster, "b");
 

@@ -4,7 +4,6 @@ import static io.dynamo.tests.recovery.Recoveries.alone;
 import static io.dynamo.tests.recovery.Recoveries.catchUp;
 import static io.dynamo.tests.recovery.Recoveries.letIn;
 import static io.dynamo.tests.recovery.Recoveries.recoveryProgress;
-import static io.dynamo.tests.recovery.Recoveries.wipe;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -36,7 +35,7 @@ class DiskLossRecoveryTest {
         try (TestCluster cluster = TestCluster.of(3, FEW)) {
             cluster.text("b").put("k", "one", Context.none(), Option.w(3));
             cluster.network.lose(message -> message.is(CompareTreesRequest.class));
-            wipe(cluster, "a");
+            cluster.restartEmpty("a");
             letIn(cluster, "a");
 
             assertThat(cluster.node("a").health().live()).isTrue();
@@ -125,7 +124,7 @@ class DiskLossRecoveryTest {
     void retiredDirectory_thatComesBack_stops() {
         try (TestCluster cluster = TestCluster.of(3, FEW)) {
             TestEngine old = cluster.engine("a");
-            wipe(cluster, "a");
+            cluster.restartEmpty("a");
             letIn(cluster, "a");
             cluster.kill("a");
             cluster.changeEngine("a", old);
@@ -141,7 +140,7 @@ class DiskLossRecoveryTest {
     @Test
     void duplicateNodeId_newcomerIsRefused_andKeepsAsking() {
         try (TestCluster cluster = TestCluster.of(3, FEW)) {
-            wipe(cluster, "a");
+            cluster.restartEmpty("a");
             cluster.time.run(TestCluster.SECOND);
 
             assertThat(cluster.node("a").health().live()).isTrue();
@@ -193,7 +192,7 @@ class DiskLossRecoveryTest {
                     .reduce((first, second) -> second)
                     .orElseThrow();
             cluster.network.heal();
-            wipe(cluster, "a");
+            cluster.restartEmpty("a");
             letIn(cluster, "a");
             cluster.network.lose(message -> message.isBetween("a", "b"));
             cluster.noticeSilence();
@@ -286,7 +285,7 @@ class DiskLossRecoveryTest {
         try (TestCluster cluster = TestCluster.of(3, FEW)) {
             cluster.text("b").put("k", "one", Context.none(), Option.w(3));
             cluster.network.lose(message -> message.is(CompareTreesRequest.class));
-            wipe(cluster, "a");
+            cluster.restartEmpty("a");
             letIn(cluster, "a");
             cluster.engine("b").failsWrites = true;
             cluster.text("a").put("other", "two", Context.none(), Option.w(2));
@@ -304,7 +303,7 @@ class DiskLossRecoveryTest {
         try (TestCluster cluster = TestCluster.of(3, FEW)) {
             cluster.text("b").put("k", "one", Context.none(), Option.w(3));
             cluster.kill("c");
-            wipe(cluster, "a");
+            cluster.restartEmpty("a");
             cluster.time.run(Duration.ofSeconds(10));
             assertThat(recoveryProgress(cluster, "a")).hasValue(Recoveries.progress(8, "c"));
             assertThat(cluster.node("a").health().problem()).contains("waiting for [c]");
@@ -324,7 +323,7 @@ class DiskLossRecoveryTest {
         try (TestCluster cluster = TestCluster.of(3, FEW)) {
             cluster.text("b").put("k", "one", Context.none(), Option.w(3));
             cluster.network.lose(message -> message.is(CompareTreesRequest.class));
-            wipe(cluster, "a");
+            cluster.restartEmpty("a");
             letIn(cluster, "a");
             cluster.kill("a");
             cluster.network.lose(message -> message.touches("a"));
@@ -345,7 +344,7 @@ class DiskLossRecoveryTest {
     void crashBeforeAnyVerdict_nodeRestartsAsUndecided() {
         try (TestCluster cluster = TestCluster.of(3, FEW)) {
             cluster.network.lose(message -> message.touches("a") && !message.isOfJoin());
-            wipe(cluster, "a");
+            cluster.restartEmpty("a");
             cluster.time.run(TestCluster.SECOND);
             cluster.kill("a");
             cluster.start("a");
@@ -358,7 +357,7 @@ class DiskLossRecoveryTest {
     @Test
     void recoveredNode_ignoresOutdatedVerdicts() {
         try (TestCluster cluster = TestCluster.of(3, FEW)) {
-            wipe(cluster, "a");
+            cluster.restartEmpty("a");
             letIn(cluster, "a");
             catchUp(cluster, "a");
             cluster.network.lose(message -> message.is(CompareTreesRequest.class));
@@ -394,7 +393,7 @@ class DiskLossRecoveryTest {
     void recovery_whileExchangesWithOneOwnerFail_waitsForThatOwner() {
         try (TestCluster cluster = TestCluster.of(3, FEW)) {
             cluster.network.lose(message -> message.is(CompareTreesRequest.class) && message.touches("b"));
-            wipe(cluster, "a");
+            cluster.restartEmpty("a");
             cluster.time.run(LIMIT);
 
             assertThat(recoveryProgress(cluster, "a")).hasValue(Recoveries.progress(8, "b"));
@@ -406,9 +405,9 @@ class DiskLossRecoveryTest {
         try (TestCluster cluster = TestCluster.of(3, FEW)) {
             cluster.text("b").put("k", "one", Context.none(), Option.w(3));
             cluster.network.lose(message -> message.is(CompareTreesRequest.class));
-            wipe(cluster, "a");
+            cluster.restartEmpty("a");
             letIn(cluster, "a");
-            wipe(cluster, "a");
+            cluster.restartEmpty("a");
             letIn(cluster, "a");
             assertThat(recoveryProgress(cluster, "a").map(RecoveryProgress::getPartitions))
                     .hasValue(8);

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.proto.RecoveryProgress;
 import io.dynamo.tests.scripted.TestCluster;
-import io.dynamo.tests.scripted.TestEngine;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -48,12 +47,6 @@ final class Recoveries {
     }
 
     /** Kills a node, and restarts it on an empty disk. */
-    static void wipe(TestCluster cluster, String id) {
-        cluster.kill(id);
-        cluster.changeEngine(id, new TestEngine());
-        cluster.start(id);
-    }
-
     static void letIn(TestCluster cluster, String id) {
         cluster.link();
         assertThat(cluster.node(id).health().missing()).isEmpty();

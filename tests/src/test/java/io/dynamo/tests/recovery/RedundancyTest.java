@@ -7,7 +7,6 @@ import io.dynamo.core.wire.MerkleProtocol.CompareRecordRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.tests.scripted.TestCluster;
-import io.dynamo.tests.scripted.TestEngine;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -41,7 +40,7 @@ class RedundancyTest {
 
     @Test
     void fallbackLosesItsHint_noNodeIsReadyUntilTheOwnersHaveCompared() {
-        restartEmpty(fallback);
+        cluster.restartEmpty(fallback);
         cluster.time.run(A_WHILE);
         assertThat(cluster.core(fallback).recovery()).isEmpty();
         assertThat(readyNodes()).isEmpty();
@@ -53,7 +52,7 @@ class RedundancyTest {
 
     @Test
     void ownerLosesItsCopy_hintArrivesAfterItsRecovery_ownersCompareAgain() {
-        restartEmpty(owner);
+        cluster.restartEmpty(owner);
         cluster.time.run(A_WHILE);
         assertThat(cluster.core(owner).recovery()).isEmpty();
         assertThat(readyNodes()).isEmpty();
@@ -61,12 +60,6 @@ class RedundancyTest {
         cluster.network.heal();
 
         assertBothOwnersHaveTheWriteOnceReady();
-    }
-
-    private void restartEmpty(String id) {
-        cluster.kill(id);
-        cluster.changeEngine(id, new TestEngine());
-        cluster.start(id);
     }
 
     private void assertBothOwnersHaveTheWriteOnceReady() {

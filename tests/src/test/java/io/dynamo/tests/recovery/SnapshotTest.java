@@ -3,7 +3,6 @@ package io.dynamo.tests.recovery;
 import static io.dynamo.tests.recovery.Recoveries.alone;
 import static io.dynamo.tests.recovery.Recoveries.catchUp;
 import static io.dynamo.tests.recovery.Recoveries.recoveryProgress;
-import static io.dynamo.tests.recovery.Recoveries.wipe;
 import static io.dynamo.tests.recovery.RestoredDirectoryTest.restartOn;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -207,7 +206,7 @@ class SnapshotTest {
     void snapshotOfADirectoryThatWasStillNew_refuses() {
         try (TestCluster cluster = purging(3)) {
             cluster.kill("b");
-            wipe(cluster, "c");
+            cluster.restartEmpty("c");
             cluster.link();
             cluster.text("a").put("k", "v", Context.none());
             TestEngine snapshot = cluster.engine("c").copy();
@@ -355,7 +354,7 @@ class SnapshotTest {
 
             cluster.start("a");
             assertRefuses(cluster, "b");
-            wipe(cluster, "b");
+            cluster.restartEmpty("b");
 
             assertReady(cluster, "b");
             cluster.restart("c");
@@ -368,7 +367,7 @@ class SnapshotTest {
         try (TestCluster cluster = purging(3)) {
             put(cluster, "k");
             deleteAndPurge(cluster, "k");
-            wipe(cluster, "c");
+            cluster.restartEmpty("c");
             cluster.engine("c").failsWrites = true;
             cluster.time.run(LINKED_WITHIN);
             assertThat(cluster.node("c").health().missing()).containsExactly("a", "b");
@@ -386,7 +385,7 @@ class SnapshotTest {
         try (TestCluster cluster = purging(4)) {
             String key = cluster.keyNotOn("d", 3);
             cluster.network.lose(message -> message.is(CompareTreesRequest.class));
-            wipe(cluster, "d");
+            cluster.restartEmpty("d");
             cluster.link();
             put(cluster, key);
 

@@ -198,6 +198,13 @@ public final class TestCluster implements AutoCloseable {
         link();
     }
 
+    /** Kills a node, and starts it on an empty disk. */
+    public void restartEmpty(String id) {
+        kill(id);
+        changeEngine(id, new TestEngine());
+        start(id);
+    }
+
     /** Sets the node's wall clock, from its next start. */
     public void setClock(String id, Duration offset) {
         wallOffsetMillis.put(id, offset.toMillis());

@@ -36,7 +36,6 @@ import io.dynamo.spi.ByteStore.Put;
 import io.dynamo.spi.ByteStore.Write;
 import io.dynamo.testkit.SimulatedCluster;
 import io.dynamo.tests.scripted.TestCluster;
-import io.dynamo.tests.scripted.TestEngine;
 import io.dynamo.tests.scripted.TestNetwork.Sent;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -320,9 +319,7 @@ class BatchTest {
                 sent -> sent.is(BatchReplicaResponse.class) && sent.from().equals("c"));
         var fates = send(write, Option.w(3));
         cluster.time.run(Duration.ofMillis(50));
-        cluster.kill("b");
-        cluster.changeEngine("b", new TestEngine());
-        cluster.start("b");
+        cluster.restartEmpty("b");
         cluster.link();
         cluster.network.deliverHeld(1);
 

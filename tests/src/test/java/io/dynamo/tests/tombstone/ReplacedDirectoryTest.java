@@ -14,7 +14,6 @@ import io.dynamo.core.versioning.Actor;
 import io.dynamo.core.wire.PurgeProtocol.PurgeRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.tests.scripted.TestCluster;
-import io.dynamo.tests.scripted.TestEngine;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -27,9 +26,7 @@ class ReplacedDirectoryTest {
 
     /** Restarts a node on an empty directory, as the memory engine does. */
     private static void replaceDirectory(TestCluster cluster, String node) {
-        cluster.kill(node);
-        cluster.changeEngine(node, new TestEngine());
-        cluster.start(node);
+        cluster.restartEmpty(node);
         cluster.time.run(Duration.ofSeconds(15));
     }
 

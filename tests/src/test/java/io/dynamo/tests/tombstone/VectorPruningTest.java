@@ -14,7 +14,6 @@ import io.dynamo.core.wire.PurgeProtocol.PurgeRequest;
 import io.dynamo.core.wire.PurgeProtocol.PurgeRequest.Step;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.tests.scripted.TestCluster;
-import io.dynamo.tests.scripted.TestEngine;
 import io.dynamo.tests.scripted.TestNetwork;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -336,9 +335,7 @@ class VectorPruningTest {
             cluster.network.lose(missed.or(message -> message.message() instanceof CompareTreesRequest compare
                     && compare.partition() == partition("k")
                     && message.to().equals(first)));
-            cluster.kill(wiped);
-            cluster.changeEngine(wiped, new TestEngine());
-            cluster.start(wiped);
+            cluster.restartEmpty(wiped);
             cluster.time.run(Duration.ofSeconds(30));
 
             cluster.network.lose(missed);

@@ -12,12 +12,9 @@ import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.ReducedMotion;
 import io.dynamo.testsupport.ContinuousIntegration;
-import java.io.File;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /** Drives the system's Chromium or Chrome. */
 final class TestBrowser implements AutoCloseable {
@@ -33,8 +30,8 @@ final class TestBrowser implements AutoCloseable {
     }
 
     static TestBrowser launch() {
-        Path chromium = require("chromium", "chromium-browser", "google-chrome");
-        Path node = require("node");
+        Path chromium = ContinuousIntegration.require("chromium", "chromium-browser", "google-chrome");
+        Path node = ContinuousIntegration.require("node");
         PlaywrightAssertions.setDefaultAssertionTimeout(TIMEOUT_MILLIS);
         Playwright playwright = Playwright.create(new Playwright.CreateOptions()
                 .setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1", "PLAYWRIGHT_NODEJS_PATH", node.toString())));
@@ -49,17 +46,6 @@ final class TestBrowser implements AutoCloseable {
                         "--disable-component-update",
                         "--disable-sync"));
         return new TestBrowser(playwright, playwright.chromium().launch(options));
-    }
-
-    /** Finds the first of these programs on the PATH. Without one the test is skipped, or fails in CI. */
-    private static Path require(String... commands) {
-        return Stream.of(commands)
-                .flatMap(command -> Stream.of(System.getenv("PATH").split(File.pathSeparator))
-                        .map(directory -> Path.of(directory, command)))
-                .filter(Files::isExecutable)
-                .findFirst()
-                .orElseGet(() -> ContinuousIntegration.skip(
-                        "this test needs " + String.join(" or ", commands) + " on the PATH; see .ci/setup"));
     }
 
     BrowserContext context(int width, int height, ColorScheme scheme, ReducedMotion motion) {

@@ -11,8 +11,6 @@ import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.ScreenshotAnimations;
 import io.dynamo.testsupport.ContinuousIntegration;
-import java.io.File;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,8 +33,8 @@ abstract class ShopInBrowser {
 
     @BeforeAll
     static void openBrowser() {
-        Path chromium = require("chromium");
-        Path node = require("node");
+        Path chromium = ContinuousIntegration.require("chromium");
+        Path node = ContinuousIntegration.require("node");
         PlaywrightAssertions.setDefaultAssertionTimeout(TIMEOUT_MILLIS);
         playwright = Playwright.create(new Playwright.CreateOptions()
                 .setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1", "PLAYWRIGHT_NODEJS_PATH", node.toString())));
@@ -52,18 +50,6 @@ abstract class ShopInBrowser {
                                 "--disable-background-networking",
                                 "--disable-component-update",
                                 "--disable-sync")));
-    }
-
-    /** The same places as in {@code .ci/setup}. */
-    private static Path require(String command) {
-        for (String directory : System.getenv("PATH").split(File.pathSeparator)) {
-            Path found = Path.of(directory, command);
-            if (Files.isExecutable(found)) {
-                return found;
-            }
-        }
-        return ContinuousIntegration.skip(
-                "a test of the page needs " + command + " on the PATH; .ci/setup installs it");
     }
 
     @AfterEach
