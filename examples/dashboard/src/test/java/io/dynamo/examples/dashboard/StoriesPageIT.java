@@ -277,6 +277,24 @@ class StoriesPageIT extends PageFixture {
     }
 
     @Test
+    void firstStory_afterAJoinHasDisplacedAReplica_saysSo() {
+        try (DashboardServer own = fiveNodes();
+                BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
+            Page page = open(context, own);
+            play(page, "failure", 1);
+            page.click("#add");
+            assertThat(page.locator("#health")).hasText("All 6 nodes are up");
+            next(page);
+            next(page);
+            page.click("#delete");
+            next(page);
+
+            assertThat(page.locator("#caption h2")).containsText("E is no longer a primary replica of cart_");
+        }
+        assertThat(faults).isEmpty();
+    }
+
+    @Test
     void reset_whileAStepWaitsForADeadNode_startsOver() {
         try (DashboardServer own = fiveNodes();
                 BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {

@@ -111,6 +111,8 @@ function failure(ui) {
         await ui.until(() => !stale().length && areDelivered(), 3);
       }, () => {
         if (down().length) return [`${who(down(), "is", "are")} down`, lesson(SEE_LOG)];
+        const displaced = victims.find((id) => !cluster.primaries(ui.key).includes(id));
+        if (displaced) return [`${displaced} is no longer a primary replica of ${ui.key}`, lesson("Only the current replicas of a key get its writes.")];
         if (stale().length) return [`${who(stale(), "lacks", "lack")} a write`, "It has not been delivered yet."];
         const title = `${who(victims, "has", "have")} caught up`;
         return fallbacks.length && areDelivered()
