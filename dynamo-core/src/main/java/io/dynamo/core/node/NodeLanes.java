@@ -30,6 +30,7 @@ import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.tombstone.PurgeLane;
+import io.dynamo.core.tombstone.PurgeLimits;
 import io.dynamo.core.versioning.Actor;
 import io.dynamo.internal.operation.OperationLimit;
 import io.dynamo.internal.runtime.NodeRuntime;
@@ -80,6 +81,7 @@ final class NodeLanes implements Lanes {
     private final BackgroundThrottle throttle;
     private final BackgroundRateLimiter handoffLimiter;
     private final BackgroundRateLimiter repairLimiter;
+    private final PurgeLimits purgeLimits;
     private final AtomicInteger exchanges = new AtomicInteger();
     private final ProgressEvents progressEvents;
     private final List<NodeLane> lanes = new ArrayList<>();
@@ -111,6 +113,7 @@ final class NodeLanes implements Lanes {
         this.handoffLimiter = new BackgroundRateLimiter(runtime, limits.hints().bytesPerSecond(), throttle, memory);
         this.repairLimiter =
                 new BackgroundRateLimiter(runtime, node.settings().antiEntropy().bytesPerSecond(), throttle, memory);
+        this.purgeLimits = new PurgeLimits(node);
         this.progressEvents = new ProgressEvents(node.events());
         Supplier<RecordCache> caches = RecordCache.forLanes(node.engine(), limits.cacheBytesMax(), host.isVirtual());
         int count = Math.min(LANES_MAX, Math.min(host.lanes(), node.partitions()));
@@ -143,6 +146,7 @@ final class NodeLanes implements Lanes {
                 services,
                 data.tombstones(),
                 data.expiring(),
+                purgeLimits,
                 List.of(
                         requests::mayHold,
                         (key, beforeNanos) -> handoff.mayHold(key),

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ExpiringValues implements CommitParticipant {
 
-    private static final int PAGE = 256;
+    static final int PAGE = 256;
 
     private final Replica replica;
     private final StorageEngine engine;
@@ -41,6 +41,11 @@ public final class ExpiringValues implements CommitParticipant {
 
     private long dueMillis(StoredKey key, VersionSet set) {
         return set.nextDropMillis(policy.hasLosers(key, set));
+    }
+
+    /** Returns false if no value of a partition has expired at a time. Reads no storage. */
+    boolean mayBeDue(int partition, long nowMillis) {
+        return queue.mayBeDue(partition, nowMillis);
     }
 
     /**

@@ -38,13 +38,11 @@ public final class PurgeLane implements PartitionListener {
     private static final Logger LOG = LoggerFactory.getLogger(PurgeLane.class);
     static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Limits the memory for the keys of running rounds, to about 40 MB after a long outage. */
-    private static final int ROUNDS_MAX = 1_024;
-
     /** The entries that an owner checks when it starts no round, to correct outdated ones. */
     private static final int GLANCE = 16;
 
     final LaneServices services;
+    final PurgeLimits limits;
     final PendingRequests requests;
     final PurgeRequestHandler handler;
     private final Tombstones tombstones;
@@ -53,12 +51,12 @@ public final class PurgeLane implements PartitionListener {
     private final NavigableSet<Integer> partitions = new TreeSet<>();
     // The highest round number seen, by partition.
     private final SortedMap<Integer, Long> epochs = new TreeMap<>();
-    private final SortedSet<Integer> sweeping = new TreeSet<>();
+    // The partitions whose regular check has not ended.
+    private final SortedSet<Integer> checking = new TreeSet<>();
     // Running polls; closing the lane abandons them.
     final List<MemberPoll> memberPolls = new ArrayList<>();
     private final SortedMap<Integer, List<String>> blockedBy = new TreeMap<>();
     private volatile Map<String, Integer> blocked = Collections.emptyMap();
-    private int rounds;
     private boolean isClosed;
 
     /**
@@ -67,8 +65,13 @@ public final class PurgeLane implements PartitionListener {
      * @param sources everything on the lane that sends or merges records
      */
     public PurgeLane(
-            LaneServices services, Tombstones tombstones, ExpiringValues expiring, List<ResurrectionSource> sources) {
+            LaneServices services,
+            Tombstones tombstones,
+            ExpiringValues expiring,
+            PurgeLimits limits,
+            List<ResurrectionSource> sources) {
         this.services = services;
+        this.limits = limits;
         this.requests = services.requests();
         this.tombstones = tombstones;
         this.expiring = expiring;
@@ -150,9 +153,13 @@ public final class PurgeLane implements PartitionListener {
         });
     }
 
-    /** Runs a task after those that already wait for the lane. */
-    void soon(Runnable task) {
-        later(1, task);
+    /** Runs a task that needs no other member, when the node has room for that many records. */
+    private void locally(int records, Consumer<Runnable> task) {
+        limits.local.start(records, services.lane(), release -> {
+            if (!isClosed) {
+                task.accept(release);
+            }
+        });
     }
 
     private long slowestMillis() {
@@ -166,17 +173,30 @@ public final class PurgeLane implements PartitionListener {
     /** Drops the expired values from a partition on, one page for each commit. */
     private void expire(long nowMillis, int from, @Nullable Due after) {
         for (int partition : partitions.tailSet(from, true)) {
-            try {
-                Due last = expiring.drop(partition, nowMillis, partition == from ? after : null);
-                if (last != null) {
-                    services.replica().whenCommitted(() -> soon(() -> expire(nowMillis, partition, last)));
-                    return;
-                }
-            } catch (StorageException e) {
-                LOG.debug("cannot look for expired values in partition {}, will retry: {}", partition, e.getMessage());
+            if (expiring.mayBeDue(partition, nowMillis)) {
+                Due start = partition == from ? after : null;
+                locally(ExpiringValues.PAGE, release -> expirePage(nowMillis, partition, start, release));
+                return;
             }
         }
         later(SECOND_NANOS, this::expire);
+    }
+
+    private void expirePage(long nowMillis, int partition, @Nullable Due after, Runnable release) {
+        try {
+            Due last = expiring.drop(partition, nowMillis, after);
+            if (last != null) {
+                services.replica().whenCommitted(() -> {
+                    release.run();
+                    expire(nowMillis, partition, last);
+                });
+                return;
+            }
+        } catch (StorageException e) {
+            LOG.debug("cannot look for expired values in partition {}, will retry: {}", partition, e.getMessage());
+        }
+        release.run();
+        expire(nowMillis, partition + 1, null);
     }
 
     private void lookAtAll() {
@@ -185,24 +205,29 @@ public final class PurgeLane implements PartitionListener {
     }
 
     private void look(int partition) {
-        if (sweeping.contains(partition) || !isStable(partition)) {
+        if (checking.contains(partition) || !isStable(partition)) {
             return;
         }
         if (!tombstones.mayBeDue(partition, services.runtime().wallMillis())) {
             blockedBy(partition, List.of());
         } else if (leads(partition)) {
-            sweeping.add(partition);
-            new PurgeSweep(this, partition, slowestMillis(), refusing -> {
-                        sweeping.remove(partition);
-                        blockedBy(partition, partitions.contains(partition) ? refusing : List.of());
-                    })
-                    .next();
+            checking.add(partition);
+            new PurgeSweep(this, partition, slowestMillis(), refusing -> checked(partition, refusing)).next();
         } else {
-            boolean isAnyDue = !due(partition, services.runtime().wallMillis(), null, GLANCE)
-                    .candidates()
-                    .isEmpty();
-            blockedBy(partition, isAnyDue && isFirstOwner(partition) ? unavailable(partition) : List.of());
+            checking.add(partition);
+            locally(GLANCE, release -> {
+                boolean isAnyDue = !due(partition, services.runtime().wallMillis(), null, GLANCE)
+                        .candidates()
+                        .isEmpty();
+                checked(partition, isAnyDue && isFirstOwner(partition) ? unavailable(partition) : List.of());
+                release.run();
+            });
         }
+    }
+
+    private void checked(int partition, List<String> blockingMembers) {
+        checking.remove(partition);
+        blockedBy(partition, blockingMembers);
     }
 
     /** Returns whether this node may start a round in a partition now. */
@@ -230,11 +255,6 @@ public final class PurgeLane implements PartitionListener {
                 .toList();
     }
 
-    /** Returns whether the next round has to wait for the end of another one. */
-    boolean isBusy() {
-        return rounds >= ROUNDS_MAX;
-    }
-
     /** Returns a page of {@link Tombstones#due}; an empty one if the storage cannot be read. */
     Tombstones.Page due(int partition, long nowMillis, @Nullable Due after, int most) {
         try {
@@ -250,16 +270,19 @@ public final class PurgeLane implements PartitionListener {
         int partition = batch.get(0).key().partition();
         epochs.merge(partition, tombstones.epoch(partition), Math::max);
         long epoch = epochs.merge(partition, 1L, Long::sum);
-        rounds++;
+        int weight = PurgeLimits.weight(batch);
+        limits.running.addAndGet(weight);
         new PurgeRound(this, batch, epoch, services.routing().preferenceList(partition), waiting, ended -> {
-                    rounds--;
+                    limits.running.addAndGet(-weight);
                     epochs.merge(partition, ended.epoch(), Math::max);
                     done.accept(ended.blockedBy());
                 })
                 .start();
     }
 
-    private void blockedBy(int partition, List<String> members) {
+    /** Records the members that block the purging of a partition, unless this node has lost the partition. */
+    void blockedBy(int partition, List<String> blockingMembers) {
+        List<String> members = partitions.contains(partition) ? blockingMembers : List.of();
         List<String> before = members.isEmpty() ? blockedBy.remove(partition) : blockedBy.put(partition, members);
         if (!members.equals(before == null ? List.of() : before)) {
             SortedMap<String, Integer> counted = new TreeMap<>();

@@ -90,19 +90,28 @@ final class PurgeRound {
     }
 
     private void poll(Step step, List<Peer> members, int tries, Consumer<Map<String, PurgeResponse>> taken) {
-        if (placement != placement()) {
-            // A member that has joined meanwhile was not asked.
-            end(epoch);
-            return;
-        }
+        purgeLane.limits.polls.resume(PurgeLimits.weight(items), purgeLane.services.lane(), release -> {
+            // If the placement has changed, a member that has joined meanwhile was not asked.
+            if (purgeLane.isClosed() || placement != placement()) {
+                end(epoch);
+                release.run();
+                return;
+            }
+            MemberPoll.ask(purgeLane, members, tries, request(step), answers -> {
+                if (!purgeLane.isClosed()) {
+                    taken.accept(answers);
+                }
+                // The next step is queued first, so that it goes before new rounds.
+                release.run();
+            });
+        });
+    }
+
+    private PurgeRequest request(Step step) {
         List<PurgeRequest.Item> asked = items.stream()
                 .map(one -> new PurgeRequest.Item(one.key().key(), one.digest(), one.entries()))
                 .toList();
-        MemberPoll.ask(purgeLane, members, tries, new PurgeRequest(step, partition, epoch, store, asked), answers -> {
-            if (!purgeLane.isClosed()) {
-                taken.accept(answers);
-            }
-        });
+        return new PurgeRequest(step, partition, epoch, store, asked);
     }
 
     private void prepared(Map<String, PurgeResponse> answers) {

@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 final class PurgeSweep {
 
     private static final int BYTES_MAX = 32 << 10;
-    private static final int ENTRY_BYTES = 32;
 
     private final PurgeLane purgeLane;
     private final int partition;
@@ -45,13 +44,24 @@ final class PurgeSweep {
         this.done = done;
     }
 
-    /** Starts the next round. */
+    /** Starts the next round when the node has room for it. */
     void next() {
-        if (!purgeLane.leads(partition)) {
+        if (batches.isEmpty() && !wantsPage) {
             endOne();
-        } else if (purgeLane.isBusy()) {
+            return;
+        }
+        purgeLane.limits.polls.start(PurgeRequest.ITEMS_MAX, purgeLane.services.lane(), release -> {
+            startRound();
+            release.run();
+        });
+    }
+
+    private void startRound() {
+        if (purgeLane.isClosed() || !purgeLane.leads(partition)) {
+            endOne();
+        } else if (purgeLane.limits.isFull()) {
             purgeLane.later(PurgeLane.SECOND_NANOS, this::next);
-        } else if (!batches.isEmpty() || (wantsPage && readPage())) {
+        } else if (!batches.isEmpty() || readPage()) {
             new Turn().start(batches.remove());
         } else {
             endOne();
@@ -68,7 +78,7 @@ final class PurgeSweep {
         for (Candidate one : page.candidates().stream()
                 .sorted(Comparator.comparing(one -> one.key().store()))
                 .toList()) {
-            int size = one.key().bytes().length + ENTRY_BYTES * one.entries().entries();
+            int size = one.bytes();
             if (batch.isEmpty()
                     || bytes + size > BYTES_MAX
                     || !one.key().store().equals(batch.get(0).key().store())) {
@@ -101,13 +111,16 @@ final class PurgeSweep {
         private void waiting() {
             hasWaited = true;
             wantsPage = last != null;
-            purgeLane.soon(PurgeSweep.this::next);
+            next();
         }
 
         private void ended(List<String> refusing) {
-            blockedBy.addAll(refusing);
+            if (blockedBy.addAll(refusing)) {
+                // Rounds that time out end one after another, so the end of the sweep may be far away.
+                purgeLane.blockedBy(partition, List.copyOf(blockedBy));
+            }
             if (!hasWaited) {
-                purgeLane.soon(PurgeSweep.this::next);
+                next();
             }
             endOne();
         }

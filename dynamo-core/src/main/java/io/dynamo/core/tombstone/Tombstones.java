@@ -127,6 +127,8 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
      */
     public record Candidate(StoredKey key, Digest digest, CausalContext entries) {
 
+        private static final int ENTRY_BYTES = 32;
+
         /** Returns a candidate for a record that may be purged. */
         public static Candidate toPurge(StoredKey key, VersionSet set) {
             return new Candidate(key, Digest.of(key.bytes(), set), CausalContext.EMPTY);
@@ -135,6 +137,11 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
         /** Returns whether the whole record may be purged, not only some entries. */
         public boolean isPurge() {
             return entries.isEmpty();
+        }
+
+        /** Returns the approximate size of the key and the entries. */
+        int bytes() {
+            return key.bytes().length + ENTRY_BYTES * entries.entries();
         }
     }
 

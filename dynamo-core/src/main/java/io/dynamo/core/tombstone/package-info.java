@@ -22,8 +22,10 @@
  * Version-vector entries of ended incarnations are removed in the same way. Expired values become
  * tombstones first. Reasons: ADR 0028, ADR 0029, ADR 0032.
  *
- * <p>Start with {@link io.dynamo.core.tombstone.PurgeRound}. May use {@code peer}, {@code replica}, and the
- * packages below them. Confined to lanes.
+ * <p>{@link io.dynamo.core.tombstone.PurgeLimits} bounds how much of this work a node has in flight.
+ *
+ * <p>Start with {@link io.dynamo.core.tombstone.PurgeRound}. May use {@code admission}, {@code peer},
+ * {@code replica}, and the packages below them. Confined to lanes.
  */
 @NullMarked
 package io.dynamo.core.tombstone;
