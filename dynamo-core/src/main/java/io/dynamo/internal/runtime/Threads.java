@@ -1,7 +1,12 @@
 package io.dynamo.internal.runtime;
 
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor.DiscardOldestPolicy;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Creates threads that inherit no {@link InheritableThreadLocal}. Any caller may happen to start a thread of the
@@ -17,6 +22,15 @@ public final class Threads {
             thread.setDaemon(true);
             return thread;
         };
+    }
+
+    /**
+     * Returns an executor for tasks that may hang, and of which only the latest matters. It runs one task at a time, and
+     * a new task replaces the waiting one. It needs no shutdown, because it has no thread while it is idle.
+     */
+    public static Executor latestOnly(String name) {
+        return new ThreadPoolExecutor(
+                0, 1, 1, TimeUnit.MILLISECONDS, new ArrayBlockingQueue<>(1), daemons(name), new DiscardOldestPolicy());
     }
 
     /** Wraps a factory whose threads always inherit, such as Netty's. It is called on a thread that has no values. */

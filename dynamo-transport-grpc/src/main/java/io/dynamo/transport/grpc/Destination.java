@@ -1,12 +1,16 @@
 package io.dynamo.transport.grpc;
 
 import io.dynamo.client.tls.ConnectionErrors;
+import io.dynamo.internal.runtime.Threads;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.Frame;
 import io.dynamo.transport.frames.FrameBatch;
+import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
+import java.net.InetSocketAddress;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -32,13 +36,18 @@ final class Destination {
     private final Dialer dialer;
     private final FrameStreamService frameStreamService;
     private final LogOnce log;
+    /** Each destination has its own thread for lookups, so that a name that hangs delays no other. */
+    private final Executor lookups;
+
     private final ConcurrentLinkedQueue<Queued> queue = new ConcurrentLinkedQueue<>();
     private final AtomicInteger queuedFrames = new AtomicInteger();
     private final AtomicLong queuedBytes = new AtomicLong();
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final Runnable drain = this::drain;
     private volatile String problem = "";
-    private volatile @Nullable String ip;
+    /** Where the peer was reached. A renewal connects there without DNS; after a failure, the name is looked up. */
+    private volatile @Nullable InetSocketAddress remote;
+
     private volatile boolean isRefused;
     private volatile boolean down;
     private volatile boolean closed;
@@ -54,6 +63,7 @@ final class Destination {
         this.dialer = dialer;
         this.frameStreamService = frameStreamService;
         this.log = log;
+        this.lookups = Threads.latestOnly("dynamo-grpc-" + dialer.identity().node() + "-lookup");
     }
 
     /** Queues a frame. Returns false if it will certainly not be sent. */
@@ -80,7 +90,8 @@ final class Destination {
     /** Returns the IP address at which the peer has accepted the stream; null while there is no connection. */
     @Nullable
     String ip() {
-        return ip;
+        InetSocketAddress known = remote;
+        return known == null ? null : known.getAddress().getHostAddress();
     }
 
     void close() {
@@ -138,7 +149,8 @@ final class Destination {
     private void open() {
         PeerStream opened;
         try {
-            opened = new PeerStream(this, address, loop, dialer, frameStreamService);
+            ManagedChannel channel = dialer.dial(address, remote, loop, lookups);
+            opened = new PeerStream(this, channel, loop, dialer, frameStreamService);
         } catch (IllegalArgumentException e) {
             fail(
                     Status.INVALID_ARGUMENT
@@ -173,6 +185,9 @@ final class Destination {
             if (next.receiver().isEmpty() || next.receiver().equals(node)) {
                 batch = batch == null ? new FrameBatch() : batch;
                 batch.add(next.frame());
+            } else {
+                // A stale DNS record may have led to another node. Renewals must not keep that address.
+                remote = null;
             }
         }
         return batch;
@@ -193,7 +208,7 @@ final class Destination {
         if (from == stream && !closed) {
             isRefused = false;
             problem = "";
-            ip = from.ip();
+            remote = from.remote();
             long millis = dialer.settings().reconnectMax().toMillis();
             var unused = loop.schedule(() -> lasted(from), millis, TimeUnit.MILLISECONDS);
         }
@@ -230,7 +245,7 @@ final class Destination {
 
     private void fail(Status status, String advice) {
         down = true;
-        ip = null;
+        remote = null;
         discard();
         if (closed) {
             return;

@@ -38,27 +38,23 @@ final class Dialer {
     private final int protocol;
     private final EventLoops loops;
     private final Credentials credentials;
-    private final Executor names;
 
-    Dialer(
-            GrpcSettings settings,
-            Identity identity,
-            int protocol,
-            EventLoops loops,
-            Credentials credentials,
-            Executor names) {
+    Dialer(GrpcSettings settings, Identity identity, int protocol, EventLoops loops, Credentials credentials) {
         this.settings = settings;
         this.identity = identity;
         this.protocol = protocol;
         this.loops = loops;
         this.credentials = credentials;
-        this.names = names;
         GrpcProviders.register();
     }
 
-    /** Creates a channel with a single connection. When that breaks, the channel is discarded. */
-    ManagedChannel dial(Address to, EventLoop loop) {
-        NettyChannelBuilder builder = builder(to)
+    /**
+     * Creates a channel with a single connection. When that breaks, the channel is discarded.
+     *
+     * @param known where to connect; if null, the host name is looked up. TLS verifies the host name in both cases.
+     */
+    ManagedChannel dial(Address to, @Nullable InetSocketAddress known, EventLoop loop, Executor lookups) {
+        NettyChannelBuilder builder = builder(to, known)
                 .eventLoopGroup(loop)
                 .channelFactory(loops::memberConnection, InetSocketAddress.class)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int)
@@ -68,7 +64,7 @@ final class Dialer {
                 .keepAliveTimeout(settings.keepaliveTimeout().toMillis(), TimeUnit.MILLISECONDS)
                 .maxInboundMetadataSize(GrpcTransport.METADATA_BYTES_MAX);
         return builder.directExecutor()
-                .offloadExecutor(names)
+                .offloadExecutor(lookups)
                 // With retries, gRPC would keep every frame in memory until the call ends, and this call never ends.
                 .disableRetry()
                 .disableServiceConfigLookUp()
@@ -100,10 +96,13 @@ final class Dialer {
         return settings;
     }
 
-    private NettyChannelBuilder builder(Address to) {
+    private NettyChannelBuilder builder(Address to, @Nullable InetSocketAddress known) {
         byte[] literal = NetUtil.createByteArrayFromIpAddressString(to.host());
         if (literal == null) {
-            return NettyChannelBuilder.forAddress(to.host(), to.port(), credentials.client());
+            return known == null
+                    ? NettyChannelBuilder.forAddress(to.host(), to.port(), credentials.client())
+                    : NettyChannelBuilder.forAddress(known, credentials.client())
+                            .overrideAuthority(to.toString());
         }
         try {
             InetAddress ip = InetAddress.getByAddress(literal);

@@ -25,6 +25,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.logging.Level;
@@ -78,6 +80,9 @@ final class GrpcEndpoint {
     private final FrameStreamService frameStreamService;
     private final EventLoops loops;
     private final ScheduledThreadPoolExecutor slow;
+    /** Has at most one thread per seed. */
+    private final ExecutorService seedLookups;
+
     private final Credentials credentials;
     private final FrameStreamServer frames;
     private final HealthStatusManager health = new HealthStatusManager();
@@ -97,8 +102,9 @@ final class GrpcEndpoint {
         clients = new RemoteServices(loops.clients(), loops::answer, loops.callLimits()::setPaused);
         slow = slowThread(identity.node());
         frames = new FrameStreamServer(identity, settings.tls().enabled(), receiver, callers, loops.callLimits());
-        seedNames = new SeedNames(slow, InetAddress::getAllByName);
-        dialer = new Dialer(settings, identity, protocol, loops, credentials, slow);
+        seedLookups = Executors.newCachedThreadPool(Threads.daemons("dynamo-grpc-" + identity.node() + "-lookup"));
+        seedNames = new SeedNames(seedLookups, InetAddress::getAllByName);
+        dialer = new Dialer(settings, identity, protocol, loops, credentials);
         server = server();
     }
 
@@ -171,6 +177,7 @@ final class GrpcEndpoint {
         frames.close();
         peers.values().forEach(Destination::close);
         slow.shutdownNow();
+        seedLookups.shutdownNow();
         // On a separate thread, because gRPC waits here for its event loops, and the caller may be running on one.
         Thread closing = Threads.daemons("dynamo-grpc-" + identity.node() + "-close")
                 .newThread(() -> {
@@ -235,7 +242,7 @@ final class GrpcEndpoint {
         return builder;
     }
 
-    /** Creates the executor for tasks that may wait for a disk or a name server. It has no thread while it is idle. */
+    /** Creates the executor for tasks that may wait for a disk. It has no thread while it is idle. */
     private static ScheduledThreadPoolExecutor slowThread(String node) {
         ScheduledThreadPoolExecutor executor =
                 new ScheduledThreadPoolExecutor(1, Threads.daemons("dynamo-grpc-" + node + "-slow"));

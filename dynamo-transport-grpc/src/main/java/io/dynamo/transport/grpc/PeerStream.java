@@ -1,9 +1,9 @@
 package io.dynamo.transport.grpc;
 
-import io.dynamo.spi.Address;
 import io.dynamo.transport.frames.FrameBatch;
 import io.dynamo.transport.grpc.proto.Accepted;
 import io.grpc.ClientCall;
+import io.grpc.ConnectivityState;
 import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class PeerStream extends ClientCall.Listener<Accepted> {
 
+    /** The delay that tells GOAWAY from a broken connection, whose call has ended by then. */
+    private static final long GOAWAY_MILLIS = 1_000;
+
     private final Destination peer;
     private final EventLoop loop;
     private final Dialer dialer;
@@ -29,11 +32,16 @@ final class PeerStream extends ClientCall.Listener<Accepted> {
     private boolean isAccepted;
     private String node = "";
 
-    PeerStream(Destination peer, Address to, EventLoop loop, Dialer dialer, FrameStreamService frameStreamService) {
+    PeerStream(
+            Destination peer,
+            ManagedChannel channel,
+            EventLoop loop,
+            Dialer dialer,
+            FrameStreamService frameStreamService) {
         this.peer = peer;
         this.loop = loop;
         this.dialer = dialer;
-        this.channel = dialer.dial(to, loop);
+        this.channel = channel;
         this.call = channel.newCall(frameStreamService.frames(), dialer.options());
     }
 
@@ -66,11 +74,11 @@ final class PeerStream extends ClientCall.Listener<Accepted> {
         return node;
     }
 
-    /** Returns the IP address of the node that has accepted the stream. */
+    /** Returns the socket address of the node that has accepted the stream. */
     @Nullable
-    String ip() {
+    InetSocketAddress remote() {
         return call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress remote
-                ? remote.getAddress().getHostAddress()
+                ? remote
                 : null;
     }
 
@@ -104,8 +112,14 @@ final class PeerStream extends ClientCall.Listener<Accepted> {
                 ? dialer.settings().tls().maxAge().toMillis()
                 : 0;
         if (ageMillis > 0) {
-            var unused = loop.schedule(() -> peer.retire(this), ageMillis, TimeUnit.MILLISECONDS);
+            retireAfter(ageMillis);
+            // A peer with a lower tls.max-age sends GOAWAY, and cuts the connection a minute later.
+            channel.notifyWhenStateChanged(ConnectivityState.READY, () -> onLoop(() -> retireAfter(GOAWAY_MILLIS)));
         }
+    }
+
+    private void retireAfter(long millis) {
+        var unused = loop.schedule(() -> peer.retire(this), millis, TimeUnit.MILLISECONDS);
     }
 
     @Override

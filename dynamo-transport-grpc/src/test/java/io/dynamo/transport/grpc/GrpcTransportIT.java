@@ -403,12 +403,6 @@ class GrpcTransportIT {
 
     @Test
     void frame_forAMember_doesNotReachAnotherNameAtItsAddress() {
-        record Addressed(String receiver) implements Frame {
-            @Override
-            public byte[] bytes() {
-                return receiver.getBytes(StandardCharsets.UTF_8);
-            }
-        }
         CompletableFuture<String> first = new CompletableFuture<>();
         try (GrpcTransport a = GrpcTransports.open("red", "a");
                 GrpcTransport ops = GrpcTransports.open("red", "ops")) {
