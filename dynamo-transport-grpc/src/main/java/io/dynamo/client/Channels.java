@@ -79,6 +79,9 @@ final class Channels {
     /** The IP addresses at which nodes were last reached by other nodes. */
     private final ConcurrentHashMap<Address, InetAddress> reportedIps = new ConcurrentHashMap<>();
 
+    /** The lookups of each node, which outlive its channel. */
+    private final ConcurrentHashMap<Address, NodeResolver.Host> resolvers = new ConcurrentHashMap<>();
+
     private volatile boolean closed;
 
     /**
@@ -159,7 +162,7 @@ final class Channels {
         ChannelCredentials credentials =
                 tls == null ? InsecureChannelCredentials.create() : NettySslContextChannelCredentials.create(tls);
         return NettyChannelBuilder.forAddress(node.host(), node.port(), credentials)
-                .nameResolverFactory(NodeResolver.factory(node, reportedIps))
+                .nameResolverFactory(resolvers.computeIfAbsent(node, key -> new NodeResolver.Host(key, reportedIps)))
                 .eventLoopGroup(loop)
                 .channelFactory(this::newConnection, InetSocketAddress.class)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS_MAX)
@@ -254,6 +257,7 @@ final class Channels {
         });
         slow.keepOnly(nodes);
         reportedIps.keySet().retainAll(nodes);
+        resolvers.keySet().retainAll(nodes);
         suspects.keySet().retainAll(nodes);
         answeredNanos.keySet().retainAll(nodes);
     }

@@ -1,5 +1,6 @@
 package io.dynamo.client;
 
+import io.dynamo.internal.runtime.Threads;
 import io.dynamo.spi.Address;
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;
@@ -12,54 +13,88 @@ import java.net.URI;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Resolves a node's host name each time its channel reconnects; gRPC's own resolver keeps a result for 30 s. The JVM
  * and the name server have caches too, so the IP address that other nodes have reported is added as a fallback (ADR
- * 0019). TLS verifies the host name, whichever address is used.
+ * 0019). While lookups fail or hang, the last result stays in use. TLS verifies the host name, whichever address is used.
  *
  * <p>Thread: the channel's synchronization context, except for the lookup, which may block.
  */
 final class NodeResolver extends NameResolver {
 
-    private final Address node;
-    private final Map<Address, InetAddress> reportedIps;
+    private final Host host;
     private final Args args;
     private @Nullable Listener2 listener;
     private boolean isResolving;
 
-    private NodeResolver(Address node, Map<Address, InetAddress> reportedIps, Args args) {
-        this.node = node;
-        this.reportedIps = reportedIps;
+    private NodeResolver(Host host, Args args) {
+        this.host = host;
         this.args = args;
     }
 
-    /** Returns the factory for the channel to one node. The map is read again at each lookup. */
-    static NameResolver.Factory factory(Address node, Map<Address, InetAddress> reportedIps) {
-        return new NameResolver.Factory() {
-            @Override
-            public NameResolver newNameResolver(URI target, Args args) {
-                return new NodeResolver(node, reportedIps, args);
-            }
+    /** Creates the resolvers for one node, which share one thread and the last successful lookup. Thread-safe. */
+    static final class Host extends NameResolver.Factory {
+        private final Address node;
+        private final Map<Address, InetAddress> reportedIps;
+        private final Executor lookups = Threads.latestOnly("dynamo-client-lookup");
+        private volatile List<InetAddress> resolved = List.of();
 
-            @Override
-            public String getDefaultScheme() {
-                return "dns";
+        /** The map is read again at each lookup. */
+        Host(Address node, Map<Address, InetAddress> reportedIps) {
+            this.node = node;
+            this.reportedIps = reportedIps;
+        }
+
+        @Override
+        public NameResolver newNameResolver(URI target, Args args) {
+            return new NodeResolver(this, args);
+        }
+
+        @Override
+        public String getDefaultScheme() {
+            return "dns";
+        }
+
+        private StatusOr<List<EquivalentAddressGroup>> lookUp() {
+            if (node.port() == 0) {
+                return StatusOr.fromStatus(Status.UNAVAILABLE.withDescription("the member's address is not known yet"));
             }
-        };
+            try {
+                resolved = List.of(InetAddress.getAllByName(node.host()));
+            } catch (UnknownHostException e) {
+                if (resolved.isEmpty() && !reportedIps.containsKey(node)) {
+                    return StatusOr.fromStatus(Status.UNAVAILABLE
+                            .withDescription("cannot resolve the host name")
+                            .withCause(e));
+                }
+            }
+            return known();
+        }
+
+        private StatusOr<List<EquivalentAddressGroup>> known() {
+            return StatusOr.fromValue(Stream.concat(resolved.stream(), Stream.ofNullable(reportedIps.get(node)))
+                    .distinct()
+                    .map(ip -> new EquivalentAddressGroup(new InetSocketAddress(ip, node.port())))
+                    .toList());
+        }
     }
 
     @Override
     public String getServiceAuthority() {
-        return GrpcUtil.authorityFromHostAndPort(node.host(), node.port());
+        return GrpcUtil.authorityFromHostAndPort(host.node.host(), host.node.port());
     }
 
     @Override
     public void start(Listener2 listener) {
         this.listener = listener;
+        if (!host.resolved.isEmpty()) {
+            // The lookup may hang.
+            args.getSynchronizationContext().execute(() -> publish(host.known()));
+        }
         refresh();
     }
 
@@ -67,39 +102,20 @@ final class NodeResolver extends NameResolver {
     public void refresh() {
         if (!isResolving) {
             isResolving = true;
-            Objects.requireNonNull(args.getOffloadExecutor()).execute(() -> {
-                ResolutionResult result = ResolutionResult.newBuilder()
-                        .setAddressesOrError(lookUp())
-                        .build();
-                args.getSynchronizationContext().execute(() -> publish(result));
+            host.lookups.execute(() -> {
+                StatusOr<List<EquivalentAddressGroup>> addresses = host.lookUp();
+                args.getSynchronizationContext().execute(() -> {
+                    isResolving = false;
+                    publish(addresses);
+                });
             });
         }
     }
 
-    private StatusOr<List<EquivalentAddressGroup>> lookUp() {
-        if (node.port() == 0) {
-            return StatusOr.fromStatus(Status.UNAVAILABLE.withDescription("the member's address is not known yet"));
-        }
-        Stream<InetAddress> resolved = Stream.empty();
-        try {
-            resolved = Stream.of(InetAddress.getAllByName(node.host()));
-        } catch (UnknownHostException e) {
-            if (!reportedIps.containsKey(node)) {
-                return StatusOr.fromStatus(Status.UNAVAILABLE
-                        .withDescription("cannot resolve the host name")
-                        .withCause(e));
-            }
-        }
-        return StatusOr.fromValue(Stream.concat(resolved, Stream.ofNullable(reportedIps.get(node)))
-                .distinct()
-                .map(ip -> new EquivalentAddressGroup(new InetSocketAddress(ip, node.port())))
-                .toList());
-    }
-
-    private void publish(ResolutionResult result) {
-        isResolving = false;
+    private void publish(StatusOr<List<EquivalentAddressGroup>> addresses) {
         if (listener != null) {
-            var unused = listener.onResult2(result);
+            var unused = listener.onResult2(
+                    ResolutionResult.newBuilder().setAddressesOrError(addresses).build());
         }
     }
 
