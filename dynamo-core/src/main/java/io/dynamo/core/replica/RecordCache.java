@@ -88,12 +88,13 @@ public interface RecordCache {
     /** Returns the cache for production: it keeps the records that are read often. */
     static RecordCache caffeine(long bytesMax) {
         // Maintenance runs on the caller: the cache has no thread of its own.
-        Cache<StoredKey, PackedRecord> cache = Caffeine.newBuilder()
+        Caffeine<StoredKey, PackedRecord> builder = Caffeine.newBuilder()
                 .maximumWeight(bytesMax)
                 .weigher(PackedRecord::bytes)
-                .executor(Runnable::run)
-                .build();
+                .executor(Runnable::run);
         return new RecordCache() {
+            private volatile Cache<StoredKey, PackedRecord> cache = builder.build();
+
             @Override
             public @Nullable StoredRecord get(StoredKey key) {
                 PackedRecord packed = cache.getIfPresent(key);
@@ -117,7 +118,10 @@ public interface RecordCache {
 
             @Override
             public void clear() {
-                cache.invalidateAll();
+                // Every lane clears the shared cache, and invalidateAll() would scan its whole table each time.
+                // An update that another lane makes to the old cache meanwhile is not needed: only that lane adds its
+                // keys.
+                cache = builder.build();
             }
         };
     }

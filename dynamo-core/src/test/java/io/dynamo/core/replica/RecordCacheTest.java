@@ -13,10 +13,11 @@ import java.lang.management.ManagementFactory;
 import java.lang.ref.Reference;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests that a full cache takes as much heap as its limit says. */
+/** Tests that a full cache takes as much heap as its limit says, and that clearing it is cheap. */
 @Tag("deep")
 class RecordCacheTest {
 
@@ -39,6 +40,27 @@ class RecordCacheTest {
         Reference.reachabilityFence(cache);
 
         assertThat((double) freed / LIMIT).isBetween(0.7, 1.15);
+    }
+
+    @Test
+    void clear_onEachLaneInEachStepOfAChange_costsLessThanFillingOnce() {
+        RecordCache cache = RecordCache.caffeine(Long.MAX_VALUE);
+        StoredRecord record = record(1, 0);
+        long startNanos = cpuNanos();
+        for (int i = 0; i < 200_000; i++) {
+            cache.put(StoredKey.of("carts", ByteBuffer.allocate(4).putInt(i).array(), 256), record);
+        }
+        long filledNanos = cpuNanos();
+
+        for (int i = 0; i < 3 * 256; i++) {
+            cache.clear();
+        }
+
+        assertThat(cpuNanos() - filledNanos).isLessThan(filledNanos - startNanos);
+    }
+
+    private static long cpuNanos() {
+        return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
     }
 
     private static StoredRecord record(int siblings, int valueBytes) {
