@@ -44,16 +44,16 @@ public final class Handoff {
     /** Interval of the checks for hints older than {@code hints.max-age}. */
     private static final long AGE_CHECK_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-    private static final int WINDOW = 16;
     private static final int PAGE_ENTRIES = 16;
     private static final long PAGE_BYTES = 64 << 10;
 
     private final LaneServices services;
     private final PendingHandoffs pending;
     private final BackgroundRateLimiter limiter;
+    private final int window;
     // From this age on, hints go to other owners if their target is unreachable.
     private final long ageMaxMillis;
-    private final List<HandoffRequest> open = new ArrayList<>(WINDOW);
+    private final List<HandoffRequest> open = new ArrayList<>();
     private final Deque<Delivery> page = new ArrayDeque<>();
     private @Nullable Page reading;
     private final Map<String, Long> notBefore = new TreeMap<>();
@@ -97,10 +97,12 @@ public final class Handoff {
 
     private record Delivery(HandoffItem item, Peer target, Page page) {}
 
-    public Handoff(LaneServices services, PendingHandoffs pending, BackgroundRateLimiter limiter) {
+    /** {@code window} is the number of records that this lane may have in flight on a LAN. */
+    public Handoff(LaneServices services, PendingHandoffs pending, BackgroundRateLimiter limiter, int window) {
         this.services = services;
         this.pending = pending;
         this.limiter = limiter;
+        this.window = window;
         this.ageMaxMillis = services.settings()
                 .limits()
                 .hints()
@@ -206,7 +208,7 @@ public final class Handoff {
         if (!isIdle && roundPlacement != routing().digest()) {
             abandonRound();
         }
-        while (!isClosed && !isPaused && open.size() < WINDOW * routing().windowFactor()) {
+        while (!isClosed && !isPaused && open.size() < window * routing().windowFactor()) {
             Delivery next = page.peek();
             if (next == null) {
                 if (isIdle || !readPage()) {

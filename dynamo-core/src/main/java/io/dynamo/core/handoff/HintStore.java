@@ -20,7 +20,6 @@ import org.slf4j.LoggerFactory;
 final class HintStore {
 
     private static final Logger LOG = LoggerFactory.getLogger(HintStore.class);
-    private static final int SLICE = 256;
 
     private final StorageEngine engine;
     private final HintQuota quota;
@@ -43,8 +42,8 @@ final class HintStore {
     }
 
     /** Counts a slice of the hints from before the start; returns whether there are more. */
-    boolean countMore() {
-        return recount.resume(SLICE, (key, bytes) -> {
+    boolean countMore(int slice) {
+        return recount.resume(slice, (key, bytes) -> {
             StoredRecord record = decode(key, bytes);
             if (record != null) {
                 counts.found(key, record);

@@ -121,11 +121,12 @@ public final class PendingHandoffs implements CommitParticipant {
     /**
      * Counts some of the hints from before the start.
      *
+     * @param slice the maximum number of hints to read
      * @return whether there are more to count
      * @throws StorageException if the storage cannot be read
      */
-    public boolean countMore() {
-        return hints.countMore();
+    public boolean countMore(int slice) {
+        return hints.countMore(slice);
     }
 
     /** Forgets the counts, as hints may be gone from the engine. {@link #countMore} counts the remaining ones. */

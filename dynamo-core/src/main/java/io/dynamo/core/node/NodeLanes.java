@@ -68,6 +68,9 @@ final class NodeLanes implements Lanes {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeLanes.class);
     private static final int LANES_MAX = 256;
+    // The records that handoff has in flight, and the hints that a recount reads at once, on all lanes together.
+    private static final int HANDOFF_WINDOW = 256;
+    private static final int RECOUNT_SLICE = 4_096;
     private static final long DRAIN_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -140,7 +143,7 @@ final class NodeLanes implements Lanes {
         PendingRequests requests = new PendingRequests(node.runtime(), lane, number, random);
         LaneServices services = new LaneServices(node, links.self(), owners, replica, requests, policies::policy);
         Coordinator coordinator = new Coordinator(services, limit, data.handoffs(), pace, random);
-        Handoff handoff = new Handoff(services, data.handoffs(), handoffLimiter);
+        Handoff handoff = new Handoff(services, data.handoffs(), handoffLimiter, shareOf(HANDOFF_WINDOW, count));
         AntiEntropy antiEntropy = new AntiEntropy(services, data.trees(), data.tombstones(), repairLimiter, exchanges);
         PurgeLane purge = new PurgeLane(
                 services,
@@ -165,6 +168,14 @@ final class NodeLanes implements Lanes {
         OwnedPartitions owned = new OwnedPartitions(antiEntropy, purge);
         return new NodeLane(
                 services, routing, data, coordinator, waits, groups, handoff, handlers, antiEntropy, purge, owned);
+    }
+
+    /**
+     * Divides a node's bound on background work among its lanes, whose number grows with the cores. No lane gets more
+     * than a sixteenth, because its requests wait behind that work.
+     */
+    private static int shareOf(int nodeMax, int laneCount) {
+        return nodeMax / Math.max(16, laneCount);
     }
 
     HintQuota hints() {
@@ -253,7 +264,7 @@ final class NodeLanes implements Lanes {
 
     private void findHints(NodeLane lane) {
         try {
-            if (lane.data().handoffs().countMore()) {
+            if (lane.data().handoffs().countMore(shareOf(RECOUNT_SLICE, lanes.size()))) {
                 lane.lane().executeLater(() -> findHints(lane));
             }
         } catch (StorageException e) {

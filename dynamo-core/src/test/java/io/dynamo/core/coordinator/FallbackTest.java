@@ -84,7 +84,7 @@ class FallbackTest {
                 Long.MAX_VALUE,
                 new BackgroundThrottle(runtime, new NodeStats(), SECOND, routing),
                 new BackgroundMemory(1 << 20));
-        new Handoff(home.services, home.data.handoffs(), limiter);
+        new Handoff(home.services, home.data.handoffs(), limiter, 16);
     }
 
     private WriteCommand command(int number, CausalContext seen, Attempt attempt) {

@@ -113,7 +113,7 @@ class HintCountersTest {
         int slices = 0;
         boolean more = true;
         while (more) {
-            more = store.countMore();
+            more = store.countMore(256);
             int at = slices++ * 7;
             change(keys.get(at), record(100 + at, "b"), StoredRecord.NONE, false);
             change(keys.get(at + 1), record(101 + at, "b"), record(101 + at, "b", "c"), false);
