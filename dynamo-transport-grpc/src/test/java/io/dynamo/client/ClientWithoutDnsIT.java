@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a client while DNS fails or hangs. Its node ends connections by age, as a node with TLS does. */
-@Tag("deep")
+@Tag("nightly")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs a named pipe")
 class ClientWithoutDnsIT {
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the connections between nodes while DNS fails or hangs. No certificate is valid for the IP addresses used here. */
-@Tag("deep")
+@Tag("nightly")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs several loopback addresses and a named pipe")
 class NameServerOutageIT {
 
