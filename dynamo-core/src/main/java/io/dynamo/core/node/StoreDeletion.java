@@ -56,7 +56,7 @@ record StoreDeletion(NodeLane lane, Set<String> stores, List<Integer> partitions
         lane.handoff().abort();
         lane.antiEntropy().ownersChange();
         partitions.forEach(lane.data().trees()::forget);
-        new QueueCleanup(lane.services(), stores, partitions).start();
+        new QueueCleanup(lane.purge(), stores, partitions).start();
         done.run();
     }
 }

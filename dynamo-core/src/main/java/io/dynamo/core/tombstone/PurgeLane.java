@@ -154,7 +154,7 @@ public final class PurgeLane implements PartitionListener {
     }
 
     /** Runs a task that needs no other member, when the node has room for that many records. */
-    private void locally(int records, Consumer<Runnable> task) {
+    void locally(int records, Consumer<Runnable> task) {
         limits.local.start(records, services.lane(), release -> {
             if (!isClosed) {
                 task.accept(release);

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * Deletes the entries of dropped stores from the queues of expiry and purging, which are not ordered by store. It only
  * frees space early: an entry without a record is also deleted when it is due. Confined to the lane.
  */
-public record QueueCleanup(LaneServices services, Set<String> stores, List<Integer> partitions) {
+public record QueueCleanup(PurgeLane purgeLane, Set<String> stores, List<Integer> partitions) {
 
     private static final Logger LOG = LoggerFactory.getLogger(QueueCleanup.class);
     private static final int PAGE = 256;
@@ -24,11 +24,19 @@ public record QueueCleanup(LaneServices services, Set<String> stores, List<Integ
     /** Starts the work, which runs between the lane's other tasks. */
     public void start() {
         for (StoredKey.Queue queue : StoredKey.Queue.values()) {
-            clean(new DueQueue(services.engine(), queue), 0, null);
+            clean(new DueQueue(purgeLane.services.engine(), queue), 0, null);
         }
     }
 
     private void clean(DueQueue queue, int at, @Nullable Due after) {
+        purgeLane.locally(PAGE, release -> {
+            cleanPage(queue, at, after);
+            release.run();
+        });
+    }
+
+    private void cleanPage(DueQueue queue, int at, @Nullable Due after) {
+        LaneServices services = purgeLane.services;
         Replica replica = services.replica();
         try {
             List<Due> page = queue.due(partitions.get(at), DueQueue.NEVER / 2, after, PAGE);
@@ -39,7 +47,7 @@ public record QueueCleanup(LaneServices services, Set<String> stores, List<Integ
             Due last = page.size() < PAGE ? null : page.get(PAGE - 1);
             int next = last == null ? at + 1 : at;
             if (next < partitions.size()) {
-                replica.whenCommitted(() -> services.lane().schedule(0, () -> clean(queue, next, last)));
+                replica.whenCommitted(() -> clean(queue, next, last));
             }
         } catch (StorageException e) {
             LOG.warn("the expiry times of the dropped stores {} stay until they are due: {}", stores, e.getMessage());
