@@ -13,6 +13,9 @@ public final class StorageException extends RuntimeException {
     /** Whether stored bytes are wrong or gone. */
     private final boolean isDamage;
 
+    /** Whether the write queue was full. */
+    private final boolean isOverload;
+
     /**
      * Creates the exception.
      *
@@ -20,12 +23,13 @@ public final class StorageException extends RuntimeException {
      * @param cause the underlying failure, if any
      */
     public StorageException(String message, @Nullable Throwable cause) {
-        this(message, cause, false);
+        this(message, cause, false, false);
     }
 
-    private StorageException(String message, @Nullable Throwable cause, boolean isDamage) {
+    private StorageException(String message, @Nullable Throwable cause, boolean isDamage, boolean isOverload) {
         super(message, cause);
         this.isDamage = isDamage;
+        this.isOverload = isOverload;
     }
 
     /**
@@ -36,7 +40,22 @@ public final class StorageException extends RuntimeException {
      * @param cause the underlying failure, if any
      */
     public static StorageException damage(String message, @Nullable Throwable cause) {
-        return new StorageException(message, cause, true);
+        return new StorageException(message, cause, true, false);
+    }
+
+    /**
+     * {@return an exception for a batch that was rejected because too many are waiting} The node reports this as
+     * overload, and not as a failure of the storage. Nothing of the batch may have been written.
+     *
+     * @param message which limit was reached
+     */
+    public static StorageException overload(String message) {
+        return new StorageException(message, null, false, true);
+    }
+
+    /** {@return whether a batch was rejected because too many are waiting, so that a later attempt may succeed} */
+    public boolean isOverload() {
+        return isOverload;
     }
 
     /** {@return whether stored bytes are corrupt or missing, so that another attempt will fail too} */

@@ -109,9 +109,10 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection {
         List<Peer> peers = state.phase() == ClusterState.Phase.STABLE
                 ? List.of()
                 : core.membership().peers();
-        Predicate<Peer> holdsUp = peers.stream().allMatch(Peer::isLinked)
+        Predicate<Peer> isDown = peer -> !peer.isLinked() || core.hasFailedStorage(peer);
+        Predicate<Peer> holdsUp = peers.stream().noneMatch(isDown)
                 ? peer -> peer.isSelf() ? core.isCatchingUp() : peer.isCatchingUp()
-                : peer -> !peer.isLinked();
+                : isDown;
         return peers.stream().filter(holdsUp).map(Peer::id).toList();
     }
 

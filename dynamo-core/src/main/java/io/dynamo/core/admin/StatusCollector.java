@@ -120,7 +120,10 @@ final class StatusCollector {
         return shortfalls;
     }
 
-    /** Returns the free bytes of each member that is up; {@link Long#MAX_VALUE} if they are unknown. */
+    /**
+     * Returns the free bytes of each member that is up; {@link Long#MAX_VALUE} if they are unknown. A member whose
+     * storage has failed counts as down, because it can neither vote nor leave.
+     */
     CompletableFuture<Map<String, Long>> freeBytes() {
         return requests.askAll(STATUS, LINK_LIMIT).thenApply(answers -> {
             Map<String, Long> free = new TreeMap<>();
@@ -128,6 +131,9 @@ final class StatusCollector {
                     .filter(Peer::isLinked)
                     .forEach(up -> free.put(up.id(), Long.MAX_VALUE));
             answers.forEach((id, answer) -> free.put(id, answer.getStatus().getFreeBytes()));
+            Arrays.stream(core.routing().members())
+                    .filter(core::hasFailedStorage)
+                    .forEach(failed -> free.remove(failed.id()));
             return free;
         });
     }

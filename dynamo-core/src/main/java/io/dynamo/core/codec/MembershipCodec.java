@@ -1,5 +1,6 @@
 package io.dynamo.core.codec;
 
+import io.dynamo.core.datadir.StorageState;
 import static io.dynamo.core.codec.Fields.map;
 import static io.dynamo.core.codec.Fields.wrap;
 import static io.dynamo.core.codec.ForeignText.checked;
@@ -199,6 +200,7 @@ final class MembershipCodec {
                 .setShare(handshake.backgroundShare())
                 .setCatchingUp(handshake.isCatchingUp())
                 .setCheckingRedundancy(handshake.isCheckingRedundancy())
+                .setStorageState(handshake.storage().ordinal())
                 .setClusterState(handshake.clusterState())
                 .setCopying(handshake.copying())
                 .setWallMillis(handshake.wallMillis())
@@ -240,12 +242,18 @@ final class MembershipCodec {
                 in.getShare() > 0 && in.getShare() <= 1 ? in.getShare() : 1,
                 in.getCatchingUp(),
                 in.getCheckingRedundancy(),
+                storageState(in.getStorageState()),
                 in.getClusterState(),
                 in.getCopying(),
                 in.getWallMillis(),
                 in.getHost().isEmpty() ? null : address(in.getHost(), in.getPort()),
                 new Handshake.Definitions(in.getStoresDigest(), decode(in.getStoresList())),
                 new Handshake.Promise(in.getLowWatermarkMillis(), in.getLowWatermarkMayRise()));
+    }
+
+    private static StorageState storageState(int index) {
+        StorageState[] known = StorageState.values();
+        return index >= 0 && index < known.length ? known[index] : StorageState.FAILED;
     }
 
     private static Map<String, StoreDefinition> decode(List<Wire.StoreDefinition> in) {

@@ -1,5 +1,6 @@
 package io.dynamo.core.coordinator;
 
+import io.dynamo.core.datadir.StorageMonitor;
 import io.dynamo.api.DynamoException;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.OverloadedException;
@@ -17,7 +18,7 @@ import io.dynamo.core.peer.PendingRequest;
 import io.dynamo.core.peer.PendingRequests;
 import io.dynamo.core.peer.ReplicaLookup;
 import io.dynamo.core.peer.RoutingTable;
-import io.dynamo.core.replica.HintsFullException;
+import io.dynamo.core.replica.NoRoomException;
 import io.dynamo.core.replica.Replica;
 import io.dynamo.core.replica.StorePolicy;
 import io.dynamo.core.ring.StoredKey;
@@ -234,9 +235,25 @@ public final class Coordinator {
         }
         var unused = result.whenComplete((done, failure) -> limit.leave());
         if (!refuses(key.store(), reported)) {
-            coordinate(store, key, command, plan, reported);
+            coordinateIfRoom(store, key, command, plan, reported);
         }
         return true;
+    }
+
+    /** Coordinates a forwarded write. If the disk is overloaded, the forwarding node is told to try the next one. */
+    void coordinateIfRoom(
+            StorePolicy store,
+            StoredKey key,
+            WriteCommand command,
+            WritePlan plan,
+            CompletableFuture<CoordinatedWrite> result) {
+        StorageMonitor storage = services.node().storage();
+        if (storage.isOverloaded()) {
+            stats().shed();
+            result.completeExceptionally(new NoRoomException(storage.problem()));
+        } else {
+            coordinate(store, key, command, plan, result);
+        }
     }
 
     /**
@@ -342,7 +359,7 @@ public final class Coordinator {
             step.run();
         } catch (StorageException e) {
             result.completeExceptionally(new StorageFailedException("put " + key + ": " + e.getMessage(), e));
-        } catch (DynamoException | HintsFullException e) {
+        } catch (DynamoException | NoRoomException e) {
             result.completeExceptionally(e);
         }
     }

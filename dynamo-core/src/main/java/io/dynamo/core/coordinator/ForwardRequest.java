@@ -10,7 +10,7 @@ import io.dynamo.api.ReplicaAnswer.Status;
 import io.dynamo.api.StorageFailedException;
 import io.dynamo.api.WriteIdException;
 import io.dynamo.core.peer.Peer;
-import io.dynamo.core.replica.HintsFullException;
+import io.dynamo.core.replica.NoRoomException;
 import io.dynamo.core.replica.StorePolicy;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.WriteCommand;
@@ -55,8 +55,8 @@ final class ForwardRequest extends CoordinatedRequest {
     private boolean isEnded;
     // The coordinator knows another state of the cluster, and is asked again soon.
     private boolean hasOtherState;
-    // The reason given by a fallback that had no room for a hint; empty if there was none.
-    private String hintsFull = "";
+    // The reason given by a coordinator that had no room for the write; empty if there was none.
+    private String noRoom = "";
     // The reason given by a coordinator whose storage refused the write; empty if there was none.
     private String storageFailed = "";
     // A send was not answered: from now on the outcome is unknown.
@@ -119,8 +119,8 @@ final class ForwardRequest extends CoordinatedRequest {
     }
 
     private DynamoException noneLeft() {
-        if (!mayBeMinted && !hintsFull.isEmpty()) {
-            return new OverloadedException("put " + key + ": " + hintsFull, OperationLimit.RETRY_AFTER);
+        if (!mayBeMinted && !noRoom.isEmpty()) {
+            return new OverloadedException("put " + key + ": " + noRoom, OperationLimit.RETRY_AFTER);
         }
         if (!mayBeMinted && !storageFailed.isEmpty()) {
             return new StorageFailedException("put " + key + ": " + storageFailed, null);
@@ -131,7 +131,7 @@ final class ForwardRequest extends CoordinatedRequest {
 
     /**
      * Coordinates the write on this node, with all the time that is left. Another coordinator is tried only if this
-     * node cannot store the hint.
+     * node cannot store the write.
      */
     private void coordinateHere() {
         WriteCommand mine = mayBeMintedElsewhere ? command.as(Attempt.RETRY_ELSEWHERE) : command;
@@ -148,9 +148,9 @@ final class ForwardRequest extends CoordinatedRequest {
                 result.complete(done);
             } else if (lateSuccess != null) {
                 lateSuccess.run();
-            } else if (failure instanceof HintsFullException) {
-                hintsFull = String.valueOf(failure.getMessage());
-                next(hintsFull);
+            } else if (failure instanceof NoRoomException) {
+                noRoom = String.valueOf(failure.getMessage());
+                next(noRoom);
             } else if (failure instanceof StorageFailedException refusal && refusal.outcome() == Outcome.NOT_APPLIED) {
                 storageFailed = String.valueOf(failure.getMessage());
                 next(storageFailed);
@@ -159,7 +159,7 @@ final class ForwardRequest extends CoordinatedRequest {
                 RetryOutcomes.unknownOnFailure(mine, result).completeExceptionally(failure);
             }
         });
-        coordinator.coordinate(store, key, mine, rest, here);
+        coordinator.coordinateIfRoom(store, key, mine, rest, here);
     }
 
     private boolean send() {
@@ -256,9 +256,9 @@ final class ForwardRequest extends CoordinatedRequest {
         switch (answer.failure()) {
             case NONE -> succeed(from, answer);
             case NOT_COORDINATOR -> next(answer.reason());
-            case HINTS_FULL -> {
-                hintsFull = from.id() + ": " + answer.reason();
-                next(hintsFull);
+            case NO_ROOM -> {
+                noRoom = from.id() + ": " + answer.reason();
+                next(noRoom);
             }
             case QUORUM -> {
                 if (answer.outcome() == Outcome.NOT_APPLIED && !isLast()) {

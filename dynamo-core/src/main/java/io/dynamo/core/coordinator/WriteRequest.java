@@ -6,7 +6,7 @@ import io.dynamo.api.ReplicaAnswer;
 import io.dynamo.api.ReplicaAnswer.Status;
 import io.dynamo.api.WriteId;
 import io.dynamo.core.peer.Peer;
-import io.dynamo.core.replica.HintsFullException;
+import io.dynamo.core.replica.NoRoomException;
 import io.dynamo.core.replica.RecordPolicy;
 import io.dynamo.core.replica.Replica;
 import io.dynamo.core.replica.StorePolicy;
@@ -234,7 +234,7 @@ final class WriteRequest extends QuorumRequest {
                     .handoffs()
                     .store(key, set, call.hintFor, coordinator.runtime().wallMillis())
                     .await(failure -> complete(call, failure == null ? null : String.valueOf(failure.getMessage())));
-        } catch (HintsFullException | StorageException e) {
+        } catch (NoRoomException | StorageException e) {
             refused(call, String.valueOf(e.getMessage()));
         }
     }

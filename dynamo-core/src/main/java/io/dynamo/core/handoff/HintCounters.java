@@ -3,7 +3,7 @@ package io.dynamo.core.handoff;
 import io.dynamo.core.replica.CommitBatch;
 import io.dynamo.core.replica.Hint;
 import io.dynamo.core.replica.HintCodec;
-import io.dynamo.core.replica.HintsFullException;
+import io.dynamo.core.replica.NoRoomException;
 import io.dynamo.core.replica.StoredRecord;
 import io.dynamo.core.ring.StoredKey;
 import java.util.LinkedHashMap;
@@ -132,7 +132,7 @@ final class HintCounters {
     /**
      * Counts a change that is about to be staged.
      *
-     * @throws HintsFullException if there is no room for it
+     * @throws NoRoomException if there is no room for it
      */
     void change(StoredKey key, StoredRecord before, StoredRecord after, CommitBatch batch) {
         boolean isCounted = recount.hasCounted(key);
@@ -141,7 +141,8 @@ final class HintCounters {
             // A change that makes a hint smaller is never rejected.
             quota.add(Math.max(0, more));
         } else if (!quota.reserve(more)) {
-            throw new HintsFullException(quota.bytesMax());
+            throw new NoRoomException(
+                    "no room for another hint: the limit hints.bytes = " + quota.bytesMax() + " bytes is reached");
         }
         recount.counted(key);
         bytes += more;

@@ -250,7 +250,7 @@ public final class PendingHandoffs implements CommitParticipant {
      *
      * @param owners the node ids of the targets
      * @return the batch that syncs the hint
-     * @throws io.dynamo.core.replica.HintsFullException if there is no room for it
+     * @throws io.dynamo.core.replica.NoRoomException if there is no room for it
      * @throws StorageException if the storage cannot be read
      */
     public CommitBatch store(StoredKey key, VersionSet set, List<String> owners, long nowMillis) {

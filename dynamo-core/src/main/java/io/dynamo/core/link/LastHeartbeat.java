@@ -1,5 +1,6 @@
 package io.dynamo.core.link;
 
+import io.dynamo.core.datadir.StorageState;
 import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import java.util.concurrent.TimeUnit;
 
@@ -16,13 +17,14 @@ record LastHeartbeat(
         double backgroundShare,
         boolean isCatchingUp,
         boolean isCheckingRedundancy,
+        StorageState storage,
         int copying,
         long clusterState,
         long wallMillis,
         long storesDigest,
         Handshake.Promise lowWatermark) {
 
-    static final LastHeartbeat NONE = new LastHeartbeat(0, 1, true, false, 0, 0, 0, 0, Handshake.Promise.NONE);
+    static final LastHeartbeat NONE = new LastHeartbeat(0, 1, true, false, StorageState.WRITABLE, 0, 0, 0, 0, Handshake.Promise.NONE);
 
     static LastHeartbeat of(Handshake heartbeat, long nanos) {
         return new LastHeartbeat(
@@ -30,6 +32,7 @@ record LastHeartbeat(
                 heartbeat.backgroundShare(),
                 heartbeat.isCatchingUp(),
                 heartbeat.isCheckingRedundancy(),
+                heartbeat.storage(),
                 heartbeat.copying(),
                 heartbeat.clusterState(),
                 heartbeat.wallMillis(),

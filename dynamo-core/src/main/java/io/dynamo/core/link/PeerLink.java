@@ -1,5 +1,6 @@
 package io.dynamo.core.link;
 
+import io.dynamo.core.datadir.StorageState;
 import io.dynamo.core.codec.MessageFrame;
 import io.dynamo.core.datadir.DirectoryId;
 import io.dynamo.core.peer.Peer;
@@ -421,6 +422,11 @@ public final class PeerLink implements Peer {
     @Override
     public boolean isCatchingUp() {
         return !isSelf && last.isCatchingUp();
+    }
+
+    @Override
+    public StorageState storage() {
+        return last.storage();
     }
 
     @Override

@@ -165,6 +165,7 @@ final class Heartbeats {
                 backgroundShare.getAsDouble(),
                 !isLinked || isCatchingUp.getAsBoolean(),
                 services.recovery().uncheckedLosses() > 0,
+                services.storage().state(),
                 stateNumber,
                 services.recovery().count(services.partitions()),
                 services.runtime().wallMillis(),

@@ -104,7 +104,7 @@ public final class MembershipService {
         this.notices = new NoticeFilter(services, all, states, incarnationId);
         this.gossip = new Gossip(services, links, directories, states, this::refuseRetired);
         this.dataLoss = new DataLossDetector(services, links.values(), states::current);
-        this.directoryHighWaterMarks = new DirectoryHighWaterMarks(services.meta());
+        this.directoryHighWaterMarks = new DirectoryHighWaterMarks(services.meta(), services.storage());
         this.staleDisk = new StaleDiskDetector(services, dataLoss::ownPartitions);
         this.heartbeats = new Heartbeats(services, incarnationId, agreed, staleDisk, states);
         this.handshakePolicy = new HandshakePolicy(

@@ -22,7 +22,7 @@ import io.dynamo.core.peer.Caller;
 import io.dynamo.core.peer.LaneServices;
 import io.dynamo.core.peer.ReplicaLookup;
 import io.dynamo.core.peer.RequestHandlers;
-import io.dynamo.core.replica.HintsFullException;
+import io.dynamo.core.replica.NoRoomException;
 import io.dynamo.core.replica.RecordEvents;
 import io.dynamo.core.replica.RecordPolicy;
 import io.dynamo.core.replica.Replica;
@@ -186,6 +186,7 @@ final class ReplicaRequestHandler {
         };
         try {
             if (role.isFallback() && owners.owns(key)) {
+                replica.requireRoomInQueue();
                 handoffs.store(
                                 key,
                                 request.set(),
@@ -200,7 +201,7 @@ final class ReplicaRequestHandler {
                 others.remove(services.self().id());
                 handoffs.missed(key, others);
             }
-        } catch (HintsFullException e) {
+        } catch (NoRoomException e) {
             caller.reject(Rejection.Reason.HINTS_FULL, String.valueOf(e.getMessage()));
         } catch (StorageException e) {
             done.accept(e);
@@ -324,8 +325,8 @@ final class ReplicaRequestHandler {
     private static Failure kind(Throwable refusal) {
         if (refusal instanceof OverloadedException) {
             return Failure.OVERLOADED;
-        } else if (refusal instanceof HintsFullException) {
-            return Failure.HINTS_FULL;
+        } else if (refusal instanceof NoRoomException) {
+            return Failure.NO_ROOM;
         } else if (refusal instanceof LimitExceededException) {
             return Failure.LIMIT;
         } else if (refusal instanceof WriteIdException) {

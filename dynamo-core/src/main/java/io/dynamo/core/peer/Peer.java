@@ -1,5 +1,6 @@
 package io.dynamo.core.peer;
 
+import io.dynamo.core.datadir.StorageState;
 import io.dynamo.core.wire.Message;
 
 /** Represents a member of the cluster as this node sees it; this node itself is a peer too. Thread-safe. */
@@ -130,6 +131,11 @@ public interface Peer {
     /** Returns whether writes that the peer has lost may have only one copy, as of its last heartbeat. */
     default boolean isCheckingRedundancy() {
         return false;
+    }
+
+    /** Returns whether another member's storage accepts writes, as of its last heartbeat. */
+    default StorageState storage() {
+        return StorageState.WRITABLE;
     }
 
     /** Returns how many partitions the peer has yet to copy, as of its last heartbeat; 0 for this node itself. */

@@ -1,5 +1,6 @@
 package io.dynamo.core.recovery;
 
+import io.dynamo.core.datadir.StorageMonitor;
 import io.dynamo.core.datadir.MetaKey;
 import io.dynamo.core.datadir.MetaStore;
 import io.dynamo.core.datadir.StartupCheckpoint;
@@ -28,6 +29,7 @@ public final class DirectoryHighWaterMarks {
     private static final long STORE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final MetaStore meta;
+    private final StorageMonitor storage;
     private final Map<String, State> latest = new TreeMap<>();
     private final Map<String, HighWaterMark> highWaterMarks = new TreeMap<>();
 
@@ -65,8 +67,9 @@ public final class DirectoryHighWaterMarks {
     /** The state that was last stored, and when. */
     private record HighWaterMark(long commits, long nanos) {}
 
-    public DirectoryHighWaterMarks(MetaStore meta) {
+    public DirectoryHighWaterMarks(MetaStore meta, StorageMonitor storage) {
         this.meta = meta;
+        this.storage = storage;
         meta.getAll(MetaKey.HIGH_WATER_MARK).forEach((member, value) -> latest.put(member, State.parse(value)));
     }
 
@@ -99,7 +102,7 @@ public final class DirectoryHighWaterMarks {
         }
         latest.put(member, new State(handshake.directory(), handshake.incarnationId(), startedMillis, commits));
         HighWaterMark before = highWaterMarks.get(member);
-        if (before != null && nowNanos - before.nanos() >= STORE_NANOS) {
+        if (before != null && nowNanos - before.nanos() >= STORE_NANOS && !storage.isStalled()) {
             storeIfChanged(member, nowNanos);
         }
     }

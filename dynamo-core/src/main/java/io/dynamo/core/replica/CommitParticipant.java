@@ -16,7 +16,7 @@ public interface CommitParticipant {
      * @param after the new one; {@link StoredRecord#NONE} if it is deleted
      * @param isOwned whether it is a record of this owner; otherwise it is a hint
      * @param batch the commit; {@link CommitBatch#follow} reports how it ends
-     * @throws HintsFullException to refuse a hint; the batch must be unchanged then
+     * @throws NoRoomException to refuse a hint; the batch must be unchanged then
      */
     void staged(StoredKey key, StoredRecord before, StoredRecord after, boolean isOwned, CommitBatch batch);
 }

@@ -1,5 +1,6 @@
 package io.dynamo.core.runtime;
 
+import io.dynamo.core.datadir.StorageMonitor;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.datadir.IncarnationStore;
 import io.dynamo.core.datadir.LowWatermark;
@@ -24,6 +25,7 @@ public record NodeServices(
         NodeRuntime runtime,
         StorageEngine engine,
         IncarnationStore incarnations,
+        StorageMonitor storage,
         RecoveryState recovery,
         StoreDefinitions stores,
         LowWatermark lowWatermark,
@@ -47,6 +49,7 @@ public record NodeServices(
                 runtime,
                 engine,
                 incarnations,
+                new StorageMonitor(engine, incarnations),
                 new RecoveryState(runtime, engine),
                 new StoreDefinitions(settings, runtime, new MetaStore(engine)),
                 new LowWatermark(settings.requests(), runtime, new MetaStore(engine)),

@@ -76,6 +76,7 @@ final class PurgeRequestHandler {
             return;
         }
         try {
+            services.replica().requireRoomInQueue();
             List<Candidate> items = new ArrayList<>(request.items().size());
             for (PurgeRequest.Item item : request.items()) {
                 StoredKey key = StoredKey.of(

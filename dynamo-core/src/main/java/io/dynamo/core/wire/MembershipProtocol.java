@@ -1,5 +1,6 @@
 package io.dynamo.core.wire;
 
+import io.dynamo.core.datadir.StorageState;
 import io.dynamo.core.config.StoreDefinition;
 import io.dynamo.core.datadir.PurgeProgress;
 import io.dynamo.core.datadir.StartupCheckpoint;
@@ -28,6 +29,7 @@ public final class MembershipProtocol {
      * @param isCatchingUp whether data would be at risk if another node stopped now: the sender has data to recover, missed
      *     writes of a returned member to hand off, or no link to the receiver yet
      * @param isCheckingRedundancy whether the sender has lost data, and the owners have yet to compare all partitions
+     * @param storage whether the sender's storage accepts writes
      * @param copying the number of partitions whose data the sender has yet to copy
      * @param wallMillis the time on the sender's wall clock
      * @param address the address at which others reach the sender; null leaves the known one
@@ -44,6 +46,7 @@ public final class MembershipProtocol {
             double backgroundShare,
             boolean isCatchingUp,
             boolean isCheckingRedundancy,
+            StorageState storage,
             long clusterState,
             int copying,
             long wallMillis,

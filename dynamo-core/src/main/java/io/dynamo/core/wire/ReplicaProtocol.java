@@ -201,8 +201,8 @@ public final class ReplicaProtocol {
             NOT_COORDINATOR,
             /** The write id is too old, or was used for another key. */
             WRITE_ID,
-            /** The receiver is a fallback whose hint storage is full; nothing was applied. */
-            HINTS_FULL
+            /** The receiver's hint storage or write queue is full; nothing was applied. */
+            NO_ROOM
         }
     }
 

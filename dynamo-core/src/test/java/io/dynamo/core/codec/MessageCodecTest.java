@@ -1,5 +1,6 @@
 package io.dynamo.core.codec;
 
+import io.dynamo.core.datadir.StorageState;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
@@ -117,6 +118,7 @@ class MessageCodecTest {
             1,
             false,
             false,
+            StorageState.WRITABLE,
             0,
             0,
             1_700_000_000_000L,
@@ -161,7 +163,7 @@ class MessageCodecTest {
                     new CoordinatePutRequest.Acks(2, 1, 0)));
         }
         for (CoordinatePutResponse.Failure failure : CoordinatePutResponse.Failure.values()) {
-            if (failure != CoordinatePutResponse.Failure.HINTS_FULL) {
+            if (failure != CoordinatePutResponse.Failure.NO_ROOM) {
                 samples.add(failed(failure, answer));
             }
         }
@@ -174,7 +176,7 @@ class MessageCodecTest {
         samples.add(new PutReplicaRequest("carts", KEY, SET, false, SEEN, List.of()));
         samples.addAll(List.of(new ProbeRequest(17), new ProbeResponse()));
         samples.add(new PutReplicaRequest("carts", KEY, SET, false, CausalContext.EMPTY, List.of("b", "node-c")));
-        samples.add(failed(CoordinatePutResponse.Failure.HINTS_FULL, answer));
+        samples.add(failed(CoordinatePutResponse.Failure.NO_ROOM, answer));
         samples.add(new Rejection(Rejection.Reason.HINTS_FULL, "why"));
         samples.addAll(ofTrees());
         samples.add(ofAValueThatExpires());
@@ -228,6 +230,7 @@ class MessageCodecTest {
                         1,
                         true,
                         true,
+                        StorageState.FAILED,
                         0,
                         0,
                         0,
@@ -257,6 +260,7 @@ class MessageCodecTest {
                 1,
                 false,
                 false,
+                StorageState.WRITABLE,
                 7,
                 12,
                 0,
@@ -281,6 +285,7 @@ class MessageCodecTest {
                 load,
                 false,
                 false,
+                StorageState.WRITABLE,
                 0,
                 0,
                 0,
@@ -304,6 +309,7 @@ class MessageCodecTest {
                         1,
                         false,
                         false,
+                        StorageState.WRITABLE,
                         0,
                         0,
                         0,

@@ -14,7 +14,7 @@ import io.dynamo.core.handoff.Handoff;
 import io.dynamo.core.metrics.NodeStats;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.RoutingTable;
-import io.dynamo.core.replica.HintsFullException;
+import io.dynamo.core.replica.NoRoomException;
 import io.dynamo.core.replica.Replica;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.runtime.FakeRuntime;
@@ -314,6 +314,6 @@ class FallbackTest {
         CompletableFuture<CoordinatedWrite> forwarded = new CompletableFuture<>();
         WriteCommand command = command(2, CausalContext.EMPTY, Attempt.FIRST);
         lane.execute(() -> coordinator.putForwarded(STORE, KEY, command, W1, forwarded));
-        assertThatThrownBy(forwarded::join).cause().isInstanceOf(HintsFullException.class);
+        assertThatThrownBy(forwarded::join).cause().isInstanceOf(NoRoomException.class);
     }
 }

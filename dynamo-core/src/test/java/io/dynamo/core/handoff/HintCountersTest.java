@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dynamo.core.replica.CommitBatch;
 import io.dynamo.core.replica.Hint;
 import io.dynamo.core.replica.HintCodec;
-import io.dynamo.core.replica.HintsFullException;
+import io.dynamo.core.replica.NoRoomException;
 import io.dynamo.core.replica.StoredRecord;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.storage.MemoryStorageProvider;
@@ -173,7 +173,7 @@ class HintCountersTest {
         stage(bounded, key, one, StoredRecord.NONE, delete);
         CommitBatch next = new CommitBatch();
         assertThatThrownBy(() -> stage(bounded, other, StoredRecord.NONE, one, next))
-                .isInstanceOf(HintsFullException.class);
+                .isInstanceOf(NoRoomException.class);
         assertThat(next.writes().isEmpty()).isTrue();
         delete.notifyFollowers();
         stage(bounded, other, StoredRecord.NONE, one, next);

@@ -1,5 +1,6 @@
 package io.dynamo.core.link;
 
+import io.dynamo.core.datadir.StorageState;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.core.wire.MembershipProtocol.Handshake;
@@ -45,6 +46,7 @@ class PeerLinkTest {
                 1,
                 false,
                 false,
+                StorageState.WRITABLE,
                 0,
                 0,
                 0,

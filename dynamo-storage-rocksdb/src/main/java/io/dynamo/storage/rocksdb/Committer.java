@@ -119,13 +119,12 @@ final class Committer implements Runnable {
                 return;
             }
             queuedBytes.addAndGet(-bytes);
-            refusal = new StorageException(
+            refusal = StorageException.overload(
                     "too many writes are waiting for the disk at " + path + ": " + queue.size() + " batches with "
                             + before
                             + " bytes (advanced.storage.rocksdb.max-queued-batches = " + settings.queuedBatchesMax()
                             + ", max-queued-bytes = " + settings.queuedBytesMax()
-                            + " bytes); nothing was written: retry later, or write more slowly",
-                    null);
+                            + " bytes); nothing was written: retry later, or write more slowly");
         }
         completion.accept(refusal);
     }
@@ -173,6 +172,12 @@ final class Committer implements Runnable {
 
     long batches() {
         return batches.get();
+    }
+
+    double queueFill() {
+        return Math.max(
+                (double) queuedBytes.get() / settings.queuedBytesMax(),
+                (double) queue.size() / settings.queuedBatchesMax());
     }
 
     long queuedBytes() {

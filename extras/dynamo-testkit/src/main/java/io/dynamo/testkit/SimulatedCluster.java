@@ -224,6 +224,11 @@ public final class SimulatedCluster {
         cluster.fillDisk(id, isFull);
     }
 
+    /** Makes the disk of a node hang, or continue. A hung disk completes no write, but still serves reads. */
+    public void hangDisk(String id, boolean isHung) {
+        cluster.hangDisk(id, isHung);
+    }
+
     /**
      * Schedules a task, such as the next request of a service under test.
      *

@@ -1,5 +1,6 @@
 package io.dynamo.tests.sim;
 
+import io.dynamo.core.datadir.StorageState;
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.Outcome;
@@ -244,7 +245,7 @@ final class InvariantChecker {
         NodeCore core = cluster.core(node);
         if (core == null
                 || canAlwaysCoordinate(node)
-                || (core.health().live() && cluster.members().isOwner(node, disks.key(key), node))) {
+                || (storageWorks(core) && cluster.members().isOwner(node, disks.key(key), node))) {
             return new Reach(own, own);
         }
         int ofBestCoordinator = cluster.ids().stream()
@@ -258,7 +259,11 @@ final class InvariantChecker {
 
     private boolean canAlwaysCoordinate(String node) {
         NodeCore core = cluster.core(node);
-        return core != null && core.health().live() && !isJoiningOrLeaving(node);
+        return core != null && storageWorks(core) && !isJoiningOrLeaving(node);
+    }
+
+    private static boolean storageWorks(NodeCore core) {
+        return core.health().live() && core.services().storage().state() == StorageState.WRITABLE;
     }
 
     private int linked(String node) {
@@ -270,11 +275,11 @@ final class InvariantChecker {
         if (cluster.members().hasBegun()) {
             // A node that is joining or leaving takes no hints, and may know that before this node does.
             return (int) Arrays.stream(core.routing().preferenceList(0))
-                    .filter(peer -> peer.isLinked() && (health.live() || !peer.isSelf()))
+                    .filter(peer -> peer.isLinked() && (storageWorks(core) || !peer.isSelf()))
                     .filter(peer -> !isJoiningOrLeaving(peer.id()))
                     .count();
         }
-        return cluster.ids().size() - health.missing().size() - (health.live() ? 0 : 1);
+        return cluster.ids().size() - health.missing().size() - (storageWorks(core) ? 0 : 1);
     }
 
     private boolean isJoiningOrLeaving(String node) {

@@ -95,6 +95,10 @@ final class Nemesis {
                 cluster.machine(id).disk.full(true);
                 lasts(fault, id, () -> cluster.machine(id).disk.full(false));
             }
+            case HUNG_DISK -> {
+                cluster.hangDisk(id, true);
+                lasts(fault, id, () -> cluster.hangDisk(id, false));
+            }
             case SLOW_PEER -> lasts(fault, id, links.strike(fault, id, List.of(), random));
             case LOST_SUFFIX -> losses.loseSuffix(id, random);
             case WIPE -> losses.wipe(id, fault.lastsNanos());

@@ -167,7 +167,7 @@ record Plan(
     private static Map<FaultKind, Long> longest(List<FaultKind> kinds, SeededRandom random) {
         Map<FaultKind, Long> longest = new EnumMap<>(FaultKind.class);
         for (FaultKind kind : kinds) {
-            long limit = kind == FaultKind.PAUSE ? PAUSE_MAX_NANOS : FAULT_MAX_NANOS;
+            long limit = kind == FaultKind.PAUSE || kind == FaultKind.HUNG_DISK ? PAUSE_MAX_NANOS : FAULT_MAX_NANOS;
             longest.put(kind, random.happens(0.5) ? limit : random.between(limit / 20, limit));
         }
         return longest;

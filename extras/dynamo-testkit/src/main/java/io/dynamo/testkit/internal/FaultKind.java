@@ -39,6 +39,8 @@ public enum FaultKind {
     SLOW_DISK,
     /** A disk is full and refuses all writes. */
     FULL_DISK,
+    /** A disk completes no write for up to a minute. */
+    HUNG_DISK,
     /** After a crash, a disk returns an older state, and the storage engine detects it. */
     LOST_SUFFIX,
     /** A wall clock jumps by up to an hour, forward or back. */

@@ -144,7 +144,7 @@ public final class VirtualCluster {
             DynamoConfig given = machine.acceptsSnapshot ? config.with("storage.accept-snapshot", true) : config;
             LoadedConfig loaded = SettingsReader.read(given.with("node.id", machine.member.id()));
             own = loaded.require(List.of());
-            machine.disk.waitingMax = Integer.MAX_VALUE;
+            machine.disk.waitingMax = VirtualStorageEngine.WAITING_MAX;
             if (loaded.storage().name().equals("memory")) {
                 machine.disk.wipe();
             }
@@ -345,6 +345,10 @@ public final class VirtualCluster {
         machine(id).disk.full(isFull);
     }
 
+    public void hangDisk(String id, boolean isHung) {
+        machine(id).disk.hang(isHung);
+    }
+
     public void after(Duration delay, Runnable task) {
         scheduler.at(scheduler.nowNanos() + delay.toNanos(), null, task);
     }
@@ -371,6 +375,7 @@ public final class VirtualCluster {
             machine.disk.become(calm.disk());
             machine.disk.slow(1);
             machine.disk.full(false);
+            machine.disk.hang(false);
             if (machine.isStopping()) {
                 machine.stopCleanly(machine.run);
             }

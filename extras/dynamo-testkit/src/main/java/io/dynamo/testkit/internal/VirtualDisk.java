@@ -1,5 +1,7 @@
 package io.dynamo.testkit.internal;
 
+import java.util.Deque;
+import java.util.ArrayDeque;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageException;
 import io.dynamo.spi.WriteBatch;
@@ -11,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The disk of a node, which survives restarts. A crash loses unsynced batches, the latest first. The disk can be slow
- * or full, fail to read or write, and return to an older state.
+ * or full, hang, fail to read or write, and return to an older state.
  */
 public final class VirtualDisk {
 
@@ -32,6 +34,9 @@ public final class VirtualDisk {
     private SimulationProfile.Disk profile;
     private int slowness = 1;
     private boolean isFull;
+    private boolean isHung;
+    // The completions of the batches that wait until the disk no longer hangs, in their order.
+    private final Deque<Runnable> held = new ArrayDeque<>();
     private Consumer<WriteBatch> tap = batch -> {};
     private Consumer<WriteBatch> failureTap = batch -> {};
     private Consumer<WriteBatch> rejectionTap = batch -> {};
@@ -59,7 +64,7 @@ public final class VirtualDisk {
     /** Rejects a batch for which the queue has no room, and returns the failure. */
     public StorageException reject(WriteBatch batch) {
         rejectionTap.accept(batch);
-        return new StorageException("too many writes wait for a virtual disk", null);
+        return StorageException.overload("too many writes wait for a virtual disk");
     }
 
     /** Changes the delays and errors from now on. */
@@ -75,6 +80,20 @@ public final class VirtualDisk {
     /** Sets whether the disk is full; then every batch fails. */
     public void full(boolean full) {
         isFull = full;
+    }
+
+    /** Sets whether the disk hangs; then it completes no batch. Reads continue, as they do from a cache. */
+    public void hang(boolean hung) {
+        isHung = hung;
+        while (!isHung && !held.isEmpty()) {
+            held.remove().run();
+        }
+    }
+
+    /** Runs the completion of a batch now, or when the disk no longer hangs. */
+    void whenResponsive(Runnable completion) {
+        held.add(completion);
+        hang(isHung);
     }
 
     /** Queues a batch; returns the time at which it is written. Batches are written in order. */

@@ -1,0 +1,112 @@
+package io.dynamo.core.datadir;
+
+import io.dynamo.spi.StorageEngine;
+import io.dynamo.spi.StorageException;
+import io.dynamo.spi.WriteBatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Determines the {@link StorageState} of a node from the commits of all its lanes (ADR 0073).
+ *
+ * <p>A disk is <em>stalled</em> if commits are waiting and it has completed none for ten seconds. A slow disk keeps
+ * completing commits, however long its queue is. Time is counted in calls of {@link #everySecond}, so that a pause of
+ * the process is not blamed on the disk. Thread-safe.
+ */
+public final class StorageMonitor {
+
+    private static final int STALL_SECONDS = 10;
+    private static final int PROBE_SECONDS = 5;
+
+    // New writes are refused first, so that the queue has room for those that other nodes have already begun.
+    private static final double COORDINATOR_FILL_MAX = 0.5;
+    private static final double REPLICA_FILL_MAX = 0.75;
+
+    private final StorageEngine engine;
+    private final IncarnationStore incarnations;
+    private final AtomicInteger pendingCommits = new AtomicInteger();
+    // The seconds since the disk last completed a commit, or was given one while it was idle.
+    private final AtomicInteger quietSeconds = new AtomicInteger();
+
+    public StorageMonitor(StorageEngine engine, IncarnationStore incarnations) {
+        this.engine = engine;
+        this.incarnations = incarnations;
+    }
+
+    /** Records that a commit is being handed to the engine. */
+    public void commitStarted() {
+        if (pendingCommits.get() == 0) {
+            quietSeconds.set(0);
+        }
+        pendingCommits.incrementAndGet();
+    }
+
+    /** Records that the engine has completed or rejected a commit. */
+    public void commitEnded(@Nullable StorageException failure) {
+        if (failure == null || !failure.isOverload()) {
+            quietSeconds.set(0);
+        }
+        pendingCommits.decrementAndGet();
+    }
+
+    /** Advances the time. An idle disk gets a small write, or its failure would show only when it is needed. */
+    public void everySecond() {
+        if (quietSeconds.incrementAndGet() >= PROBE_SECONDS && pendingCommits.get() == 0 && !engine.isInMemory()) {
+            WriteBatch nothing = new WriteBatch();
+            MetaKey.NOTHING.delete(nothing);
+            commitStarted();
+            new MetaStore(engine).sync(nothing, () -> commitEnded(null), failure -> {
+                incarnations.end(failure);
+                commitEnded(failure);
+            });
+        }
+    }
+
+    /** Returns whether a commit is overdue. The node must not queue further writes behind it. */
+    public boolean isStalled() {
+        return pendingCommits.get() > 0 && quietSeconds.get() > STALL_SECONDS;
+    }
+
+    /** Returns whether the storage has failed in a way that a restart may cure. A restart would erase a memory engine. */
+    public boolean needsRestart() {
+        StorageException failure = incarnations.failure();
+        return failure != null && !failure.isOverload() && !engine.isInMemory();
+    }
+
+    /** Returns whether the storage works, but the node is to coordinate no new writes until the queue is shorter. */
+    public boolean isOverloaded() {
+        StorageException failure = incarnations.failure();
+        return !isStalled()
+                && (failure == null ? engine.writeQueueFill() >= COORDINATOR_FILL_MAX : failure.isOverload());
+    }
+
+    /** Returns why the node must not stage a record that another node has sent; null if it may. */
+    public @Nullable StorageException replicaRefusal() {
+        if (isStalled()) {
+            return new StorageException(problem(), null);
+        }
+        return engine.writeQueueFill() >= REPLICA_FILL_MAX ? StorageException.overload(problem()) : null;
+    }
+
+    public StorageState state() {
+        if (isStalled() || needsRestart()) {
+            return StorageState.FAILED;
+        } else if (engine.isFull() || (engine.isInMemory() && incarnations.failure() != null)) {
+            return StorageState.FULL;
+        }
+        return isOverloaded() ? StorageState.OVERLOADED : StorageState.WRITABLE;
+    }
+
+    /** Describes the state; empty if the storage is writable. */
+    public String problem() {
+        return switch (state()) {
+            case WRITABLE -> "";
+            case OVERLOADED -> "writes arrive faster than its disk completes them";
+            case FULL -> "its storage is full: " + engine.whyFull();
+            case FAILED ->
+                isStalled()
+                        ? "its disk has not completed a write for more than " + STALL_SECONDS + " s"
+                        : incarnations.problem();
+        };
+    }
+}
