@@ -1,6 +1,7 @@
 package io.dynamo.storage.rocksdb;
 
 import io.dynamo.spi.StorageException;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,7 +42,8 @@ final class RocksDbErrors {
         String advice = cause instanceof RocksDBException e
                 ? advice(e)
                 : cause instanceof AccessDeniedException ? NOT_PERMITTED : "";
-        String message = action + " failed in " + path + ": " + cause.getMessage();
+        String reason = cause instanceof ClosedByInterruptException ? "the thread was interrupted" : cause.getMessage();
+        String message = action + " failed in " + path + ": " + (reason == null ? cause : reason);
         return cause instanceof RocksDBException e && isDamage(e)
                 ? StorageException.damage(message + "; a file is damaged", cause)
                 : new StorageException(message + advice, cause);
