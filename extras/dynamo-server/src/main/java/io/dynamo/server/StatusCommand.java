@@ -6,7 +6,10 @@ import io.dynamo.proto.ClusterStatus;
 import io.dynamo.proto.Finding;
 import io.dynamo.proto.MembershipMember;
 import io.dynamo.proto.NodeStatus;
+import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -45,16 +48,20 @@ final class StatusCommand implements Callable<Integer> {
     private boolean isJson;
 
     @Override
-    public Integer call() throws ExecutionException, InterruptedException {
+    public Integer call() throws ExecutionException, InterruptedException, IOException {
         ClusterStatus status;
         try (DynamoClient client = dynamo.connect()) {
             status = client.admin().status().toCompletableFuture().get();
         }
+        StringWriter text = new StringWriter();
+        PrintWriter out = new PrintWriter(text);
         if (isJson) {
-            dynamo.out().println(JsonMapper.shared().writeValueAsString(PlainValues.of(status)));
+            out.println(JsonMapper.shared().writeValueAsString(PlainValues.of(status)));
         } else {
-            print(status, dynamo.out());
+            print(status, out);
         }
+        // Not dynamo.out(), which hides a failure to write.
+        dynamo.output.write(text.toString().getBytes(StandardCharsets.UTF_8));
         return status.getHealthy() ? ExitCode.OK : ExitCode.SOFTWARE;
     }
 

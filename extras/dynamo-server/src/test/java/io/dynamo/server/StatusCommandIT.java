@@ -6,6 +6,7 @@ import io.dynamo.api.DynamoConfig;
 import io.dynamo.proto.ClusterStatus;
 import io.dynamo.server.CommandLineCluster.Run;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintWriter;
@@ -44,6 +45,24 @@ class StatusCommandIT {
                     .containsPattern("\na +up +" + cluster.seed() + " +- +0 ");
             assertThat(json.at("/healthy").booleanValue()).isTrue();
             assertThat(json.at("/membership/members/0/address").stringValue()).isEqualTo(cluster.seed());
+        }
+    }
+
+    @Test
+    void status_thatCannotBeWritten_fails() throws IOException {
+        OutputStream closed = OutputStream.nullOutputStream();
+        closed.close();
+        try (CommandLineCluster cluster = CommandLineCluster.open(1, DynamoConfig.empty())) {
+            for (String format : List.of("--json", "--json=false")) {
+                StringWriter err = new StringWriter();
+
+                int exitCode = Main.commandLine(InputStream.nullInputStream(), closed)
+                        .setErr(new PrintWriter(err))
+                        .execute("--connect", cluster.seed(), "status", format);
+
+                assertThat(exitCode).as(format).isEqualTo(1);
+                assertThat(err.toString()).contains("Stream closed");
+            }
         }
     }
 
