@@ -6,6 +6,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
@@ -51,11 +52,23 @@ final class StoreMeters implements RequestObserver {
         of(store).failures().increment();
     }
 
+    @Override
+    public void storeDropped(String store) {
+        Meters known = byStore.get(store);
+        if (known != null) {
+            // In this order, or a concurrent request could keep meters that are about to be removed.
+            List.of(known.reads(), known.writes(), known.failures()).forEach(registry::remove);
+            byStore.remove(store);
+        }
+    }
+
     private Meters of(String store) {
         Meters known = byStore.get(store);
-        return known != null
-                ? known
-                : byStore.computeIfAbsent(byStore.size() < STORES_MAX ? store : OTHER, this::register);
+        if (known != null) {
+            return known;
+        }
+        int named = byStore.size() - (byStore.containsKey(OTHER) ? 1 : 0);
+        return byStore.computeIfAbsent(named < STORES_MAX ? store : OTHER, this::register);
     }
 
     private Meters register(String store) {

@@ -95,6 +95,10 @@ public final class NodeStats {
         failures.increment();
     }
 
+    public void storeDropped(String store) {
+        observers.forEach(observer -> observer.storeDropped(store));
+    }
+
     public void repaired() {
         repairs.increment();
     }

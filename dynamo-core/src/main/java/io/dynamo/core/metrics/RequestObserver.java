@@ -8,4 +8,7 @@ public interface RequestObserver {
     void written(String store, long nanos);
 
     void failed(String store);
+
+    /** Reports that this node has deleted a dropped store. */
+    void storeDropped(String store);
 }

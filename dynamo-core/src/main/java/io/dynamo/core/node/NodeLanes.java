@@ -311,7 +311,10 @@ final class NodeLanes implements Lanes {
 
     @Override
     public void drop(Set<String> stores, Runnable done) {
-        Runnable laneDone = countdown(lanes.size(), done);
+        Runnable laneDone = countdown(lanes.size(), () -> {
+            stores.forEach(node.stats()::storeDropped);
+            done.run();
+        });
         onEach(lane -> new StoreDeletion(lane, stores, partitionsOf(lane), () -> {
                     recountHints(lane);
                     laneDone.run();
