@@ -31,6 +31,7 @@ public interface DynamoNode extends Dynamo {
      * <p>A new node with {@code cluster.seeds} first waits until it can join or bootstrap their cluster. It waits for up
      * to an hour, unless {@code cluster.ready-timeout} is set, and logs which seeds are missing. A node with seeds must
      * set {@code storage.engine} or {@code storage.rocksdb.path}. Without a disk, it must also set {@code node.id}.
+     * A node whose address is not loopback must have seeds, if only itself.
      *
      * <p>The node may still be recovering data when this method returns. In a rolling restart, wait for
      * {@link io.dynamo.api.admin.Health#ready()} before you stop the next node.

@@ -159,7 +159,8 @@ final class Containers implements Cluster, AutoCloseable {
 
     /** Starts a cluster of one new node. */
     void startAlone(String id) {
-        start(new Pod(id, NODE).withEnv("DYNAMO_CLUSTER_SEEDS", ""));
+        String host = variables(id, NODE).get("DYNAMO_TRANSPORT_GRPC_HOST");
+        start(new Pod(id, NODE).withEnv("DYNAMO_CLUSTER_SEEDS", host + ":" + PORT));
     }
 
     private void start(Pod node) {

@@ -46,6 +46,16 @@ class SettingsTest {
     }
 
     @Test
+    void serve_suppliesAPath_onlyForRocksDb() {
+        DynamoConfig inMemory = DynamoConfig.empty().with("storage.engine", "memory");
+
+        assertThat(ServeCommand.withDefaults(DynamoConfig.empty()).get("storage.rocksdb.path"))
+                .contains("data");
+        assertThat(ServeCommand.withDefaults(inMemory).get("storage.rocksdb.path"))
+                .isEmpty();
+    }
+
+    @Test
     void seeds_withCommas_replaceTheWholeList() {
         DynamoConfig file = DynamoConfig.of(Map.of("cluster.seeds.0", "a:1", "cluster.seeds.2", "c:3"));
 

@@ -103,6 +103,19 @@ class SpringPageTest {
     }
 
     @Test
+    void member_inATestProfile_needsTheInProcessTransport() {
+        String[] profile = {
+            config("member.yml"), "--INSTANCE=game-0", "--dynamo.cluster.seeds=", "--dynamo.storage.engine=memory"
+        };
+        assertThatThrownBy(() -> start(profile).close()).hasStackTraceContaining("set transport.type = in-process");
+
+        try (ConfigurableApplicationContext member =
+                start(profile[0], profile[1], profile[2], profile[3], "--dynamo.transport.type=in-process")) {
+            assertThat(member.getBean(DynamoNode.class).health().ready()).isTrue();
+        }
+    }
+
+    @Test
     void wrongProperties_evenWithLazyBeans_stopTheStart_andAreAllShownWithTheirPlaces() throws IOException {
         PrintStream console = System.out;
         ByteArrayOutputStream output = new ByteArrayOutputStream();

@@ -18,9 +18,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** An omitted setting never selects an unsafe default silently. */
@@ -82,6 +85,45 @@ class OmittedSettingsIT {
         assertThat(warnings(() -> DynamoNode.local(1, config).close())).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"node.address, db1.invalid:7101", "transport.grpc.host, LOCALHOST"})
+    void nodeWithAnAddressForOtherMachines_needsSeeds_unlessItIsInProcess(String setting, String value) {
+        DynamoConfig config = onPort(Given.ID, Given.MEMORY).with(setting, value);
+
+        assertRefused(config, "cluster.seeds (not set)");
+        assertRefused(config.with("cluster.seeds", ""), "transport.type = in-process");
+        DynamoNode.open(config.with("transport.type", "in-process")).close();
+    }
+
+    @ParameterizedTest
+    @Tag("deep")
+    @EnumSource(names = {"MEMORY", "PATH"})
+    void nodeThatIsItsOnlySeed_bootstraps_andRestarts(Given storage) {
+        // In capitals, the name counts as an address for other machines, but the test stays on this one.
+        DynamoConfig config = onPort(Given.ID, storage)
+                .with("transport.grpc.host", "LOCALHOST")
+                .with("cluster.seeds", "LOCALHOST:" + port)
+                .with("cluster.ready-timeout", "1m");
+
+        for (int start = 0; start < 2; start++) {
+            try (DynamoNode node = DynamoNode.open(config)) {
+                assertThat(node.health().ready()).isTrue();
+            }
+        }
+    }
+
+    @Test
+    void memoryEngineThatOverridesAPath_warnsWithBothOrigins() {
+        DynamoConfig config = config(Set.of())
+                .with("storage.engine", "memory", "base.conf")
+                .with("storage.rocksdb.path", "data", "a profile");
+
+        assertThat(log(() -> DynamoNode.open(config).close()).filter(line -> line.contains("WARN")))
+                .singleElement()
+                .asString()
+                .contains("storage.engine = memory (base.conf)", "storage.rocksdb.path = data (a profile)");
+    }
+
     @Test
     void everyGrpcSetting_selectsGrpc_unlessTheTypeIsSet() {
         assertThat(SettingDeclaration.builtIn())
@@ -102,6 +144,10 @@ class OmittedSettingsIT {
                     .extracting(member -> member.address())
                     .containsExactly("127.0.0.1:" + port, "127.0.0.1:" + (port + 1));
         }
+    }
+
+    private DynamoConfig onPort(Given... given) {
+        return config(Set.of(given)).with("transport.grpc.port", port).with("transport.grpc.insecure", true);
     }
 
     private DynamoConfig config(Set<Given> given) {
@@ -131,6 +177,10 @@ class OmittedSettingsIT {
     }
 
     private static Stream<String> warnings(Runnable action) {
+        return log(action).filter(line -> line.matches(WARNING));
+    }
+
+    private static Stream<String> log(Runnable action) {
         PrintStream before = System.err;
         ByteArrayOutputStream log = new ByteArrayOutputStream();
         System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));
@@ -139,6 +189,6 @@ class OmittedSettingsIT {
         } finally {
             System.setErr(before);
         }
-        return log.toString(StandardCharsets.UTF_8).lines().filter(line -> line.matches(WARNING));
+        return log.toString(StandardCharsets.UTF_8).lines();
     }
 }
