@@ -30,11 +30,12 @@ groups:
           runbook: docs/monitoring.md#dynamohintsold
 
       - alert: DynamoPurgingBlocked
-        expr: max by (job, target) (dynamo_tombstones_blocked) > 0
+        # The range bridges the gaps when different members are down in turn.
+        expr: max by (job) (max_over_time(dynamo_tombstones_blocked[5m])) > 0
         for: 1h
         labels: { severity: warning }
         annotations:
-          summary: "Tombstones cannot be purged, because {{ $labels.target }} does not answer."
+          summary: "Tombstones cannot be purged, because members do not answer."
           runbook: docs/monitoring.md#dynamopurgingblocked
 
       - alert: DynamoCompactionBlocked
@@ -66,6 +67,30 @@ groups:
         annotations:
           summary: "The storage of node {{ $labels.node }} has failed or is damaged, or the node has stopped itself."
           runbook: docs/monitoring.md#dynamostoragefailed
+
+      - alert: DynamoStorageUnwritable
+        expr: dynamo_storage_unwritable == 1 unless (dynamo_failed == 1 or dynamo_storage_damaged == 1)
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "The storage of node {{ $labels.node }} is full or hangs."
+          runbook: docs/monitoring.md#dynamostorageunwritable
+
+      - alert: DynamoDatabasesKept
+        expr: dynamo_storage_kept_bytes > 0
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "Node {{ $labels.node }} keeps databases from before a repair."
+          runbook: docs/monitoring.md#dynamodatabaseskept
+
+      - alert: DynamoClockSkewed
+        expr: dynamo_clock_skewed == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The clock of node {{ $labels.node }} differs from the others."
+          runbook: docs/monitoring.md#dynamoclockskewed
 
       # These two need "dynamo monitor-backups".
       - alert: DynamoBackupFailed

@@ -38,14 +38,15 @@ tests:
       - { expr: *firing, eval_time: 60m }
       - { expr: *firing, eval_time: 61m, exp_samples: [{ labels: '{alertname="DynamoHintsOld", target="c"}', value: 1 }] }
 
+  # Two members are down in turn, with a gap between them.
   - interval: 1m
     input_series:
       - *serving
-      - { series: 'dynamo_tombstones_blocked{node="a", target="c"}', values: 12x70 }
-      - { series: 'dynamo_tombstones_blocked{node="a", target="b"}', values: 0x70 }
+      - { series: 'dynamo_tombstones_blocked{node="a", target="c"}', values: 12x25 0x44 }
+      - { series: 'dynamo_tombstones_blocked{node="a", target="b"}', values: 0x28 12x41 }
     promql_expr_test:
       - { expr: *firing, eval_time: 59m }
-      - { expr: *firing, eval_time: 60m, exp_samples: [{ labels: '{alertname="DynamoPurgingBlocked", target="c"}', value: 1 }] }
+      - { expr: *firing, eval_time: 60m, exp_samples: [{ labels: '{alertname="DynamoPurgingBlocked"}', value: 1 }] }
 
   # A node finds a loss just after its start, so the first sample has it already.
   - interval: 1m
@@ -115,3 +116,17 @@ tests:
     promql_expr_test:
       - { expr: *firing, eval_time: 5m }
       - { expr: *firing, eval_time: 7m, exp_samples: [{ labels: '{alertname="DynamoNotServing"}', value: 1 }] }
+
+  - interval: 1m
+    input_series:
+      - *serving
+      - { series: 'dynamo_storage_unwritable{node="a"}', values: 1x2 0x60 }
+      - { series: 'dynamo_clock_skewed{node="a"}', values: 1x6 0x60 }
+      - { series: 'dynamo_storage_kept_bytes{node="a"}', values: 1000x70 }
+    promql_expr_test:
+      - { expr: *firing, eval_time: 0m }
+      - { expr: *firing, eval_time: 1m, exp_samples: [{ labels: '{alertname="DynamoStorageUnwritable", node="a"}', value: 1 }] }
+      - { expr: *firing, eval_time: 4m }
+      - { expr: *firing, eval_time: 5m, exp_samples: [{ labels: '{alertname="DynamoClockSkewed", node="a"}', value: 1 }] }
+      - { expr: *firing, eval_time: 59m }
+      - { expr: *firing, eval_time: 60m, exp_samples: [{ labels: '{alertname="DynamoDatabasesKept", node="a"}', value: 1 }] }

@@ -50,6 +50,27 @@ class DiagnosisTest {
     }
 
     @Test
+    void lostPartitionsAndWrongClock_areProblems_keptDatabasesAndOverloadAreNotes() {
+        NodeStatus troubled = node("b", "0.1.0", "").toBuilder()
+                .setLostPartitions(2)
+                .setClockProblem("its clock is wrong")
+                .setKeptBytes(1)
+                .setStorageOverloaded(true)
+                .build();
+
+        ClusterStatus status = status(Phase.STABLE, A, troubled);
+
+        assertThat(status.getProblemsList())
+                .extracting(Finding::getWhat)
+                .containsExactly("b has found 2 partitions whose data all replicas had lost.", "b: its clock is wrong.");
+        assertThat(status.getNotesList())
+                .extracting(Finding::getWhat)
+                .contains(
+                        "b keeps 1 megabyte from before a repair, in the directories damaged-*.",
+                        "b receives writes faster than its disk completes them.");
+    }
+
+    @Test
     void fullStorageAndMixedVersions_areProblems() {
         assertThat(status(Phase.STABLE, A, node("b", "0.2.0", "its storage is full"))
                         .getProblemsList())
