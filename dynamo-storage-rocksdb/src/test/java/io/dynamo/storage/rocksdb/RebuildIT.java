@@ -149,6 +149,24 @@ class RebuildIT {
         }
     }
 
+    @Test
+    void keptBytes_areMeasuredOnlyWhileAKeptDatabaseIsKnown() throws IOException {
+        Path away = directory.resolve("away");
+        try (StorageEngine engine = Engines.open(directory)) {
+            assertThat(rebuild(engine, sink -> {})).isNull();
+            assertThat(engine.statistics().get("kept.bytes")).isPositive();
+
+            Path kept = kept(directory).get(0);
+            Files.move(kept, away);
+            assertThat(engine.statistics()).containsEntry("kept.bytes", 0L);
+            Files.move(away, kept);
+            assertThat(engine.statistics()).containsEntry("kept.bytes", 0L);
+        }
+        try (StorageEngine engine = Engines.open(directory)) {
+            assertThat(engine.statistics().get("kept.bytes")).isPositive();
+        }
+    }
+
     private static List<Path> kept(Path path) {
         return Stream.of(path.toFile().list())
                 .filter(name -> name.startsWith("damaged-"))
