@@ -76,6 +76,15 @@ groups:
           summary: "The storage of node {{ $labels.node }} is full or hangs."
           runbook: docs/monitoring.md#dynamostorageunwritable
 
+      - alert: DynamoStorageOverloaded
+        # The range bridges the moments in which the write queue is shorter.
+        expr: max_over_time(dynamo_storage_overloaded[2m]) == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Node {{ $labels.node }} receives writes faster than its disk completes them."
+          runbook: docs/monitoring.md#dynamostorageoverloaded
+
       - alert: DynamoDatabasesKept
         expr: dynamo_storage_kept_bytes > 0
         for: 1h

@@ -130,3 +130,13 @@ tests:
       - { expr: *firing, eval_time: 5m, exp_samples: [{ labels: '{alertname="DynamoClockSkewed", node="a"}', value: 1 }] }
       - { expr: *firing, eval_time: 59m }
       - { expr: *firing, eval_time: 60m, exp_samples: [{ labels: '{alertname="DynamoDatabasesKept", node="a"}', value: 1 }] }
+
+  # A single burst passes.
+  - interval: 1m
+    input_series:
+      - *serving
+      - { series: 'dynamo_storage_overloaded{node="a"}', values: 1 0 1 0 1 0 1 }
+      - { series: 'dynamo_storage_overloaded{node="b"}', values: 1 1 0x5 }
+    promql_expr_test:
+      - { expr: *firing, eval_time: 4m }
+      - { expr: *firing, eval_time: 5m, exp_samples: [{ labels: '{alertname="DynamoStorageOverloaded", node="a"}', value: 1 }] }

@@ -210,6 +210,11 @@ public final class TestCluster implements AutoCloseable {
         wallOffsetMillis.put(id, offset.toMillis());
     }
 
+    /** Makes the wall clock of a running node jump. */
+    public void stepClock(String id, Duration step) {
+        running.get(id).runtime().wallOffsetMillis += step.toMillis();
+    }
+
     /** Interrupts the threads that wait on a node, for as long as an action lasts. */
     public void interrupting(String id, Runnable action) {
         TestRuntime runtime = running.get(id).runtime();

@@ -18,7 +18,7 @@ public final class TestRuntime implements NodeRuntime {
 
     private final TestTime time;
     private final long seed;
-    private final long wallOffsetMillis;
+    long wallOffsetMillis;
     private boolean isDead;
     /** The process is paused: its timers are delayed until it resumes. */
     private boolean isStill;
