@@ -1,6 +1,5 @@
 package io.dynamo.core.codec;
 
-import io.dynamo.core.datadir.StorageState;
 import static io.dynamo.core.codec.Fields.map;
 import static io.dynamo.core.codec.Fields.wrap;
 import static io.dynamo.core.codec.ForeignText.checked;
@@ -12,6 +11,7 @@ import io.dynamo.core.codec.proto.Wire.Envelope.MessageCase;
 import io.dynamo.core.config.StoreDefinition;
 import io.dynamo.core.datadir.PurgeProgress;
 import io.dynamo.core.datadir.StartupCheckpoint;
+import io.dynamo.core.datadir.StorageState;
 import io.dynamo.core.wire.MembershipProtocol.Ballot;
 import io.dynamo.core.wire.MembershipProtocol.BallotResponse;
 import io.dynamo.core.wire.MembershipProtocol.ClusterStateMessage;

@@ -1,6 +1,5 @@
 package io.dynamo.core.coordinator;
 
-import io.dynamo.core.datadir.StorageMonitor;
 import io.dynamo.api.DynamoException;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.OverloadedException;
@@ -9,6 +8,7 @@ import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteIdException;
 import io.dynamo.core.config.NodeSettings;
+import io.dynamo.core.datadir.StorageMonitor;
 import io.dynamo.core.events.EventSink;
 import io.dynamo.core.handoff.PendingHandoffs;
 import io.dynamo.core.metrics.NodeStats;

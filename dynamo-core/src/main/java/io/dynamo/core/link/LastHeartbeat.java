@@ -24,7 +24,8 @@ record LastHeartbeat(
         long storesDigest,
         Handshake.Promise lowWatermark) {
 
-    static final LastHeartbeat NONE = new LastHeartbeat(0, 1, true, false, StorageState.WRITABLE, 0, 0, 0, 0, Handshake.Promise.NONE);
+    static final LastHeartbeat NONE =
+            new LastHeartbeat(0, 1, true, false, StorageState.WRITABLE, 0, 0, 0, 0, Handshake.Promise.NONE);
 
     static LastHeartbeat of(Handshake heartbeat, long nanos) {
         return new LastHeartbeat(

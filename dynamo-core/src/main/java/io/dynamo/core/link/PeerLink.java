@@ -1,8 +1,8 @@
 package io.dynamo.core.link;
 
-import io.dynamo.core.datadir.StorageState;
 import io.dynamo.core.codec.MessageFrame;
 import io.dynamo.core.datadir.DirectoryId;
+import io.dynamo.core.datadir.StorageState;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.wire.Envelope;

@@ -1,9 +1,9 @@
 package io.dynamo.core.recovery;
 
-import io.dynamo.core.datadir.StorageMonitor;
 import io.dynamo.core.datadir.MetaKey;
 import io.dynamo.core.datadir.MetaStore;
 import io.dynamo.core.datadir.StartupCheckpoint;
+import io.dynamo.core.datadir.StorageMonitor;
 import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.spi.WriteBatch;
 import java.nio.ByteBuffer;

@@ -1,9 +1,9 @@
 package io.dynamo.core.wire;
 
-import io.dynamo.core.datadir.StorageState;
 import io.dynamo.core.config.StoreDefinition;
 import io.dynamo.core.datadir.PurgeProgress;
 import io.dynamo.core.datadir.StartupCheckpoint;
+import io.dynamo.core.datadir.StorageState;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.spi.Address;
 import java.util.Collections;

@@ -62,7 +62,8 @@ class DiagnosisTest {
 
         assertThat(status.getProblemsList())
                 .extracting(Finding::getWhat)
-                .containsExactly("b has found 2 partitions whose data all replicas had lost.", "b: its clock is wrong.");
+                .containsExactly(
+                        "b has found 2 partitions whose data all replicas had lost.", "b: its clock is wrong.");
         assertThat(status.getNotesList())
                 .extracting(Finding::getWhat)
                 .contains(

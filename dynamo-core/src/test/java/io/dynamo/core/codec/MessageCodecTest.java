@@ -1,6 +1,5 @@
 package io.dynamo.core.codec;
 
-import io.dynamo.core.datadir.StorageState;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
@@ -13,6 +12,7 @@ import io.dynamo.api.admin.StoreMode;
 import io.dynamo.core.config.StoreDefinition;
 import io.dynamo.core.datadir.PurgeProgress;
 import io.dynamo.core.datadir.StartupCheckpoint;
+import io.dynamo.core.datadir.StorageState;
 import io.dynamo.core.merkle.Digest;
 import io.dynamo.core.merkle.PartitionSummary;
 import io.dynamo.core.merkle.TreeNodeId;

@@ -1,8 +1,8 @@
 package io.dynamo.core.link;
 
-import io.dynamo.core.datadir.StorageState;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dynamo.core.datadir.StorageState;
 import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.Transport;

@@ -60,7 +60,10 @@ class NodeMetricsTest {
                 read(node, "s" + i);
             }
 
-            node.admin().change(StoreDrop.of("s0").forced()).toCompletableFuture().join();
+            node.admin()
+                    .change(StoreDrop.of("s0").forced())
+                    .toCompletableFuture()
+                    .join();
             read(node, "next");
             read(node, "surplus");
 

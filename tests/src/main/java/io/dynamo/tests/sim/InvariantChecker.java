@@ -1,12 +1,12 @@
 package io.dynamo.tests.sim;
 
-import io.dynamo.core.datadir.StorageState;
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.QuorumException;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.admin.Health;
+import io.dynamo.core.datadir.StorageState;
 import io.dynamo.core.node.NodeCore;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.versioning.Actor;

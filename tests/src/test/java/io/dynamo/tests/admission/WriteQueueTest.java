@@ -1,12 +1,12 @@
 package io.dynamo.tests.admission;
 
-import io.dynamo.spi.KeySpace;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.dynamo.api.Context;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.OverloadedException;
+import io.dynamo.spi.KeySpace;
 import io.dynamo.tests.scripted.TestCluster;
 import java.util.List;
 import org.junit.jupiter.api.Test;

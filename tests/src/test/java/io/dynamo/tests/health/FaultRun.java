@@ -25,8 +25,8 @@ final class FaultRun implements AutoCloseable {
     static final Duration SCRAPE_INTERVAL = Duration.ofSeconds(30);
     private static final List<String> NODES = List.of("a", "b", "c", "d");
 
-    private final TestCluster cluster = TestCluster.unstarted(
-            NODES.size(), "cluster.partitions", "4", "anti-entropy.interval", "1m");
+    private final TestCluster cluster =
+            TestCluster.unstarted(NODES.size(), "cluster.partitions", "4", "anti-entropy.interval", "1m");
     private final Fault fault;
     private final List<String> affected;
     private final IdentityHashMap<Object, MeterRegistry> registries = new IdentityHashMap<>();

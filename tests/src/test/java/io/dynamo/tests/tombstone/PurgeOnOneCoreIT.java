@@ -61,7 +61,9 @@ class PurgeOnOneCoreIT {
                 Integer.toString(FreePorts.inARow(3)))));
 
         try (ChildProcess cluster = new ChildProcess(directory, command)) {
-            assertThat(cluster.exitCode(Duration.ofMinutes(14))).as(cluster::output).isZero();
+            assertThat(cluster.exitCode(Duration.ofMinutes(14)))
+                    .as(cluster::output)
+                    .isZero();
             System.out.println(cluster.output());
         }
     }
@@ -124,7 +126,8 @@ class PurgeOnOneCoreIT {
     }
 
     private static boolean hasMoreRecordsThan(DynamoNode node, int count) {
-        try (StorageEngine.Scan scan = ((EmbeddedNode) node).core().engine().scan(KeySpace.RECORDS, new byte[0], null)) {
+        try (StorageEngine.Scan scan =
+                ((EmbeddedNode) node).core().engine().scan(KeySpace.RECORDS, new byte[0], null)) {
             for (int skipped = 0; skipped < count && scan.hasNext(); skipped++) {
                 scan.next();
             }

@@ -1,11 +1,11 @@
 package io.dynamo.testkit.internal;
 
-import java.util.Deque;
-import java.util.ArrayDeque;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageException;
 import io.dynamo.spi.WriteBatch;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
