@@ -244,6 +244,14 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection {
         }
         if (change instanceof MemberChange replace && needsSuccessorFirst(replace)) {
             joinThenLeave(replace, ended);
+        } else if (change instanceof MemberChange replace && replacesFailedMember(replace)) {
+            // That member cannot store the new state, so the change would wait for it forever.
+            MemberChange remove = MemberChange.remove(replace.node());
+            CompletableFuture<ClusterState> removed = core.membership()
+                    .change(state -> successor(state, replace))
+                    .thenCompose(replacing -> preview(remove, current -> replacing))
+                    .thenCompose(preview -> judge(remove, preview));
+            awaitEnd(removed, change, ended);
         } else if (mayHarm(change)) {
             // While reads are switching owners, only a removal can start. Other changes wait until the switch is done.
             UnaryOperator<ClusterState> start =
@@ -286,6 +294,12 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection {
                 ended.completeExceptionally(failure);
             }
         });
+    }
+
+    private boolean replacesFailedMember(MemberChange change) {
+        Peer member =
+                change.kind() == MemberChange.Kind.REPLACE ? core.membership().peer(change.node()) : null;
+        return member != null && member.isLinked() && core.hasFailedStorage(member);
     }
 
     /** Returns whether a change replaces a member, and the others are too few for W until its successor runs. */
@@ -375,7 +389,7 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection {
         }
         return change instanceof StoreQuorum quorum
                 ? successor(state, quorum)
-                : successor(state, (MemberChange) change);
+                : ClusterChanges.successor(state, (MemberChange) change);
     }
 
     /** Drops a store even if it is already gone: it may have been redefined without this node knowing yet. */
@@ -397,31 +411,6 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection {
         return state.quorum(toView(state).quorum(wanted.store()), wanted);
     }
 
-    /** Returns the next state; the current one if the change has already begun, so that a command may be repeated. */
-    private static ClusterState successor(ClusterState state, MemberChange change) {
-        ClusterState.Member member = state.member(change.node());
-        boolean isRepeated = member != null
-                && switch (change.kind()) {
-                    case LEAVE -> member.standing() != Standing.JOINED;
-                    case REPLACE ->
-                        member.standing() != Standing.JOINED
-                                && state.currentIds().contains(change.successor());
-                    case JOIN, REMOVE, ABORT -> false;
-                };
-        if (isRepeated) {
-            return state;
-        }
-        return switch (change.kind()) {
-            case JOIN ->
-                state.join(new ClusterState.Member(
-                        change.node(), ClusterState.NOWHERE, change.weight(), change.zone(), Standing.JOINED));
-            case LEAVE -> state.leave(change.node());
-            case REMOVE -> state.remove(change.nodes().toArray(String[]::new));
-            case REPLACE -> state.replace(change.node(), change.successor());
-            case ABORT -> state.abort();
-        };
-    }
-
     /** Waits until no partition moves, and all members know it. */
     private void awaitEnd(ClusterChange change, long number, CompletableFuture<Membership> ended) {
         if (core.services().stopReason().isRemoved()) {
@@ -430,7 +419,7 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection {
             ended.complete(members());
         } else if (core.membership().isStableSince(number)) {
             Membership now = members();
-            if (hasTakenEffect(change, now)) {
+            if (ClusterChanges.hasTakenEffect(change, now)) {
                 ended.complete(now);
             } else {
                 ended.completeExceptionally(overtaken());
@@ -444,28 +433,11 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection {
     private void endWithoutThisNode(ClusterChange change, CompletableFuture<Membership> ended) {
         ClusterState state = core.membership().state();
         Membership last = toView(state.phase() == ClusterState.Phase.SWITCHING ? state.advance() : state);
-        if (!isMember(core.id(), last) && hasTakenEffect(change, last)) {
+        if (!ClusterChanges.isMember(core.id(), last) && ClusterChanges.hasTakenEffect(change, last)) {
             ended.complete(last);
         } else {
             ended.completeExceptionally(unfinished("was removed"));
         }
-    }
-
-    private static boolean hasTakenEffect(ClusterChange change, Membership now) {
-        if (change instanceof StoreQuorum quorum) {
-            return now.quorum(quorum.store()).equals(quorum);
-        }
-        return !(change instanceof MemberChange asked)
-                || switch (asked.kind()) {
-                    case LEAVE -> !isMember(asked.node(), now);
-                    case REPLACE -> !isMember(asked.node(), now) && isMember(asked.successor(), now);
-                    case JOIN -> isMember(asked.node(), now);
-                    case REMOVE, ABORT -> true;
-                };
-    }
-
-    private static boolean isMember(String id, Membership membership) {
-        return membership.members().stream().anyMatch(member -> member.id().equals(id));
     }
 
     private Membership toView(ClusterState state) {

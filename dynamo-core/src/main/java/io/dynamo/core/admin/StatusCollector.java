@@ -79,6 +79,13 @@ final class StatusCollector {
         ClusterStatus.Builder status = Diagnosis.of(membership, nodes, shortfalls(nodes, membership.quorums()))
                 .setNode(core.id())
                 .setMembership(MembershipMapper.message(membership, core.ringDigest()));
+        // During a membership change, such a member cannot adopt the new state, and so rejects the request for its
+        // report.
+        Arrays.stream(core.routing().members())
+                .filter(peer -> peer.isLinked() && core.hasFailedStorage(peer) && !answers.containsKey(peer.id()))
+                .forEach(peer -> status.addProblemsBuilder(0)
+                        .setWhat(peer.id() + " refuses writes: its disk hangs or has failed.")
+                        .setAdvice("Repair its disk, or remove it: dynamo remove " + peer.id() + "."));
         RestoreLimits limits = core.restoreLimits();
         status.getRestoreLimitsBuilder()
                 .setKeyBytes(limits.keyBytes())

@@ -37,6 +37,7 @@ final class MembershipCodec {
 
     // The index is the number on the wire.
     static final List<StoreMode> MODES = List.of(StoreMode.UNDECIDED, StoreMode.LWW, StoreMode.SIBLINGS);
+    private static final List<StorageState> STORAGE_STATES = List.of(StorageState.values());
 
     static final List<Row> ROWS = List.of(
             Row.of(
@@ -200,7 +201,7 @@ final class MembershipCodec {
                 .setShare(handshake.backgroundShare())
                 .setCatchingUp(handshake.isCatchingUp())
                 .setCheckingRedundancy(handshake.isCheckingRedundancy())
-                .setStorageState(handshake.storage().ordinal())
+                .setStorageState(STORAGE_STATES.indexOf(handshake.storage()))
                 .setClusterState(handshake.clusterState())
                 .setCopying(handshake.copying())
                 .setWallMillis(handshake.wallMillis())
@@ -252,8 +253,7 @@ final class MembershipCodec {
     }
 
     private static StorageState storageState(int index) {
-        StorageState[] known = StorageState.values();
-        return index >= 0 && index < known.length ? known[index] : StorageState.FAILED;
+        return index >= 0 && index < STORAGE_STATES.size() ? STORAGE_STATES.get(index) : StorageState.FAILED;
     }
 
     private static Map<String, StoreDefinition> decode(List<Wire.StoreDefinition> in) {

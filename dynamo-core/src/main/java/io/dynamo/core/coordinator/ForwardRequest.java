@@ -51,6 +51,8 @@ final class ForwardRequest extends CoordinatedRequest {
     private final long retryNanos;
     private int place = -1;
     private int sendsToThis;
+    // When the current coordinator was first asked, counted from the start of the request.
+    private long askedNanos;
     private long lastIncarnationId;
     private boolean isEnded;
     // The coordinator knows another state of the cluster, and is asked again soon.
@@ -105,6 +107,7 @@ final class ForwardRequest extends CoordinatedRequest {
         while (++place < coordinators.length) {
             mayBeMintedElsewhere |= mayBeMinted;
             sendsToThis = 0;
+            askedNanos = elapsedNanos();
             if (coordinators[place].isSelf()) {
                 coordinateHere();
                 return;
@@ -365,7 +368,11 @@ final class ForwardRequest extends CoordinatedRequest {
         if (hasOtherState && nowNanos < deadlineNanos) {
             hasOtherState = false;
             sendsToThis--;
-            if (!send()) {
+            if (elapsedNanos() - askedNanos >= 2 * waitNanos() && !isLast()) {
+                // Its storage may have failed, and then it never adopts the state. A late copy could still be minted.
+                mayBeMinted = true;
+                next("it uses another state of the cluster");
+            } else if (!send()) {
                 next("");
             }
             return;

@@ -17,14 +17,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A disk that hangs is noticed, holds up no request, and does not keep its node in the cluster. */
 class StalledDiskTest {
 
     private static final Duration NOTICED_WITHIN = Duration.ofSeconds(18);
 
-    private final VirtualCluster cluster =
-            VirtualCluster.start(1, 4, DynamoConfig.empty().with("storage.engine", "rocksdb").with("cluster.partitions", 8));
+    private final VirtualCluster cluster = VirtualCluster.start(
+            1, 4, DynamoConfig.empty().with("storage.engine", "rocksdb").with("cluster.partitions", 8));
 
     private Store<String> notes(String id) {
         return cluster.open(id).store("notes", Codec.utf8(), Reconciler.siblings());
@@ -87,6 +88,46 @@ class StalledDiskTest {
     }
 
     @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void failedDiskDuringAJoin_failsNoRequest_andIsNamedInTheStatus(boolean hangs) {
+        cluster.hangDisk("a", hangs);
+        cluster.fillDisk("a", !hangs);
+        cluster.join();
+        AtomicInteger frames = new AtomicInteger();
+        cluster.observeFrames(frame -> frames.incrementAndGet());
+
+        for (int i = 0; i < 100; i++) {
+            notes(List.of("b", "c", "d").get(i % 3)).put("k" + i, "v");
+            cluster.run(Duration.ofMillis(200));
+        }
+
+        assertThat(cluster.await(cluster.open("b").admin().status(), NOTICED_WITHIN)
+                        .getProblemsList())
+                .anyMatch(problem -> problem.getWhat().startsWith("a refuses writes"));
+        assertThat(frames.get() / cluster.now().toSeconds())
+                .as("messages per second")
+                .isLessThan(1_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void replace_doesNotWaitForAMemberWhoseStorageHasFailed(boolean hangs) {
+        notes("b").put("k", "v");
+        cluster.hangDisk("a", hangs);
+        cluster.fillDisk("a", !hangs);
+        cluster.run(NOTICED_WITHIN);
+
+        var replaced = cluster.open("b").admin().change(MemberChange.replace("a", "e"));
+        cluster.run(Duration.ofSeconds(5));
+        cluster.join();
+
+        assertThat(cluster.await(replaced, Duration.ofMinutes(1)).members())
+                .extracting(Member::id)
+                .containsExactly("b", "c", "d", "e");
+        assertThat(notes("e").get("k").siblings()).containsExactly("v");
+    }
+
+    @ParameterizedTest
     @CsvSource({"a, true, false", "a, true, true", "d, true, true", "a, false, false", "d, false, true"})
     void memberWhoseStorageHasFailed_isRemovedOrReplacedWhileItRuns(String failed, boolean hangs, boolean isReplaced) {
         load(4);
@@ -99,10 +140,15 @@ class StalledDiskTest {
             assertThat(cluster.open("b").admin().members().waitsFor()).containsExactly(failed);
         }
 
-        var members = cluster.await(cluster.open("b").admin().change(MemberChange.remove(failed)), Duration.ofMinutes(2));
+        var members =
+                cluster.await(cluster.open("b").admin().change(MemberChange.remove(failed)), Duration.ofMinutes(2));
 
-        assertThat(members.members()).extracting(Member::id).hasSize(isReplaced ? 4 : 3).doesNotContain(failed);
-        assertThat(cluster.runUntil(() -> cluster.open("b").health().ready(), Duration.ofMinutes(1))).isTrue();
+        assertThat(members.members())
+                .extracting(Member::id)
+                .hasSize(isReplaced ? 4 : 3)
+                .doesNotContain(failed);
+        assertThat(cluster.runUntil(() -> cluster.open("b").health().ready(), Duration.ofMinutes(1)))
+                .isTrue();
         assertThat(notes("b").get("k3").siblings()).isEmpty();
         notes("b").put("k", "v", Option.w(3));
     }
