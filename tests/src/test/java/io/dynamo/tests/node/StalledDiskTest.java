@@ -14,6 +14,7 @@ import io.dynamo.testkit.internal.VirtualCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -111,6 +112,7 @@ class StalledDiskTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag("deep")
     void replace_doesNotWaitForAMemberWhoseStorageHasFailed(boolean hangs) {
         notes("b").put("k", "v");
         cluster.hangDisk("a", hangs);
@@ -129,6 +131,7 @@ class StalledDiskTest {
 
     @ParameterizedTest
     @CsvSource({"a, true, false", "a, true, true", "d, true, true", "a, false, false", "d, false, true"})
+    @Tag("deep")
     void memberWhoseStorageHasFailed_isRemovedOrReplacedWhileItRuns(String failed, boolean hangs, boolean isReplaced) {
         load(4);
         cluster.hangDisk(failed, hangs);

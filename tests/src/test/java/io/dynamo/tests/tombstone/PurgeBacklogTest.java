@@ -50,6 +50,7 @@ class PurgeBacklogTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 20})
+    @Tag("deep")
     void backlogAfterAnAbsence_isPurged_withFewRecordsAndRequestsInFlight(int stores) {
         try (TestCluster cluster = expiring(6_000, 256, stores)) {
             cluster.kill("c");
