@@ -80,12 +80,9 @@ public final class StorageMonitor {
                 && (failure == null ? engine.writeQueueFill() >= COORDINATOR_FILL_MAX : failure.isOverload());
     }
 
-    /** Returns why the node must not stage a record that another node has sent; null if it may. */
-    public @Nullable StorageException replicaRefusal() {
-        if (isStalled()) {
-            return new StorageException(problem(), null);
-        }
-        return engine.writeQueueFill() >= REPLICA_FILL_MAX ? StorageException.overload(problem()) : null;
+    /** Returns whether the queue is so long that the node must also refuse the records that other nodes send. */
+    public boolean isQueueNearlyFull() {
+        return engine.writeQueueFill() >= REPLICA_FILL_MAX;
     }
 
     public StorageState state() {
