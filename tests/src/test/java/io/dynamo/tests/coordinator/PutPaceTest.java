@@ -1,5 +1,7 @@
 package io.dynamo.tests.coordinator;
 
+import java.util.Random;
+import io.dynamo.api.admin.Health;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -38,13 +40,14 @@ class PutPaceTest {
 
     private final VirtualHosts hosts = new VirtualHosts(1);
     private final List<AsyncStore<String>> stores = new ArrayList<>();
+    private final List<DynamoNode> nodes = new ArrayList<>();
     private int jobs;
 
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
     @Tag("deep")
-    void queue_withMoreJobsThanTombstonesFit_slowsDownAndNoWriteFails(int nodes) {
-        start(nodes, CONFIG);
+    void queue_withMoreJobsThanTombstonesFit_slowsDownAndNoWriteFails(int count) {
+        start(count, CONFIG);
 
         work(1_000);
 
@@ -69,6 +72,24 @@ class PutPaceTest {
                 .rootCause()
                 .hasMessageMatching(
                         ".*holds 0 values, \\d+ tombstones.*wait for tombstones to be purged.*storage.memory.max-bytes.*");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void deletes_thatUseUpTheReserve_leaveTheNodesLive_andArePurged(int count) {
+        start(count, CONFIG);
+        Random random = new Random(count);
+        for (int i = 0, refused = 0; refused < 100; i++) {
+            // Shorter and shorter keys take the last free bytes.
+            String key = i + "x".repeat(random.nextInt(100 - refused));
+            refused += hosts.await(stores.get(0).delete(key, Context.none()).handle((done, e) -> e == null ? 0 : 1));
+        }
+        assertThat(nodes).map(DynamoNode::health).allMatch(health -> health.live() && !health.ready());
+
+        hosts.runTo(hosts.now().plusMinutes(4));
+
+        assertThat(nodes).map(DynamoNode::health).allMatch(Health::ready);
+        work(10);
     }
 
     @Test
@@ -100,13 +121,13 @@ class PutPaceTest {
         }
     }
 
-    private void start(int nodes, DynamoConfig given) {
+    private void start(int count, DynamoConfig given) {
         DynamoConfig config = given;
-        for (int i = 0; i < nodes; i++) {
+        for (int i = 0; i < count; i++) {
             config = config.with("cluster.seeds." + i, "virtual:" + (i + 1));
         }
         List<CompletableFuture<DynamoNode>> starts = new ArrayList<>();
-        for (int i = 0; i < nodes; i++) {
+        for (int i = 0; i < count; i++) {
             StorageEngine engine = new MemoryStorageProvider()
                     .configure(new PluginConfig("storage.memory", Map.of("max-bytes", new Setting("256KiB", "test"))))
                     .open();
@@ -115,6 +136,7 @@ class PutPaceTest {
         for (CompletableFuture<DynamoNode> start : starts) {
             DynamoNode node = hosts.await(start);
             hosts.runUntil(() -> node.health().ready());
+            nodes.add(node);
             stores.add(node.store("jobs", Codec.utf8(), Reconciler.siblings()).async());
         }
     }
