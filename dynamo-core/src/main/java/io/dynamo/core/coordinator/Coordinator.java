@@ -240,7 +240,7 @@ public final class Coordinator {
         return true;
     }
 
-    /** Coordinates a forwarded write. If the disk is overloaded, the forwarding node is told to try the next one. */
+    /** Coordinates a forwarded write. If the disk is overloaded, refuses it, so that the next coordinator is tried. */
     void coordinateIfRoom(
             StorePolicy store,
             StoredKey key,

@@ -73,11 +73,13 @@ public final class StorageMonitor {
         return failure != null && !failure.isOverload() && !engine.isInMemory();
     }
 
-    /** Returns whether the storage works, but the node is to coordinate no new writes until the queue is shorter. */
+    /**
+     * Returns whether the node must coordinate no new writes until the queue is shorter. This also holds during a stall,
+     * because a saturated engine may itself pause writes for that long.
+     */
     public boolean isOverloaded() {
         StorageException failure = incarnations.failure();
-        return !isStalled()
-                && (failure == null ? engine.writeQueueFill() >= COORDINATOR_FILL_MAX : failure.isOverload());
+        return failure == null ? engine.writeQueueFill() >= COORDINATOR_FILL_MAX : failure.isOverload();
     }
 
     /** Returns whether the queue is so long that the node must also refuse the records that other nodes send. */

@@ -49,6 +49,20 @@ class WriteQueueTest {
     }
 
     @Test
+    void fullQueueBehindAStalledDisk_isOverloadForTheCaller_butTheNodeIsNotReady() {
+        try (TestCluster cluster = TestCluster.of(1)) {
+            cluster.engine("a").holdsWrites = true;
+            cluster.engine("a").writeQueueFill = 0.5;
+            cluster.time.run(TestCluster.SECOND.multipliedBy(20));
+
+            assertThatExceptionOfType(OverloadedException.class)
+                    .isThrownBy(() -> cluster.text("a").put("k", "v", Context.none()));
+            assertThat(cluster.node("a").health().ready()).isFalse();
+            cluster.engine("a").releaseWrites();
+        }
+    }
+
+    @Test
     void batchThatTheEngineRejects_isOverloadToo() {
         try (TestCluster cluster = TestCluster.of(3)) {
             cluster.engine("a").rejectsAsOverload = true;
