@@ -27,7 +27,6 @@ import org.rocksdb.RocksDBException;
 final class Committer implements Runnable {
 
     private static final int GROUP_BATCHES_MAX = 1_024;
-    private static final long GROUP_BYTES_MAX = 4L << 20;
     private static final int CHANGE_OVERHEAD_BYTES = 64;
     private static final long SYNC_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -244,14 +243,15 @@ final class Committer implements Runnable {
         }
     }
 
-    /** Fills the group from the queue. Returns whether it has any batch. */
+    /**
+     * Fills the group from the queue, and returns whether it has any batch. Only the queue limits its bytes: a smaller
+     * group would cap the throughput of a disk whose syncs are slow.
+     */
     private boolean collect(@Nullable Pending first) {
-        long bytes = 0;
         @Nullable Pending next = first;
         while (next != null) {
             group.add(next);
-            bytes += next.bytes();
-            boolean full = group.size() >= GROUP_BATCHES_MAX || bytes >= GROUP_BYTES_MAX;
+            boolean full = group.size() >= GROUP_BATCHES_MAX;
             Pending peeked = queue.peek();
             next = full || peeked == null || peeked.isStop() ? null : queue.poll();
         }
