@@ -46,7 +46,7 @@ public final class Json {
     /**
      * Returns a JSON codec for an ordinary store, in which each write replaces the whole value. The codec sorts
      * property names and set elements, so that equal values encode to equal bytes. It honours Jackson annotations and
-     * ignores unknown properties.
+     * ignores unknown properties. Nothing is merged, so {@link Sum} and {@link Id} apply only in {@link Records}.
      *
      * <p>Private and final fields are stored too; mark a field {@code transient} to leave it out. Encoding throws
      * {@link IllegalArgumentException} for a value that would be read back differently. Examples are a subclass of a

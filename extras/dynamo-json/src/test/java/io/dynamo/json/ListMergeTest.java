@@ -1,5 +1,6 @@
 package io.dynamo.json;
 
+import java.util.Optional;
 import static io.dynamo.json.Writers.merge;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -293,6 +294,43 @@ class ListMergeTest {
                 .forEach((initial, message) -> assertThatIllegalArgumentException()
                         .isThrownBy(() -> Writers.mapperOf(initial))
                         .withMessageContaining(message));
+    }
+
+    @Whole
+    sealed interface Wish {}
+
+    record Book(@Id int id, String reservedBy) implements Wish {}
+
+    static class Counting {
+        @Sum
+        int count;
+    }
+
+    @Test
+    void annotationThatWouldHaveNoEffect_isRefusedAtOpen() {
+        record Wishes(List<Wish> all) {}
+        record Maybes(List<Optional<Book>> all) {}
+        record BookSet(Set<Book> all) {}
+        record BookArray(Book[] all) {}
+        class Inheriting extends Counting {}
+        record Inherits(@Whole Inheriting one) {}
+
+        for (Record initial : List.of(new Wishes(null), new Maybes(null), new BookSet(null), new BookArray(null))) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> Writers.mapperOf(initial))
+                    .withMessageContainingAll(".all has elements", "@Id has no effect", "record Entry(@Id");
+        }
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Writers.mapperOf(new Inherits(null)))
+                .withMessageStartingWith("Inherits.one.count has @Sum");
+    }
+
+    @Test
+    void recordWithAnId_mayAlsoBeUsedWhereNoElementsMerge() {
+        record Entry(@Id int id, Wish wish) {}
+        record Uses(List<Entry> wrapped, Task one, Map<String, Task> byName, @Whole Set<Book> whole) {}
+
+        assertThat(Writers.mapperOf(new Uses(null, null, null, null))).isNotNull();
     }
 
     private Board read(Document stored) {
