@@ -1,0 +1,185 @@
+package io.dynamo.spring;
+
+import jakarta.annotation.PreDestroy;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import jakarta.servlet.http.HttpSession;
+import java.io.IOException;
+import java.io.Serializable;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import org.springframework.aop.scope.ScopedObject;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
+import org.springframework.security.config.Customizer;
+import org.springframework.security.config.annotation.web.builders.HttpSecurity;
+import org.springframework.security.core.userdetails.User;
+import org.springframework.security.core.userdetails.UserDetailsService;
+import org.springframework.security.web.SecurityFilterChain;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.context.annotation.SessionScope;
+import org.springframework.web.servlet.mvc.method.annotation.StreamingResponseBody;
+import org.springframework.web.servlet.mvc.support.RedirectAttributes;
+import org.springframework.web.servlet.support.RequestContextUtils;
+import org.springframework.web.servlet.view.RedirectView;
+
+/** Runs the steps in a request's query on its session, and reports what it saw. The path selects the kind of response. */
+@EnableAutoConfiguration
+@RestController
+@Import(ScriptedApplication.Cart.class)
+class ScriptedApplication {
+    @Autowired
+    private Cart cart;
+
+    @SessionScope
+    static class Cart implements Serializable {
+        private static final long serialVersionUID = 1;
+        private final ArrayList<String> items = new ArrayList<>();
+
+        List<String> items() {
+            return items;
+        }
+
+        @PreDestroy
+        void empty() {
+            items.clear();
+        }
+    }
+
+    @Bean
+    static UserDetailsService users() {
+        return name -> User.withUsername(name).password("{noop}secret").build();
+    }
+
+    @Bean
+    static SecurityFilterChain security(HttpSecurity http) {
+        return http.csrf(csrf -> csrf.disable())
+                // The filter that writes these headers could race with an asynchronous handler that flushes.
+                .headers(headers -> headers.disable())
+                .formLogin(Customizer.withDefaults())
+                .build();
+    }
+
+    @GetMapping("/text")
+    String text(HttpServletRequest request, HttpServletResponse response) {
+        return request.getRemoteUser() + " " + RequestContextUtils.getInputFlashMap(request) + run(request, response);
+    }
+
+    @GetMapping("/empty")
+    void empty(HttpServletRequest request, HttpServletResponse response) {
+        run(request, response);
+    }
+
+    @GetMapping("/chunked")
+    void chunked(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        String seen = run(request, response);
+        response.getWriter().write(seen);
+    }
+
+    @GetMapping("/thrown")
+    void thrown(HttpServletRequest request, HttpServletResponse response) {
+        throw new IllegalStateException(run(request, response));
+    }
+
+    @GetMapping("/refused")
+    void refused(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        response.sendError(409, run(request, response));
+    }
+
+    @GetMapping("/redirect")
+    RedirectView redirect(HttpServletRequest request, HttpServletResponse response, RedirectAttributes redirect) {
+        redirect.addFlashAttribute("seen", run(request, response));
+        return new RedirectView("/text");
+    }
+
+    @GetMapping("/callable")
+    Callable<String> callable(HttpServletRequest request, HttpServletResponse response) {
+        request.getSession();
+        return () -> run(request, response);
+    }
+
+    @GetMapping("/future")
+    CompletableFuture<String> future(HttpServletRequest request, HttpServletResponse response) {
+        request.getSession();
+        return CompletableFuture.supplyAsync(() -> run(request, response));
+    }
+
+    @GetMapping("/stream")
+    StreamingResponseBody stream(HttpServletRequest request, HttpServletResponse response) {
+        request.getSession();
+        return body -> run(request, response);
+    }
+
+    private String run(HttpServletRequest request, HttpServletResponse response) {
+        List<String> seen = new ArrayList<>();
+        for (String step : request.getParameter("steps").split(",", -1)) {
+            String[] words = (step + "::").split(":", -1);
+            String name = words[1];
+            String value = words[2];
+            switch (words[0]) {
+                case "set" -> request.getSession().setAttribute(name, new ArrayList<>(List.of(value)));
+                case "remove" -> request.getSession().removeAttribute(name);
+                case "get" -> seen.add(list(request, name).toString());
+                case "add" -> list(request, name).add(value);
+                case "drop" -> list(request, name).remove(value);
+                case "timeout" -> request.getSession().setMaxInactiveInterval(Integer.parseInt(value) * 600);
+                case "buy" -> cart.items().add(value);
+                case "cart" -> seen.add(cart.items().toString());
+                case "checkout" -> ((ScopedObject) cart).removeFromScope();
+                case "invalidate" -> request.getSession().invalidate();
+                case "renew" -> {
+                    request.getSession();
+                    request.changeSessionId();
+                }
+                case "flush" -> flush(request, response);
+                // Moves the following steps relative to the save that runs when a request turns asynchronous.
+                case "work" -> LockSupport.parkNanos(Integer.parseInt(value) * 300_000L);
+                case "show" -> seen.add(show(request));
+                default -> throw new IllegalArgumentException(step);
+            }
+        }
+        return seen.toString();
+    }
+
+    private static void flush(HttpServletRequest request, HttpServletResponse response) {
+        request.getSession();
+        try {
+            response.flushBuffer();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @SuppressWarnings("unchecked")
+    private static List<String> list(HttpServletRequest request, String name) {
+        Object value = request.getSession().getAttribute(name);
+        return value == null ? new ArrayList<>() : (List<String>) value;
+    }
+
+    private static String show(HttpServletRequest request) {
+        HttpSession session = request.getSession(false);
+        if (session == null) {
+            return "no session";
+        }
+        List<String> attributes = Collections.list(session.getAttributeNames()).stream()
+                .sorted()
+                .map(name -> name + "=" + show(session.getAttribute(name)))
+                .toList();
+        return session.isNew() + " " + session.getMaxInactiveInterval() + " " + attributes;
+    }
+
+    private static Object show(Object value) {
+        if (value instanceof Cart bean) {
+            return bean.items();
+        }
+        return value instanceof ArrayList ? value : value.getClass().getSimpleName();
+    }
+}

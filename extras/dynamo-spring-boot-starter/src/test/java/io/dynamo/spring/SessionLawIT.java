@@ -1,0 +1,188 @@
+package io.dynamo.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dynamo.api.Dynamo;
+import io.dynamo.testsupport.Tier;
+import java.net.http.HttpResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.session.MapSessionRepository;
+import org.springframework.session.config.annotation.web.http.EnableSpringHttpSession;
+
+/**
+ * For requests that follow one another, an application sees on two alternating instances what it would see with
+ * Tomcat's own sessions. A seed reproduces the requests, but not the timing of asynchronous handlers.
+ */
+@Tag("deep")
+@Tag("nightly")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class SessionLawIT {
+    private static final int REQUESTS_PER_HISTORY = 12;
+    private static final String SHOW = "/text?steps=show";
+    private static final List<String> NAMES = List.of("a", "a", "a/b~", "");
+    private static final List<String> SYNCHRONOUS = List.of("text", "empty", "chunked", "thrown", "refused", "redirect");
+    private static final List<String> ASYNCHRONOUS = List.of("callable", "future", "stream");
+
+    private final List<ConfigurableApplicationContext> contexts = new ArrayList<>();
+    private List<Integer> tomcat;
+    private List<Integer> inMemory;
+    private List<Integer> dynamo;
+
+    @EnableSpringHttpSession
+    static class InMemory {
+        @Bean
+        MapSessionRepository sessionRepository() {
+            return new MapSessionRepository(new ConcurrentHashMap<>());
+        }
+    }
+
+    @BeforeAll
+    void start() {
+        dynamo = List.of(port(instance()), port(sharingTheNode()));
+        inMemory = List.of(port(sharingTheNode().sources(InMemory.class)));
+        tomcat = List.of(port(sharingTheNode()
+                .properties("spring.autoconfigure.exclude=" + DynamoSessionAutoConfiguration.class.getName())));
+    }
+
+    @AfterAll
+    void stop() {
+        for (int i = contexts.size() - 1; i >= 0; i--) {
+            contexts.get(i).close();
+        }
+    }
+
+    @Test
+    void generatedHistories_lookAsWithTomcatsSessions() {
+        long first = Long.getLong("dynamo.seed", new Random().nextLong());
+        int histories = Tier.size(10, 600);
+        int requests = 0;
+        List<String> differences = new ArrayList<>();
+        for (int i = 0; i < histories; i++) {
+            List<String> history = history(new Random(first + i));
+            List<String> expected = play(history, tomcat);
+            List<String> actual = play(history, dynamo);
+            requests += actual.size();
+            for (int n = 0; n < expected.size(); n++) {
+                if (!expected.get(n).equals(actual.get(n))) {
+                    differences.add("%n-Ddynamo.seed=%d%n%s%nbut Tomcat:%n%s"
+                            .formatted(first + i, String.join("\n", actual.subList(0, n + 1)), expected.get(n)));
+                    break;
+                }
+            }
+        }
+        System.out.printf("%d of %d histories differ (%d requests)%n", differences.size(), histories, requests);
+        assertThat(differences).isEmpty();
+    }
+
+    /** The generator avoids these histories, and the manual lists them. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "/text?steps=set:a:1 /text?steps=renew,invalidate,get:a",
+                "/text?steps=timeout::0",
+            })
+    void differenceThatSpringSessionCauses_alsoOccursWithItsOwnRepository(String requests) {
+        List<String> history = List.of(requests.split(" "));
+
+        assertThat(play(history, dynamo)).isEqualTo(play(history, inMemory)).isNotEqualTo(play(history, tomcat));
+    }
+
+    private static List<String> history(Random random) {
+        List<String> history = new ArrayList<>();
+        for (int i = 0; i < REQUESTS_PER_HISTORY; i++) {
+            history.add(
+                    switch (random.nextInt(20)) {
+                        case 0, 1 -> "/login?password=secret&username=" + pick(random, List.of("alice", "bob"));
+                        case 2 -> pick(random, List.of("/logout", "/login?password=wrong&username=alice"));
+                        case 3, 4, 5, 6 -> SHOW;
+                        case 7, 8, 9, 10, 11 -> request(random, pick(random, ASYNCHRONOUS));
+                        default -> request(random, pick(random, SYNCHRONOUS));
+                    });
+        }
+        return history;
+    }
+
+    private static String request(Random random, String kind) {
+        List<String> verbs = new ArrayList<>(List.of("set", "set", "remove", "get", "add", "add", "drop", "timeout"));
+        verbs.addAll(List.of("show", "renew"));
+        verbs.addAll(ASYNCHRONOUS.contains(kind) ? List.of("work", "work", "work") : List.of("invalidate"));
+        if (!kind.equals("future")) { // Spring has no session scope on the application's own threads.
+            verbs.addAll(List.of("buy", "buy", "cart", "cart", "checkout", "checkout"));
+        }
+        if (List.of("empty", "chunked", "stream").contains(kind)) {
+            verbs.addAll(List.of("flush", "flush", "flush"));
+        }
+        List<String> steps = new ArrayList<>();
+        for (int left = 1 + random.nextInt(7); left > 0; left--) {
+            String verb = pick(random, verbs);
+            steps.add(verb + ":" + pick(random, NAMES) + ":" + pick(random, List.of(-1, 1, 2, 3)));
+            if (verb.equals("flush")) { // No cookie can be set from here on.
+                verbs.removeAll(List.of("renew", "invalidate"));
+            } else if (verb.equals("renew")) {
+                verbs.remove("invalidate");
+            }
+        }
+        return "/" + kind + "?steps=" + String.join(",", steps);
+    }
+
+    /** Ends by showing the session, both with the current cookie and with the one that was current halfway through. */
+    private static List<String> play(List<String> history, List<Integer> ports) {
+        Visitor visitor = new Visitor();
+        Visitor former = visitor;
+        List<String> seen = new ArrayList<>();
+        for (String path : history) {
+            if (seen.size() == history.size() / 2) {
+                former = visitor.copy();
+            }
+            seen.add(send(visitor, ports.get(seen.size() % ports.size()), path));
+        }
+        seen.add(send(visitor, ports.get(seen.size() % ports.size()), SHOW));
+        seen.add(send(former, ports.get(seen.size() % ports.size()), SHOW));
+        return seen;
+    }
+
+    private static String send(Visitor visitor, int port, String path) {
+        HttpResponse<String> response = path.startsWith("/log") ? visitor.post(port, path, "") : visitor.get(port, path);
+        return path + " -> " + response.statusCode() + " " + (response.statusCode() == 200 ? response.body() : "");
+    }
+
+    private static <T> T pick(Random random, List<T> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+
+    private int port(SpringApplicationBuilder application) {
+        ConfigurableApplicationContext context = application.run();
+        contexts.add(context);
+        return context.getEnvironment().getRequiredProperty("local.server.port", Integer.class);
+    }
+
+    private SpringApplicationBuilder sharingTheNode() {
+        return instance()
+                .initializers(context -> context.getBeanFactory()
+                        .registerSingleton("shared", contexts.get(0).getBean(Dynamo.class)));
+    }
+
+    private static SpringApplicationBuilder instance() {
+        return new SpringApplicationBuilder(ScriptedApplication.class)
+                .properties(
+                        "server.port=0",
+                        "server.address=127.0.0.1",
+                        "server.servlet.session.tracking-modes=cookie",
+                        "dynamo.request.timeout=10s",
+                        "spring.main.banner-mode=off",
+                        "logging.level.org.apache.catalina.core=off");
+    }
+}
