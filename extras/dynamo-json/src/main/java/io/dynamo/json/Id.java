@@ -19,8 +19,8 @@ import java.lang.annotation.Target;
  * or repeated id throws {@link IllegalArgumentException}. Concurrent inserts of the same id yield one element.
  *
  * <p>The annotation has an effect only on records that are the direct elements of a list that merges.
- * {@link Records#open} refuses it on the elements of a set or an array, and on the records of a sealed element type:
- * wrap those in a record that holds the id.
+ * {@link Records#open} refuses it on the elements of a set or an array, in a list within an element that has no id, and
+ * on the records of a sealed element type. Wrap such elements in a record that holds the id.
  *
  * <p>The annotation determines how the list is stored, so it cannot be added, moved or removed while that list has
  * elements; see "Changing a class" in {@code docs/modelling.md}. For this reason, {@link Records#open} refuses elements

@@ -312,10 +312,13 @@ class ListMergeTest {
         record Maybes(List<Optional<Book>> all) {}
         record BookSet(Set<Book> all) {}
         record BookArray(Book[] all) {}
+        record Shelf(List<Book> all) {}
+        record Shelves(List<Shelf> withoutIds) {}
         class Inheriting extends Counting {}
         record Inherits(@Whole Inheriting one) {}
 
-        for (Record initial : List.of(new Wishes(null), new Maybes(null), new BookSet(null), new BookArray(null))) {
+        for (Record initial : List.of(
+                new Wishes(null), new Maybes(null), new BookSet(null), new BookArray(null), new Shelves(null))) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> Writers.mapperOf(initial))
                     .withMessageContainingAll(".all has elements", "@Id has no effect", "record Entry(@Id");
