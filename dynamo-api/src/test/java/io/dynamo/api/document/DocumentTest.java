@@ -307,6 +307,15 @@ final class DocumentTest {
     }
 
     @Test
+    void decode_pathsOutOfOrder_isRefused() {
+        byte[] unsorted = encodedWith(Document.EMPTY.set("/ant", "1").set("/bee", "2"), "/ant", "/cat");
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Document.CODEC.decode(unsorted))
+                .withMessageContaining("out of order");
+    }
+
+    @Test
     void decode_invalidUtf8_isRefused_butTheReplacementCharacterIsNot() {
         byte[] invalid = encodedWith(Document.EMPTY.set("/a", "text"), "text", "te\u00fft");
         Document valid = write(Document.EMPTY.set("/a", "\ufffd"));
