@@ -93,10 +93,10 @@
     <property name="id" value="StaticState" />
     <property name="files" value=".src.test.java." />
   </module>
-  <!-- forbidden-apis checks the main sources. Only integration tests use the three classes that are named here. -->
+  <!-- forbidden-apis checks the main sources. Only integration tests use the four classes that are named here. -->
   <module name="SuppressionSingleFilter">
     <property name="id" value="Sleep" />
-    <property name="files" value=".src.main.java.|(IT|\b(CartLoad|MixedLoad|SilentProxy))\.java$" />
+    <property name="files" value=".src.main.java.|(IT|\b(CartLoad|MixedLoad|BlackholeProxy|ScriptedApplication))\.java$" />
   </module>
   <module name="SuppressionSingleFilter">
     <property name="id" value="TestClassName" />

@@ -131,7 +131,7 @@ def print_jobs(results):
 
 
 def print_pauses(results):
-    titles = {plan.PAUSES: "values, last write wins: Dynamo's puts stay with the first owner", plan.PAUSES_RECORDS: "records, at half the rate: its updates move"}
+    titles = {plan.PAUSES: "values, last write wins: Dynamo's puts stay with the first primary", plan.PAUSES_RECORDS: "records, at half the rate: its updates move"}
     table(["while a member pauses: p50 / p99 / p99.9, ms", "Dynamo: reads", "writes", "Hazelcast: reads", "writes"],
           [[title, *results.latencies(DYNAMO, case), *results.latencies(HAZELCAST, case)] for case, title in titles.items()])
 

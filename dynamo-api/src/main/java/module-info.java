@@ -1,6 +1,6 @@
 /**
- * A replicated key-value store that runs inside your application. Start with {@link io.dynamo.api.DynamoNode} and {@link
- * io.dynamo.api.Store}. The module {@code io.dynamo.core} implements this API.
+ * A replicated key-value store that runs inside your application. Start with {@link io.dynamo.api.DynamoNode} and
+ * {@link io.dynamo.api.Store}. The module {@code io.dynamo.core} implements this API.
  */
 // Protobuf declares its module name, but has no descriptor.
 @SuppressWarnings({"requires-automatic", "requires-transitive-automatic"})

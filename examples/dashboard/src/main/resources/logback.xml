@@ -5,7 +5,7 @@
     </encoder>
   </appender>
 
-  <!-- The page says which nodes are silent; here it would be said for each node that notices. -->
+  <!-- The page says which nodes are unresponsive; here it would be said for each node that notices. -->
   <logger name="io.dynamo.core.change" level="ERROR" />
   <logger name="io.dynamo.core.link" level="ERROR" />
   <logger name="io.dynamo.core.membership" level="ERROR" />

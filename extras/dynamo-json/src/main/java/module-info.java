@@ -1,6 +1,6 @@
 /**
- * Plain Java records and counters that merge by themselves, a JSON codec, and backups. An application opens the packages of
- * its records to {@code tools.jackson.databind}.
+ * Provides CRDTs for plain Java records and counters, a JSON codec, and backups. An application must open the packages
+ * of its records to {@code tools.jackson.databind}.
  */
 module io.dynamo.json {
     requires transitive io.dynamo.api;

@@ -1,4 +1,4 @@
-// Sends the shoppers' requests, and follows the cart through each shopper's node.
+// The entry point of the cart page: sends the shoppers' requests, and subscribes to the cart at each shopper's node.
 import { createStory } from "./story.js";
 import { byId, createView, logRequest } from "./view.js";
 
@@ -14,7 +14,7 @@ const state = {
   cluster: { hasControls: false, isolated: [], nodes: [] },
   isOffline: false,
   problem: "",
-  // A shopper's status is that of the stream: "connecting", "current" or "stale".
+  // `events` is a shopper's event stream, or null. `status` is its state: "connecting", "current" or "stale".
   shoppers: [query.get("node") ?? "a", "c"].map((node, i) => ({ number: i + 1, node, cart: null, events: null, status: "connecting", problem: "" })),
 };
 
@@ -39,42 +39,43 @@ const shop = {
   remove: (shopper, sku) => call("DELETE", cartPath(shopper, `/items/${encodeURIComponent(sku)}`)),
   control: (path) => call("POST", path).then(refresh),
   connect(shopper, node) {
-    unfollow(shopper);
+    unsubscribe(shopper);
     Object.assign(shopper, { node, cart: null, problem: "" });
-    follow(shopper);
+    subscribe(shopper);
   },
   open(cartId = "cart-" + Math.random().toString(36).slice(2, 8)) {
     state.cartId = byId("cart-id").value = cartId;
     query.set("cart", cartId);
     history.replaceState(null, "", `?${query}`);
     for (const shopper of state.shoppers) shop.connect(shopper, shopper.node);
-    // EventSource hides error responses, so a read finds out whether the id is valid. The shoppers' status shows outages.
+    // EventSource hides errors, so check the id with a read. Ignore outages, which each shopper's status shows.
     return call("GET", `/carts/${encodeURIComponent(cartId)}`).catch((error) => { if (error.cause < 503) throw error; });
   },
 };
 
-function follow(shopper) {
+function subscribe(shopper) {
   if (!state.cartId || shopper.events || document.hidden || !state.cluster.nodes.some(({ id, serving }) => id === shopper.node && serving)) return;
   const show = (change) => { Object.assign(shopper, change); render(); };
   shopper.events = new EventSource(`/events${cartPath(shopper)}`);
   shopper.events.onmessage = ({ data }) => show({ cart: JSON.parse(data), status: "current" });
   shopper.events.addEventListener("status", ({ data }) => shopper.cart && show({ status: data }));
   // EventSource gives up after a 503, so the next poll reconnects instead.
-  shopper.events.onerror = () => { unfollow(shopper); render(); };
+  shopper.events.onerror = () => { unsubscribe(shopper); render(); };
 }
 
-function unfollow(shopper) {
+function unsubscribe(shopper) {
   shopper.events?.close();
   Object.assign(shopper, { events: null, status: "connecting" });
 }
 
 let lastRefresh = Promise.resolve();
 
-/** Fetches the state of the nodes, and reopens streams that have ended. Calls take turns, so that the newest response wins. */
+/** Fetches the nodes' state, and reopens closed streams. Calls run sequentially, so that the newest response wins. */
 function refresh() {
   return lastRefresh = lastRefresh.then(async () => {
-    // A browser has six connections per host. If the streams of several windows have taken them all, release ours.
-    const release = setTimeout(() => state.shoppers.forEach(unfollow), POLL_MILLIS);
+    // A browser opens at most six connections per host, and the streams of several windows can take them all.
+    // If this request stalls, close this window's streams to free a connection.
+    const release = setTimeout(() => state.shoppers.forEach(unsubscribe), POLL_MILLIS);
     const cluster = await call("GET", "/nodes").catch(() => null);
     clearTimeout(release);
     state.isOffline = !cluster;
@@ -82,14 +83,14 @@ function refresh() {
       state.cluster = cluster;
       for (const shopper of state.shoppers) {
         if (!cluster.nodes.some(({ id }) => id === shopper.node)) shopper.node = cluster.nodes[0].id;
-        follow(shopper);
+        subscribe(shopper);
       }
     }
     render();
   });
 }
 
-/** Runs an action of the visitor, and shows its failure beside the owner: a shopper, or the state for the whole page. */
+/** Runs a user action, and stores its error in `owner.problem`. The owner is a shopper, or the page's state. */
 async function attempt(owner, action) {
   owner.problem = "";
   try {
@@ -104,7 +105,7 @@ async function attempt(owner, action) {
 
 const story = createStory(state, shop);
 const render = createView(state, shop, story, attempt);
-document.addEventListener("visibilitychange", () => state.shoppers.forEach(document.hidden ? unfollow : follow));
+document.addEventListener("visibilitychange", () => state.shoppers.forEach(document.hidden ? unsubscribe : subscribe));
 await refresh();
 attempt(state, () => shop.open(query.get("cart") || "alice"));
 while (true) {

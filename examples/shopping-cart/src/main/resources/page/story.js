@@ -1,4 +1,4 @@
-// The guided story. Each step sends real requests, and ends when both shoppers see what its text says.
+// The guided story of the cart page. Each step sends real requests, and ends when the page shows what its text says.
 
 const WAIT_MILLIS = 30_000;
 const INTRODUCTION = {
@@ -70,11 +70,11 @@ export function createStory(state, shop) {
     }
   }
 
-  let done = 0;
+  let done = 0; // the number of completed steps
   let isBusy = false;
   let isAbandoned = false;
 
-  /** Returns to the introduction, because the texts no longer hold after a failure or a visitor's own change. */
+  /** Returns to the introduction. After a failure or a visitor's own action, the steps' texts would be wrong. */
   function abandon() {
     done = 0;
     isAbandoned = true;

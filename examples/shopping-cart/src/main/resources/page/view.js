@@ -1,4 +1,4 @@
-// Draws the state of the page with plain DOM calls.
+// Draws the cart page from its state, and connects its controls to the shop's actions.
 
 const PRODUCTS = ["laptop", "coffee", "book", "lamp", "plant", "pen"];
 const REQUESTS_MAX = 50;
@@ -21,13 +21,13 @@ function icon(sku) {
 }
 
 /** Replaces only the children that differ, so that an update does not swallow a click or drop the keyboard focus. */
-function fill(parent, ...children) {
+function updateChildren(parent, ...children) {
   const hadFocus = parent.contains(document.activeElement);
   children.map((child) => (child instanceof Node ? child : new Text(child))).forEach((child, i) => {
     const old = parent.childNodes[i];
     const wasFocused = old === document.activeElement;
     if (!old) parent.append(child);
-    else if (old.cloneNode().isEqualNode(child.cloneNode())) fill(old, ...child.childNodes);
+    else if (old.cloneNode().isEqualNode(child.cloneNode())) updateChildren(old, ...child.childNodes);
     else old.replaceWith(child);
     if (wasFocused) child.focus?.();
   });
@@ -52,9 +52,10 @@ export function logRequest(request, response) {
 export function createView(state, shop, story, attempt) {
   const nodeOf = (id) => state.cluster.nodes.find((node) => node.id === id);
   const isIsolated = (id) => state.cluster.isolated.includes(id);
+  /** Returns an event handler that runs an action, and shows its error at `owner`: a shopper, or the whole page. */
   const handler = (owner, action) => (event) => {
     event.preventDefault();
-    // Splitting or healing by hand continues the story, if that is its next step.
+    // If this button does what the guided story would do next, continue the story. Any other action ends it.
     if (event.currentTarget.ariaLabel === story.current().button) return attempt(state, story.next);
     story.abandon();
     return attempt(owner, action);
@@ -71,12 +72,13 @@ export function createView(state, shop, story, attempt) {
 
   function renderStory() {
     const { title, text, button, progress } = story.current();
-    fill(byId("story-title"), title);
-    fill(byId("story-text"), text);
-    fill(byId("story-next"), button);
-    fill(byId("story-dots"), ...progress.map((isDone) => element("li", { className: isDone ? "done" : "" })));
+    updateChildren(byId("story-title"), title);
+    updateChildren(byId("story-text"), text);
+    updateChildren(byId("story-next"), button);
+    updateChildren(byId("story-dots"), ...progress.map((isDone) => element("li", { className: isDone ? "done" : "" })));
   }
 
+  /** Draws a node. If another process runs it, `node` is undefined, and its state comes from the others' reports. */
   function member(id) {
     const node = nodeOf(id);
     const reports = state.cluster.nodes.flatMap(({ others }) => others.filter((other) => other.id === id));
@@ -98,21 +100,22 @@ export function createView(state, shop, story, attempt) {
     const verb = isolated.length ? "Heal" : "Split";
     const link = span("link", button(`${verb} the network`, state, () => shop.control(`/network/${verb.toLowerCase()}`), verb));
     byId("cluster").classList.toggle("partitioned", isolated.length > 0);
-    fill(byId("cluster"), ...(hasControls ? [side(ids.slice(0, 2)), link, side(ids.slice(2))] : [side(ids)]));
+    updateChildren(byId("cluster"), ...(hasControls ? [side(ids.slice(0, 2)), link, side(ids.slice(2))] : [side(ids)]));
   }
 
   function renderShopper(shopper) {
     const find = (selector) => byId(`shopper-${shopper.number}`).querySelector(selector);
-    fill(find("h2"), span("who", shopper.number), `Shopper ${shopper.number}`);
-    fill(find(".nodes"), ...state.cluster.nodes.map(({ id, serving }) => Object.assign(
+    updateChildren(find("h2"), span("who", shopper.number), `Shopper ${shopper.number}`);
+    updateChildren(find(".nodes"), ...state.cluster.nodes.map(({ id, serving }) => Object.assign(
       button(`Use node ${id}`, shopper, () => shop.connect(shopper, id), dot(serving && !state.isOffline), id), { ariaPressed: id === shopper.node })));
     find(".status").classList.toggle("old", warning(shopper) !== "");
-    fill(find(".status"), warning(shopper) || `Live from node ${shopper.node}`);
-    fill(find(".items"), ...itemRows(shopper.cart, (sku) => button(`Remove ${sku}`, shopper, () => shop.remove(shopper, sku), "Remove")));
-    fill(find(".products"), ...PRODUCTS.map((sku) => button(`Add ${sku}`, shopper, () => shop.add(shopper, sku), icon(sku), sku)));
-    fill(find(".problem"), shopper.problem);
+    updateChildren(find(".status"), warning(shopper) || `Live from node ${shopper.node}`);
+    updateChildren(find(".items"), ...itemRows(shopper.cart, (sku) => button(`Remove ${sku}`, shopper, () => shop.remove(shopper, sku), "Remove")));
+    updateChildren(find(".products"), ...PRODUCTS.map((sku) => button(`Add ${sku}`, shopper, () => shop.add(shopper, sku), icon(sku), sku)));
+    updateChildren(find(".problem"), shopper.problem);
   }
 
+  /** Draws what is stored: one cart per side of a split network, or else the siblings or the only version. */
   function renderStore() {
     const [one, two] = state.shoppers;
     const isApart = isIsolated(one.node) !== isIsolated(two.node);
@@ -124,12 +127,12 @@ export function createView(state, shop, story, attempt) {
       : isMerged ? siblings.map((sibling, i) => card(`Sibling ${i + 1}`, sibling))
       : [card(siblings.length ? "The only version" : reader ? "Nothing is stored" : "No answer", reader?.cart)];
     byId("store").classList.toggle("siblings", isMerged);
-    fill(byId("versions"), ...cards);
-    fill(byId("version-count"), isApart ? "2 sides" : !reader ? "unknown" : ["no version", "1 version"][siblings.length] ?? `${siblings.length} siblings`);
+    updateChildren(byId("versions"), ...cards);
+    updateChildren(byId("version-count"), isApart ? "2 sides" : !reader ? "unknown" : ["no version", "1 version"][siblings.length] ?? `${siblings.length} siblings`);
     byId("merge-lines").setAttribute("d", isApart ? "" : isMerged ? "M40 0C40 18 100 8 100 28M160 0C160 18 100 8 100 28" : "M100 0V28");
-    fill(byId("merge-text"), isApart ? "the network is split" : isMerged ? "merged on every read" : "nothing to merge");
-    fill(byId("merged-title"), reader && !isApart ? `The cart, as node ${reader.node} reads it` : "The cart");
-    fill(byId("merged-items"), ...(isApart ? placeholder("The two sides merge when the network heals.") : itemRows(reader?.cart)));
+    updateChildren(byId("merge-text"), isApart ? "the network is split" : isMerged ? "merged on every read" : "nothing to merge");
+    updateChildren(byId("merged-title"), reader && !isApart ? `The cart, as node ${reader.node} reads it` : "The cart");
+    updateChildren(byId("merged-items"), ...(isApart ? placeholder("The two sides merge when the network heals.") : itemRows(reader?.cart)));
   }
 
   for (const { number } of state.shoppers) byId(`shopper-${number}`).append(byId("shopper-template").content.cloneNode(true));
@@ -138,7 +141,7 @@ export function createView(state, shop, story, attempt) {
   byId("story-next").onclick = () => attempt(state, story.next);
   return () => {
     byId("story").hidden = !state.cluster.hasControls;
-    fill(byId("problem"), state.problem);
+    updateChildren(byId("problem"), state.problem);
     renderStory();
     renderCluster();
     state.shoppers.forEach(renderShopper);

@@ -25,13 +25,14 @@ import java.util.stream.Stream;
  * immediately, for example because {@code limits.in-flight} is reached, the returned stage has already failed. The
  * methods themselves throw only if an argument is null.
  *
- * <p>A stage completes within the time that the blocking method may take. For {@code keys} and {@code scan}, the timeout
- * applies to each page. Cancelling a stage stops only {@code getAll} and {@link #putAll}. Any other operation continues
- * although its stage completes at once, so a cancelled write may still be applied.
+ * <p>A stage completes within the time that the blocking method may take. For {@code keys} and {@code scan}, the
+ * timeout applies to each page. Cancelling a stage stops only {@code getAll} and {@link #putAll}. Any other operation
+ * continues although its stage completes at once, so a cancelled write may still be applied.
  *
  * <p>A burst of writes waits in a bounded queue, which reads bypass. A write fails with {@link OverloadedException},
  * without being sent, if the queue is full or too slow for the write's timeout. A longer timeout allows a larger burst.
- * The queue is also full when its values take 1/16 of the heap. What an {@code update} function captures is not counted.
+ * The queue also counts as full when the queued values take 1/16 of the heap. Objects that an {@code update} function
+ * captures do not count towards that limit.
  *
  * <p>This interface is thread-safe. Stages complete on callback threads, which are separate from the node's internal
  * threads. Callbacks and {@code update} functions may therefore be slow, and may wait for other operations. A callback
@@ -109,9 +110,9 @@ public interface AsyncStore<V> {
      * Writes many entries; see {@link Store#putAll}.
      *
      * <p>To stop the call, use {@code toCompletableFuture().cancel(false)} on the returned stage itself, not on a stage
-     * derived from it. No more writes start. Once those in flight have ended, which takes at most one timeout, the stage
-     * completes with a {@link java.util.concurrent.CancellationException}. Its cause is a {@link BulkWriteException} that
-     * reports what was written.
+     * derived from it. No more writes start. Once those in flight have ended, which takes at most one timeout, the
+     * stage completes with a {@link java.util.concurrent.CancellationException}. Its cause is a
+     * {@link BulkWriteException} that reports what was written.
      *
      * @param entries the entries, which are consumed lazily on callback threads, one at a time
      */

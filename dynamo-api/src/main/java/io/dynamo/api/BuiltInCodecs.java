@@ -10,7 +10,7 @@ final class BuiltInCodecs {
         @Override
         public byte[] encode(String value) {
             Objects.requireNonNull(value, "value");
-            refuseHalfPairs(value);
+            rejectUnpairedSurrogates(value);
             return value.getBytes(StandardCharsets.UTF_8);
         }
 
@@ -38,9 +38,9 @@ final class BuiltInCodecs {
     private BuiltInCodecs() {}
 
     /**
-     * UTF-8 replaces half a surrogate pair by '?', so the text that is read would differ from the one that was written.
+     * Rejects text that would be read back changed, because {@code getBytes} encodes an unpaired surrogate as '?'.
      */
-    private static void refuseHalfPairs(String text) {
+    private static void rejectUnpairedSurrogates(String text) {
         int i = 0;
         while (i < text.length()) {
             int codePoint = text.codePointAt(i);

@@ -1,8 +1,8 @@
 package io.dynamo.api;
 
 /**
- * Thrown when {@link Store#putAll} ends early, because it made no progress, was interrupted or cancelled, or its node or
- * client was closed. The outcome is {@link Outcome#UNKNOWN}; {@link #result()} has the outcome of each failed key.
+ * Thrown when {@link Store#putAll} ends early, because it made no progress, was interrupted or cancelled, or its node
+ * or client was closed. The outcome is {@link Outcome#UNKNOWN}; {@link #result()} has the outcome of each failed key.
  *
  * <p>To continue, write the failed keys again, and all entries after the first {@link #attempted()}. The call may have
  * taken one of those later entries from the stream, so use a new stream.

@@ -7,7 +7,7 @@ import java.util.Map;
  *
  * @param stored the number of entries that were written
  * @param failures the keys that failed, each with its reason and {@linkplain DynamoException#outcome() outcome}. A key
- *     with several entries is listed if its last attempted entry failed. Its outcome is also unknown if that of the
- *     entry before was
+ *     that occurs several times in the stream is listed if its last attempted write failed. Its outcome is unknown if
+ *     that write or the previous one has an unknown outcome
  */
 public record BulkWriteResult(long stored, Map<String, DynamoException> failures) {}

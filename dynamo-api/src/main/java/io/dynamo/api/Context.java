@@ -17,14 +17,14 @@ import org.jspecify.annotations.Nullable;
 public abstract class Context {
 
     /**
-     * The maximum size of a token that is accepted, in bytes. Most tokens have fewer than 300. A token grows by about
-     * 18 bytes with each start of a node that writes the key, until the cluster has run for long enough to prune it.
+     * The maximum size of a token that is accepted, in bytes. Most tokens have fewer than 300. A node that writes the
+     * key after a restart adds a new vector clock entry of about 18 bytes. The cluster eventually prunes old entries.
      */
     public static final int MAX_BYTES = 1 << 20;
 
     private static final Context NONE = new Token(new byte[0]);
 
-    // Filled when the token first leaves the process. If two threads race, both encode the same bytes.
+    // Caches the encoded token; null until it is first needed. If two threads race, both encode the same bytes.
     private byte @Nullable [] bytes;
 
     /**
@@ -67,6 +67,7 @@ public abstract class Context {
      */
     public static Context fromToken(String token) {
         Objects.requireNonNull(token, "token");
+        // Base64 needs four characters for every three bytes.
         if (token.length() > MAX_BYTES * 4 / 3 + 4) {
             throw new InvalidContextException("context token of " + token.length() + " characters is too long");
         }

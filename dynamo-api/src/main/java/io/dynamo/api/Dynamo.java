@@ -8,14 +8,14 @@ import io.dynamo.api.admin.Health;
  * stores behave alike, so code that takes a {@code Dynamo} runs on either.
  *
  * <p>Thread-safe. Applications must not implement this interface: methods may be added to it, and {@code Records},
- * {@code Backup} and {@code Restore} refuse stores that are not those of a node or client.
+ * {@code Backup} and {@code Restore} accept only stores that a node or client has opened.
  */
 public interface Dynamo extends AutoCloseable {
 
     /**
      * Opens a store with values of a given type. The first call anywhere in the cluster creates the store and fixes its
-     * mode. The mode is {@code lww} if the reconciler is {@link Reconciler#lastWriteWins()}, and {@code siblings}
-     * otherwise.
+     * mode, which is how it treats concurrent writes. The mode is {@code lww} if the reconciler is
+     * {@link Reconciler#lastWriteWins()}, and {@code siblings} otherwise.
      *
      * <p>If you open a store more than once, pass the same codec and reconciler instances each time. Keep a method
      * reference such as {@code Cart::merge} in a constant, because each evaluation may create a new instance. As an

@@ -107,7 +107,7 @@ public final class DynamoConfig {
         for (String name :
                 System.getProperties().stringPropertyNames().stream().sorted().toList()) {
             if (name.matches("(?i)dynamo\\..*")) {
-                put(merged, plain(name), new Setting(System.getProperty(name), "-D" + name));
+                put(merged, withoutPrefix(name), new Setting(System.getProperty(name), "-D" + name));
             }
         }
         return new DynamoConfig(Collections.unmodifiableMap(merged));
@@ -131,7 +131,7 @@ public final class DynamoConfig {
      */
     public Optional<String> get(String name) {
         Objects.requireNonNull(name, "name");
-        return Optional.ofNullable(settings.get(plain(name))).map(Setting::text);
+        return Optional.ofNullable(settings.get(withoutPrefix(name))).map(Setting::text);
     }
 
     /**
@@ -151,7 +151,10 @@ public final class DynamoConfig {
         return value instanceof Object[] elements ? text(List.of(elements)) : value.toString();
     }
 
-    /** Replaces a setting, or all elements of a list. Only a node's seeds are split here: other lists accept commas. */
+    /**
+     * Replaces a setting, or all elements of a list. Only {@code cluster.seeds} is split into numbered elements here;
+     * other lists stay comma-separated text.
+     */
     private static void put(Map<String, Setting> settings, String name, Setting setting) {
         settings.keySet()
                 .removeIf(Pattern.compile(Pattern.quote(name) + "\\.\\d+").asMatchPredicate());
@@ -165,17 +168,17 @@ public final class DynamoConfig {
         }
     }
 
-    private DynamoConfig overlay(Map<String, String> over, String origin) {
+    private DynamoConfig overlay(Map<String, String> overrides, String origin) {
         Map<String, Setting> merged = new LinkedHashMap<>(settings);
-        over.forEach((name, text) -> {
+        overrides.forEach((name, text) -> {
             Objects.requireNonNull(name, "the name of a setting");
             Objects.requireNonNull(text, () -> "the value of " + name);
-            put(merged, plain(name), new Setting(text, origin));
+            put(merged, withoutPrefix(name), new Setting(text, origin));
         });
         return new DynamoConfig(Collections.unmodifiableMap(merged));
     }
 
-    private static String plain(String name) {
+    private static String withoutPrefix(String name) {
         return name.startsWith("dynamo.") ? name.substring("dynamo.".length()) : name;
     }
 

@@ -37,7 +37,7 @@ public abstract sealed class DynamoException extends RuntimeException
         this.writeId = writeId;
     }
 
-    static String advice(Outcome outcome, @Nullable WriteId writeId) {
+    static String retryAdvice(Outcome outcome, @Nullable WriteId writeId) {
         if (writeId == null) {
             return "";
         }

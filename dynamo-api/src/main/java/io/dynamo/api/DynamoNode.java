@@ -28,10 +28,12 @@ public interface DynamoNode extends Dynamo {
      * Starts a node that is configured by a HOCON, JSON or properties file. This method opens the storage, binds the
      * transport, and waits up to {@code cluster.ready-timeout} until enough members are reachable for a quorum.
      *
-     * <p>A new node with {@code cluster.seeds} first waits until it can join or bootstrap their cluster. It waits for up
-     * to an hour, unless {@code cluster.ready-timeout} is set, and logs which seeds are missing. A node with seeds must
-     * set {@code storage.engine} or {@code storage.rocksdb.path}. Without a disk, it must also set {@code node.id}.
-     * A node whose address is not loopback must have seeds, if only itself.
+     * <p>A new node with {@code cluster.seeds} first waits until it can join their cluster, or form a new one with
+     * them. It waits for up to an hour, unless {@code cluster.ready-timeout} is set, and logs which seeds are missing.
+     *
+     * <p>A node with seeds must set {@code storage.engine} or {@code storage.rocksdb.path}. If it stores its data in
+     * memory, it must also set {@code node.id}. A node whose address is not loopback must have at least one seed, which
+     * may be the node itself.
      *
      * <p>The node may still be recovering data when this method returns. In a rolling restart, wait for
      * {@link io.dynamo.api.admin.Health#ready()} before you stop the next node.
@@ -97,9 +99,9 @@ public interface DynamoNode extends Dynamo {
 
     /**
      * Opens a store with the reconciler that is configured as {@code stores.NAME.reconciler}. A store whose mode is
-     * {@code lww} does not need that setting.
+     * {@code lww} (last-write-wins) does not need that setting.
      *
-     * @param codec encodes the values; for a cart reconciler, the {@code CODEC} of that cart
+     * @param codec encodes the values; if the reconciler is that of a built-in cart, pass the cart's {@code CODEC}
      * @throws IllegalArgumentException if the configuration names no reconciler for this store, or one that does not
      *     fit the codec or the store's mode
      */

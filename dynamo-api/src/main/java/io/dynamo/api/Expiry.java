@@ -27,10 +27,10 @@ public record Expiry(long afterMillis, long atMillis) {
     /**
      * Returns the time at which the value expires.
      *
-     * @param bornMillis the time at which its version is created
+     * @param createdMillis the time at which its version is created
      * @return milliseconds since the Unix epoch; 0 for never
      */
-    public long endMillis(long bornMillis) {
-        return afterMillis == 0 ? atMillis : Math.max(1, bornMillis + afterMillis);
+    public long endMillis(long createdMillis) {
+        return afterMillis == 0 ? atMillis : Math.max(1, createdMillis + afterMillis);
     }
 }

@@ -40,9 +40,9 @@ public interface LocalCluster extends AutoCloseable {
     DynamoNode restart(String id);
 
     /**
-     * Creates a network partition between some nodes and all others, with any transport. The given nodes can still reach
-     * each other, and remote clients can reach every node. Messages across the partition fail at once, as on a broken
-     * connection; those already sent may still arrive.
+     * Creates a network partition between some nodes and all others, with any transport. The given nodes can still
+     * reach each other, and remote clients can reach every node. Messages across the partition fail at once, as on a
+     * broken connection; those already sent may still arrive.
      *
      * <p>Each call adds a partition, which lasts until {@link #heal}, even if its nodes restart. Meanwhile,
      * {@link #add} and {@link #remove} throw {@link IllegalStateException}.

@@ -17,8 +17,8 @@ public final class Option {
     final Consumer<RequestOptions.Builder> setter;
 
     Option(Consumer<RequestOptions.Builder> setter) {
-        // A wrong argument fails where the option is created, not where it is used.
-        setter.accept(new RequestOptions.Builder(null));
+        // Apply the option once, so that an invalid argument fails where the option is created, not where it is used.
+        setter.accept(new RequestOptions.Builder(/* verb= */ null));
         this.setter = setter;
     }
 
@@ -28,7 +28,7 @@ public final class Option {
      * @param replicas the number, 1 to N
      */
     public static Option r(int replicas) {
-        return new Option(to -> to.r(replicas));
+        return new Option(builder -> builder.r(replicas));
     }
 
     /**
@@ -37,17 +37,18 @@ public final class Option {
      * @param replicas the number, 1 to N
      */
     public static Option w(int replicas) {
-        return new Option(to -> to.w(replicas));
+        return new Option(builder -> builder.w(replicas));
     }
 
     /**
-     * Sets how many of the R responses must come from primary replicas rather than fallback nodes. Some operations,
-     * such as {@link Store#delete(String, Option...)}, require at least one regardless of this option.
+     * Sets how many of the R responses must come from primary replicas (the first N nodes of the key's preference list)
+     * rather than from fallback nodes, which stand in for unreachable ones. Some operations, such as
+     * {@link Store#delete(String, Option...)}, require at least one regardless of this option.
      *
      * @param replicas the number, 0 to N
      */
     public static Option pr(int replicas) {
-        return new Option(to -> to.pr(replicas));
+        return new Option(builder -> builder.pr(replicas));
     }
 
     /**
@@ -56,7 +57,7 @@ public final class Option {
      * @param replicas the number, 0 to N
      */
     public static Option pw(int replicas) {
-        return new Option(to -> to.pw(replicas));
+        return new Option(builder -> builder.pw(replicas));
     }
 
     /**
@@ -66,7 +67,7 @@ public final class Option {
      * @param replicas the number, 0 to N
      */
     public static Option durable(int replicas) {
-        return new Option(to -> to.durable(replicas));
+        return new Option(builder -> builder.durable(replicas));
     }
 
     /**
@@ -81,7 +82,7 @@ public final class Option {
      * @param lifetime the lifetime, 1 ms to 3650 days
      */
     public static Option expiresAfter(Duration lifetime) {
-        return new Option(to -> to.expiresAfter(lifetime));
+        return new Option(builder -> builder.expiresAfter(lifetime));
     }
 
     /**
@@ -90,7 +91,7 @@ public final class Option {
      * @param end the time, from 1970 to the year 9999, truncated to whole milliseconds
      */
     public static Option expiresAt(Instant end) {
-        return new Option(to -> to.expiresAt(end));
+        return new Option(builder -> builder.expiresAt(end));
     }
 
     /**
@@ -109,7 +110,7 @@ public final class Option {
      * @param limit a positive duration
      */
     public static Option timeout(Duration limit) {
-        return new Option(to -> to.timeout(limit));
+        return new Option(builder -> builder.timeout(limit));
     }
 
     /**
@@ -118,7 +119,7 @@ public final class Option {
      * @param limit a positive duration
      */
     public static Option timeoutAtMost(Duration limit) {
-        return new Option(to -> to.timeoutAtMost(limit));
+        return new Option(builder -> builder.timeoutAtMost(limit));
     }
 
     /**
@@ -140,7 +141,7 @@ public final class Option {
      *     {@link ReadResult#sessionExpired()}
      */
     public static Option session(Context seen) {
-        return new Option(to -> to.session(seen));
+        return new Option(builder -> builder.session(seen));
     }
 
     /**
@@ -151,18 +152,18 @@ public final class Option {
      * @param id the id of the first attempt
      */
     public static Option retryOf(WriteId id) {
-        return new Option(to -> to.retryOf(id));
+        return new Option(builder -> builder.retryOf(id));
     }
 
     /**
-     * Assigns an id to the first attempt of a write, so that it can be retried with {@link #retryOf}. This adds no
-     * overhead, because no earlier attempt is looked up. This option does not apply to {@code update}, which assigns
-     * its own id.
+     * Assigns an id to the first attempt of a write, so that it can be retried with {@link #retryOf}. Unlike a retry,
+     * such a write does not look for an earlier attempt, so it costs nothing extra. This option does not apply to
+     * {@code update}, which assigns its own id.
      *
      * @param id a new id, whose random bits no other write uses
      */
     public static Option writeId(WriteId id) {
-        return new Option(to -> to.writeId(id));
+        return new Option(builder -> builder.writeId(id));
     }
 
     /**
@@ -171,7 +172,7 @@ public final class Option {
      * @param key a key that begins with the scan's prefix, usually that of the last entry read; it need not exist
      */
     public static Option after(String key) {
-        return new Option(to -> to.after(key));
+        return new Option(builder -> builder.after(key));
     }
 
     /**

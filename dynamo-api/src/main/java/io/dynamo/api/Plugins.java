@@ -48,9 +48,9 @@ public final class Plugins {
     }
 
     /**
-     * Adds the providers that implement this library's service, and returns why it ignores the others. Application
-     * servers often have a second copy of the library visible to the context class loader, and its providers implement
-     * a service of their own.
+     * Adds the providers that can be loaded, and returns an error message for each of the others. In an application
+     * server, the context class loader often sees a second copy of this library. The providers of that copy cannot be
+     * used, because they implement its own copy of the service interface.
      */
     private static <S> List<String> addUsable(Iterator<S> providers, Map<String, ? super S> found) {
         List<String> ignored = new ArrayList<>();

@@ -37,7 +37,7 @@ public final class QuorumException extends DynamoException {
         super(
                 operation
                         + (replicas.isEmpty() ? "" : ": " + acknowledged + " of " + required + " needed answers")
-                        + advice(outcome, writeId)
+                        + retryAdvice(outcome, writeId)
                         + (replicas.isEmpty() ? "" : "; " + replicas),
                 outcome,
                 writeId,

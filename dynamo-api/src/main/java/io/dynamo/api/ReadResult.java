@@ -21,9 +21,9 @@ public interface ReadResult<V> {
     Optional<V> value();
 
     /**
-     * Returns the siblings, which are the concurrent values before reconciliation, in a deterministic order. Documents
-     * that are concurrent with a delete are returned as one, without the deleted content, or not at all if the delete
-     * has removed their root.
+     * Returns the siblings, which are the concurrent values before reconciliation, in a deterministic order. If the
+     * values are documents that were written concurrently with a delete, they are merged into one sibling without the
+     * deleted content. No sibling is returned if the delete has removed their root.
      *
      * @return the values; empty if the key was never written, was deleted or has expired
      */
@@ -37,7 +37,8 @@ public interface ReadResult<V> {
     Context context();
 
     /**
-     * Returns when the key expires. All siblings expire together, at the latest of the times that their writes have set.
+     * Returns when the key expires. All siblings expire together, at the latest of the times that their writes have
+     * set.
      *
      * @return the time; empty if there is no value, or it never expires
      */
@@ -51,8 +52,9 @@ public interface ReadResult<V> {
     List<String> answered();
 
     /**
-     * Returns whether the session guarantee has expired, so that this result may be older than data that the session
-     * has already seen. This can happen only if the missing versions are older than {@code session.lifetime}.
+     * Returns whether the guarantee of {@link Option#session} has expired, so that this result may be older than data
+     * that the session has already seen. This can happen only if the missing versions are older than
+     * {@code session.lifetime}.
      *
      * @return false if the guarantee holds, or if no {@link Option#session} was given
      */

@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
  * ReconcilerLaws.check(Cart::merge, random -> randomCart(random), Cart.CODEC);
  * }</pre>
  *
- * <p>Values are compared by {@code equals}. The generator should create values that overlap. Some arguments are results
- * of earlier merges. The smallest violation found is reported.
+ * <p>Values are compared by {@code equals}. The generator should create values that have parts in common, such as carts
+ * with the same items. Results of earlier merges are reused as arguments. Of all violations found, the one with the
+ * shortest arguments is reported.
  *
  * <p>A violation throws an {@link AssertionError} that names the law, the seed, the arguments and both results. The
  * check runs on the calling thread.
@@ -56,7 +57,7 @@ public final class ReconcilerLaws {
     }
 
     /**
-     * Checks the given number of cases, encoded bytes too.
+     * Checks the given number of cases, and their encoded bytes.
      *
      * @param seed the seed of the random numbers that are passed to the generator
      * @param cases the number of cases, at least 1
@@ -69,12 +70,13 @@ public final class ReconcilerLaws {
         new Run<>(reconciler, codec, seed, cases).run(generator);
     }
 
-    /** The smallest violation found so far. */
+    /** A violated law. Its size is the length of its arguments as text; the smallest violation is reported. */
     private record Violation(
             String text, int size, @Nullable Throwable cause) {}
 
+    /** One run of all cases. It keeps a pool of earlier values to reuse, and the smallest violation so far. */
     private static final class Run<V> {
-        private static final int POOL = 32;
+        private static final int POOL_SIZE = 32;
 
         private final Reconciler<V> reconciler;
         private final @Nullable Codec<V> codec;
@@ -96,11 +98,11 @@ public final class ReconcilerLaws {
         void run(Function<RandomGenerator, V> generator) {
             SplittableRandom random = new SplittableRandom(seed);
             for (int i = 0; i < cases; i++) {
-                V a = value(generator, random);
-                V b = value(generator, random);
-                V c = value(generator, random);
+                V a = nextValue(generator, random);
+                V b = nextValue(generator, random);
+                V c = nextValue(generator, random);
                 check(a, b, c, "case " + (i + 1) + " of " + cases + ", seed " + seed);
-                remember(a, b, random);
+                addToPool(a, b, random);
             }
             if (smallest != null) {
                 throw new AssertionError(smallest.text(), smallest.cause());
@@ -108,7 +110,7 @@ public final class ReconcilerLaws {
         }
 
         /** Returns a new value, or sometimes the result or an argument of an earlier merge. */
-        private V value(Function<RandomGenerator, V> generator, RandomGenerator random) {
+        private V nextValue(Function<RandomGenerator, V> generator, RandomGenerator random) {
             if (!pool.isEmpty() && random.nextInt(4) == 0) {
                 return pool.get(random.nextInt(pool.size()));
             }
@@ -116,65 +118,65 @@ public final class ReconcilerLaws {
         }
 
         /**
-         * Adds a value for later cases. After a violation no more results are added, so that a report does not depend
-         * on an earlier, broken one.
+         * Adds {@code a} or the merge of both values to the pool of arguments for later cases. After a violation, merge
+         * results are no longer added, so that a later case does not fail because of a broken argument.
          */
-        private void remember(V a, V b, RandomGenerator random) {
-            int place = random.nextInt(POOL);
+        private void addToPool(V a, V b, RandomGenerator random) {
+            int index = random.nextInt(POOL_SIZE);
             V kept = smallest == null && random.nextBoolean() ? reconciler.merge(a, b) : a;
-            if (pool.size() < POOL) {
+            if (pool.size() < POOL_SIZE) {
                 pool.add(kept);
             } else {
-                pool.set(place, kept);
+                pool.set(index, kept);
             }
         }
 
-        private void check(V a, V b, V c, String place) {
+        private void check(V a, V b, V c, String caseName) {
             List<V> values = List.of(a, b, c);
             try {
                 List<byte[]> before = encode(values);
-                laws(a, b, c, place);
-                untouched(values, before, place);
+                checkLaws(a, b, c, caseName);
+                checkArgumentsUnchanged(values, before, caseName);
             } catch (RuntimeException e) {
-                String text = "merge (or the codec) threw " + e + " (" + place + ")" + arguments(values);
-                keep(new Violation(text, size(values), e));
+                String text = "merge (or the codec) threw " + e + " (" + caseName + ")" + arguments(values);
+                keepIfSmallest(new Violation(text, size(values), e));
             }
         }
 
-        private void laws(V a, V b, V c, String place) {
+        private void checkLaws(V a, V b, V c, String caseName) {
             V ab = merge(a, b);
             V aa = merge(a, a);
-            equal("commutative", place, List.of(a, b), "merge(a, b)", ab, "merge(b, a)", () -> merge(b, a));
-            equal("idempotent", place, List.of(a), "a", a, "merge(a, a)", () -> aa);
-            equal(
+            checkEqual("commutative", caseName, List.of(a, b), "merge(a, b)", ab, "merge(b, a)", () -> merge(b, a));
+            checkEqual("idempotent", caseName, List.of(a), "a", a, "merge(a, a)", () -> aa);
+            checkEqual(
                     "idempotent when repeated",
-                    place,
+                    caseName,
                     List.of(a, b),
                     "merge(a, b)",
                     ab,
                     "merge(merge(a, b), b)",
                     () -> merge(ab, b));
-            equal(
+            checkEqual(
                     "the same each time",
-                    place,
+                    caseName,
                     List.of(a, b),
                     "merge(a, b)",
                     ab,
                     "merge(a, b) again",
                     () -> merge(a, b));
             V left = merge(ab, c);
-            equal(
+            checkEqual(
                     "associative",
-                    place,
+                    caseName,
                     List.of(a, b, c),
                     "merge(merge(a, b), c)",
                     left,
                     "merge(a, merge(b, c))",
                     () -> merge(a, merge(b, c)));
             if (codec != null) {
-                equal(
+                checkEqual(
                         "unchanged by the codec",
-                        place,
+                        caseName,
                         List.of(a),
                         "a",
                         a,
@@ -183,12 +185,13 @@ public final class ReconcilerLaws {
             }
         }
 
-        private void untouched(List<V> values, List<byte[]> before, String place) {
+        private void checkArgumentsUnchanged(List<V> values, List<byte[]> before, String caseName) {
             for (int i = 0; codec != null && i < before.size(); i++) {
                 V value = values.get(i);
                 if (!Arrays.equals(before.get(i), codec.encode(value))) {
                     V was = codec.decode(before.get(i));
-                    violated("merge changed its argument", place, List.of(was), "before", was, "after", value);
+                    recordViolation(
+                            "merge changed its argument", caseName, List.of(was), "before", was, "after", value);
                 }
             }
         }
@@ -197,9 +200,10 @@ public final class ReconcilerLaws {
             return Objects.requireNonNull(reconciler.merge(a, b), "merge returned null");
         }
 
-        private void equal(
+        /** Records a violation of the law if its two sides differ, as values or, given a codec, as bytes. */
+        private void checkEqual(
                 String law,
-                String place,
+                String caseName,
                 List<V> values,
                 String leftName,
                 V left,
@@ -207,29 +211,29 @@ public final class ReconcilerLaws {
                 Supplier<V> other) {
             V right = other.get();
             if (!Objects.deepEquals(left, right)) {
-                violated("merge is not " + law, place, values, leftName, left, rightName, right);
+                recordViolation("merge is not " + law, caseName, values, leftName, left, rightName, right);
             } else if (codec != null && !Arrays.equals(codec.encode(left), codec.encode(right))) {
                 String inBytes = "merge is not " + law + " (results are equal, their encoded bytes differ)";
-                violated(inBytes, place, values, leftName, left, rightName, right);
+                recordViolation(inBytes, caseName, values, leftName, left, rightName, right);
             }
         }
 
-        private void violated(
+        private void recordViolation(
                 String law,
-                String place,
+                String caseName,
                 List<V> values,
                 String leftName,
                 Object left,
                 String rightName,
                 Object right) {
-            String text = law + " (" + place + ")" + arguments(values)
+            String text = law + " (" + caseName + ")" + arguments(values)
                     + "\n  " + leftName + " = " + left
                     + "\n  " + rightName + " = " + right
                     + "\nto repeat: check(..., " + seed + "L, " + cases + ")";
-            keep(new Violation(text, size(values), null));
+            keepIfSmallest(new Violation(text, size(values), null));
         }
 
-        private void keep(Violation violation) {
+        private void keepIfSmallest(Violation violation) {
             if (smallest == null || violation.size() < smallest.size()) {
                 smallest = violation;
             }

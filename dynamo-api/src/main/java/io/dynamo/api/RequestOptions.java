@@ -9,14 +9,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The resolved options of one operation. The last {@link Option} of each kind wins; an option that
- * was not given is null.
+ * The options of one operation, collected from its {@link Option} arguments. The last option of each kind wins. A
+ * nullable component is null if its option was not given, so that the default applies.
  *
  * <p><b>Internal:</b> only the modules of this library use it, and any release may change it.
  *
  * @param r the number of responses that a read needs
  * @param pr how many of them must come from primary replicas
- * @param needsPrimary whether {@code pr} is at least 1, however it was set
+ * @param needsPrimary whether to raise {@code pr} to 1 if the option or the configuration sets it to 0
  * @param askAll whether a read asks all N replicas at once
  * @param session the versions that a read must include; {@link Context#none()} without a session
  * @param after the key after which a scan begins; empty to begin at the start
@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
  * @param pw how many of them must come from primary replicas
  * @param durable how many of them must be synced to disk
  * @param expiry when a written value expires
- * @param id the id that the caller has given to a write
- * @param timeoutAtMost an upper limit for the timeout, however it was set
- * @param restored whether the limits of a restore apply
- * @param trace whether to record the steps
+ * @param id the write id (idempotency key) that the caller has given to a write
+ * @param timeoutAtMost an upper limit for both the requested and the configured timeout
+ * @param restored whether the write restores a backup, so that higher limits apply
+ * @param trace whether to record the messages of the request
  * @hidden
  */
 public record RequestOptions(
@@ -48,7 +48,7 @@ public record RequestOptions(
         boolean trace) {
 
     /** No options. */
-    public static final RequestOptions NONE = new Builder(null).build();
+    public static final RequestOptions NONE = new Builder(/* verb= */ null).build();
 
     /** The operations, each with the options that apply to it besides the timeouts. */
     public enum Verb {
@@ -116,7 +116,7 @@ public record RequestOptions(
      */
     public long timeoutNanos(Duration configured) {
         long nanos = TimeUnit.NANOSECONDS.convert(timeout == null ? configured : timeout);
-        // Half of the range leaves room for the deadlines that are computed from it.
+        // Cap it at half the range of a long, so that adding it to the current time cannot overflow.
         return Math.min(
                 nanos, timeoutAtMost == null ? Long.MAX_VALUE / 2 : TimeUnit.NANOSECONDS.convert(timeoutAtMost));
     }
@@ -161,8 +161,9 @@ public record RequestOptions(
     }
 
     /**
-     * {@return the given options as one, for an operation that must not mistake an unreachable key for a missing one}
-     * Its read fails unless a primary replica of the key answers (ADR 0022). A higher {@code pr} still applies.
+     * {@return one option that combines the given ones and also requires a response from a primary replica} Use it for
+     * an operation that must not mistake an unreachable key for a missing one: fallback nodes usually do not have the
+     * key, and would report it as missing (ADR 0022). A higher {@code pr} still applies.
      */
     public static Option needingPrimary(Option... options) {
         Consumer<Builder> setter = Builder::needsPrimary;
@@ -173,7 +174,7 @@ public record RequestOptions(
     }
 
     /**
-     * Identifies a write.
+     * A write id that the caller has given, for a first attempt or for a retry.
      *
      * @param isRetry whether the write may have been tried before
      */
@@ -287,7 +288,7 @@ public record RequestOptions(
                 throw new IllegalArgumentException(
                         "expiresAfter = " + lifetime + "; allowed: 1 ms to " + LIFETIME_MAX.toDays() + " days");
             }
-            expiry = new Expiry(lifetime.toMillis(), 0);
+            expiry = new Expiry(lifetime.toMillis(), /* atMillis= */ 0);
             return checkApplies("expiresAfter");
         }
 
@@ -296,7 +297,7 @@ public record RequestOptions(
             if (Objects.requireNonNull(end, "end").isBefore(END_MIN) || end.isAfter(END_MAX)) {
                 throw new IllegalArgumentException("expiresAt = " + end + "; allowed: " + END_MIN + " to " + END_MAX);
             }
-            expiry = new Expiry(0, end.toEpochMilli());
+            expiry = new Expiry(/* afterMillis= */ 0, end.toEpochMilli());
             return checkApplies("expiresAt");
         }
 
@@ -308,13 +309,13 @@ public record RequestOptions(
 
         /** Implements {@link Option#writeId}. */
         public Builder writeId(WriteId id) {
-            this.id = new Id(Objects.requireNonNull(id, "id"), false);
+            this.id = new Id(Objects.requireNonNull(id, "id"), /* isRetry= */ false);
             return checkApplies("writeId");
         }
 
         /** Implements {@link Option#retryOf}. */
         public Builder retryOf(WriteId id) {
-            this.id = new Id(Objects.requireNonNull(id, "id"), true);
+            this.id = new Id(Objects.requireNonNull(id, "id"), /* isRetry= */ true);
             return checkApplies("retryOf");
         }
 

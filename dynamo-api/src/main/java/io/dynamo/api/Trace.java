@@ -15,11 +15,11 @@ import java.util.Locale;
  * @param preferenceList all members in the order in which they are responsible for the key: the first {@code n} are its
  *     primary replicas, the others its fallback nodes
  * @param n how many replicas the store keeps
- * @param required how many answers the request needed, R or W
- * @param messages in the order in which they were sent. The coordinator's own replica appears as messages from the
- *     coordinator to itself
+ * @param required how many responses the request needed, R or W
+ * @param messages the messages in the order in which they were sent. The coordinator's own replica appears as messages
+ *     from the coordinator to itself
  * @param quorumAt when enough replicas had responded; zero if they never did
- * @param doneAt the end of the trace
+ * @param doneAt when the trace ended
  */
 public record Trace(
         String coordinator,
@@ -33,14 +33,14 @@ public record Trace(
     /** The trace of a request without {@link Option#trace()}. */
     public static final Trace EMPTY = new Trace("", List.of(), 0, 0, List.of(), Duration.ZERO, Duration.ZERO);
 
-    /** Copies the list. */
+    /** Copies the lists. */
     public Trace {
         preferenceList = List.copyOf(preferenceList);
         messages = List.copyOf(messages);
     }
 
     /** The purpose of a message. */
-    public enum What {
+    public enum Kind {
         /** Asks a replica for its versions. */
         READ,
         /** Asks a replica to store a version. */
@@ -64,7 +64,8 @@ public record Trace(
      * @param took its transit time; zero if unknown
      * @param hintFor the primary replicas for which the replica keeps the version (hinted handoff, §4.6); empty for a
      *     primary replica
-     * @param versions the dots of the versions that it carries, each as {@code actor:counter}; empty if unknown
+     * @param versions the ids of the versions that it carries; empty if unknown. An id is {@code actor:counter}: the
+     *     writer's name in the vector clock, and the number of its write
      * @param lost whether it is known or assumed to have gone unanswered
      * @param detail a description, such as the kind of response or the reason for a rejection; may be empty
      */
@@ -73,7 +74,7 @@ public record Trace(
             Duration took,
             String from,
             String to,
-            What what,
+            Kind kind,
             List<String> hintFor,
             List<String> versions,
             boolean lost,
@@ -86,7 +87,7 @@ public record Trace(
          */
         @Override
         public String toString() {
-            return millis(at) + " " + from + " -> " + to + " " + what
+            return millis(at) + " " + from + " -> " + to + " " + kind
                     + (hintFor.isEmpty() ? "" : " hint for " + String.join(", ", hintFor))
                     + (lost ? " lost" : "")
                     + (detail.isEmpty() ? "" : ": " + detail);

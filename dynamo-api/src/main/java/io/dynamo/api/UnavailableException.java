@@ -27,6 +27,6 @@ public sealed class UnavailableException extends DynamoException permits BulkWri
      * @param cause the underlying failure, if any
      */
     public UnavailableException(String message, Outcome outcome, @Nullable WriteId writeId, @Nullable Throwable cause) {
-        super(message + advice(outcome, writeId), outcome, writeId, cause);
+        super(message + retryAdvice(outcome, writeId), outcome, writeId, cause);
     }
 }

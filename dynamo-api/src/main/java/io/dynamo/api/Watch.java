@@ -3,8 +3,8 @@ package io.dynamo.api;
 import java.util.Optional;
 
 /**
- * Passes the changes of a key or a group to a listener until it is closed; see {@link Store#watch} and
- * {@link Store#watchGroup}.
+ * A subscription that passes the changes of a key, or of a group of keys with a common prefix, to a listener until it
+ * is closed; see {@link Store#watch} and {@link Store#watchGroup}.
  *
  * <p>This interface is thread-safe, and may be used from within the listener. No method blocks.
  */

@@ -17,8 +17,7 @@
  *   <li><em>N</em> is the number of replicas of a key. A read waits for <em>R</em> of them, and a write for <em>W</em>.
  *   <li>A <em>partition</em> is a range of the hash ring. Its <em>preference list</em> orders the nodes that are
  *       responsible for its keys.
- *   <li>A <em>primary replica</em> is one of the first N nodes of that list. Some identifiers call it an
- *       <em>owner</em>.
+ *   <li>A <em>primary replica</em> is one of the first N nodes of that list.
  *   <li>A <em>fallback node</em> accepts a write for an unreachable primary replica, and keeps it as a <em>hint</em>
  *       until it can be delivered.
  *   <li>The <em>coordinator</em> is the node that sends a request to the replicas and collects their responses.

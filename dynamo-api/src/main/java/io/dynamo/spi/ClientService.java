@@ -23,19 +23,19 @@ public interface ClientService {
     /**
      * Opens a store. Its requests count towards the limits of the node, and complete on the given executor.
      *
-     * @param mode the mode that the client expects, which defines a new store; {@code UNDECIDED} for any
-     * @param answers the executor on which requests complete; its tasks do not block
+     * @param mode the mode that the client expects, which defines a new store; {@code UNDECIDED} accepts any mode
+     * @param executor the executor on which requests complete; its tasks do not block
      * @throws IllegalArgumentException if the name is not valid, or the store has another mode
      */
-    ByteStore store(String name, StoreMode mode, Executor answers);
+    ByteStore store(String name, StoreMode mode, Executor executor);
 
-    /** {@return the mode of a store, as this node knows it} Cheap enough to call for each request. */
+    /** {@return the mode of a store, siblings or last write wins} Cheap enough to call for each request. */
     StoreMode mode(String store);
 
     /** Counts a call that the transport has rejected because the node is overloaded. */
     void countShed();
 
-    /** Creates an id for a write of a client that sent none. */
+    /** Creates a write id (an idempotency key) for a client that sent none. */
     WriteId newWriteId();
 
     /**
@@ -78,7 +78,7 @@ public interface ClientService {
      * @param nowMillis the node's wall clock, in milliseconds since the Unix epoch
      * @param writeIdRetention how long the node remembers write ids
      * @param preferenceLists the preference list of each partition, as indexes into {@code members} (Dynamo §4.3)
-     * @param defaultN the N of stores without one of their own
+     * @param defaultN the N of stores that do not override it
      */
     record RingView(
             long digest,

@@ -35,10 +35,10 @@ public final class ConfigUnits {
     private ConfigUnits() {}
 
     /**
-     * Parses a duration. A number without a unit is not one.
+     * Parses a duration. The unit is required.
      *
      * @param text the text, for example {@code 500ms}, or {@code PT0.5S} (ISO 8601)
-     * @return the duration; null if the text is not one
+     * @return the duration; null if the text is invalid
      */
     public static @Nullable Duration duration(String text) {
         Matcher matcher = NUMBER_AND_UNIT.matcher(text);
@@ -54,7 +54,7 @@ public final class ConfigUnits {
      * Parses a size. A number without a unit means bytes.
      *
      * @param text the text, for example {@code 64MiB}
-     * @return the size in bytes; null if the text is not one
+     * @return the size in bytes; null if the text is invalid
      */
     public static @Nullable Long bytes(String text) {
         Matcher matcher = NUMBER_AND_UNIT.matcher(text);
@@ -71,6 +71,7 @@ public final class ConfigUnits {
         if (bytes < 0) {
             throw new IllegalArgumentException("size = " + bytes + "; allowed: at least 0");
         }
+        // Each unit is 2^10 times the previous one, so every 10 trailing zero bits allow the next unit.
         int unit = bytes == 0 ? 0 : Math.min(3, Long.numberOfTrailingZeros(bytes) / 10);
         return (bytes >> (10 * unit)) + List.of("B", "KiB", "MiB", "GiB").get(unit);
     }
@@ -101,6 +102,7 @@ public final class ConfigUnits {
         return best;
     }
 
+    /** Returns the Levenshtein distance, keeping only one row of the table at a time. */
     private static int distance(String a, String b) {
         int[] row = new int[b.length() + 1];
         for (int j = 0; j <= b.length(); j++) {

@@ -5,8 +5,8 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 
 /**
- * A message between two nodes, opaque to transports. A frame of the core is encoded when its bytes are first requested.
- * A transport within one process passes the frame on without encoding it.
+ * A message between two nodes, opaque to transports. A frame that a node creates is encoded only when its bytes are
+ * first requested. A transport within one process passes the frame on without encoding it.
  *
  * <p>Thread-safe.
  */
@@ -37,7 +37,7 @@ public interface Frame {
      * Returns the message in a form that a transport can queue. Its {@link #size} and {@link #writeTo} methods do not
      * copy large values.
      *
-     * @return a frame with the same bytes, which need not know the receiver
+     * @return a frame with the same bytes, whose {@link #receiver} may be empty
      */
     default Frame encoded() {
         return this;

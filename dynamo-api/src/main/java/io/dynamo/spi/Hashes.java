@@ -12,7 +12,7 @@ import java.util.zip.CRC32C;
  * @hidden
  */
 public final class Hashes {
-    // Only ever copied: looking up an algorithm takes as long as hashing a key.
+    // Prototypes that are cloned for each use, because looking up an algorithm takes as long as hashing a key.
     private static final MessageDigest MD5 = find("MD5");
     private static final MessageDigest SHA_256 = find("SHA-256");
 

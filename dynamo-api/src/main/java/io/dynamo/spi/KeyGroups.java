@@ -4,14 +4,15 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the group of a key. Nodes and clients place a key by its group, so that the keys of a group share a partition.
+ * Finds the group of a key, which is a prefix in braces: <code>{alice}17</code> is in the group {@code alice}. Nodes
+ * and clients hash the group instead of the key, so that the keys of a group share a partition.
  *
  * <p><b>Internal:</b> only the modules of this library use it, and any release may change it.
  *
  * @hidden
  */
 public final class KeyGroups {
-    /** The size at which a long poll on a group ends its page of changes. The last change may exceed it. */
+    /** The size limit for the changes that one long poll of a group returns. The last change may exceed it. */
     public static final int CHANGE_PAGE_BYTES = 8 << 10;
 
     private KeyGroups() {}

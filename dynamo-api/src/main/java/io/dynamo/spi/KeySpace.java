@@ -5,7 +5,7 @@ package io.dynamo.spi;
  * removed or renamed.
  */
 public enum KeySpace {
-    /** The node's identity, incarnation and clock. */
+    /** The node's own metadata, such as its identity, the id of its current run (incarnation) and its clock. */
     META,
     /** One record for each key: its versions and their causal context. */
     RECORDS,

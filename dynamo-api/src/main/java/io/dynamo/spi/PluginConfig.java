@@ -34,13 +34,14 @@ import org.jspecify.annotations.Nullable;
 public final class PluginConfig {
 
     /**
-     * The origin of the {@code path} and {@code port} that a local cluster offers. A plug-in need not declare them.
+     * The {@linkplain Setting#origin origin} of the {@code path} and {@code port} settings that a local cluster
+     * generates for each node. They are not reported as unknown if a plug-in does not declare them.
      *
      * @hidden
      */
     public static final String LOCAL_CLUSTER = "DynamoNode.local";
 
-    private static final int SHOWN_MAX = 100;
+    private static final int SHOWN_CHARS_MAX = 100;
     private static final String ADVANCED = "advanced.";
     private static final Pattern SECRET = Pattern.compile("(?i)secret|password");
 
@@ -57,7 +58,7 @@ public final class PluginConfig {
      * @param settings its settings by key
      */
     public PluginConfig(String section, Map<String, Setting> settings) {
-        this(section, settings, "");
+        this(section, settings, /* chosenBy= */ "");
     }
 
     private PluginConfig(String section, Map<String, Setting> settings, String chosenBy) {
@@ -79,7 +80,7 @@ public final class PluginConfig {
     }
 
     /**
-     * Declares a setting of the library's reference files, and returns this reader.
+     * Declares a setting of the library itself (see {@link SettingDeclaration}), and returns this reader.
      *
      * @hidden
      */
@@ -92,19 +93,19 @@ public final class PluginConfig {
         SettingDeclaration setting = new SettingDeclaration(key, allowed, defaultValue, "", "");
         if (defaultValue != null && !defaultValue.isEmpty() && !setting.allows(defaultValue)) {
             throw new IllegalArgumentException(
-                    name(key) + " has the default " + defaultValue + "; allowed: " + allowed);
+                    fullName(key) + " has the default " + defaultValue + "; allowed: " + allowed);
         }
         return declare(setting);
     }
 
     /**
-     * Declares the settings of a section of the library's reference files, and returns this reader.
+     * Declares the library's own settings of one section, and returns this reader.
      *
      * @hidden
      */
     public PluginConfig declareBuiltIn(String builtInSection) {
-        for (SettingDeclaration one : SettingDeclaration.builtIn()) {
-            keyIn(builtInSection, one.name()).ifPresent(key -> declare(key, one.allowed(), one.defaultValue()));
+        for (SettingDeclaration known : SettingDeclaration.builtIn()) {
+            keyIn(builtInSection, known.name()).ifPresent(key -> declare(key, known.allowed(), known.defaultValue()));
         }
         return this;
     }
@@ -118,7 +119,8 @@ public final class PluginConfig {
     public Optional<String> given(String key) {
         return Optional.ofNullable(settings.get(key))
                 .map(Setting::text)
-                .filter(text -> declaration(key).filter(one -> one.allows(text)).isPresent());
+                .filter(text ->
+                        declaration(key).filter(known -> known.allows(text)).isPresent());
     }
 
     /** Declares a setting that allows any text, and reads it. Without a default, it is required. */
@@ -161,12 +163,13 @@ public final class PluginConfig {
      * @hidden
      */
     public String text(String key) {
-        SettingDeclaration one =
-                declaration(key).orElseThrow(() -> new IllegalArgumentException(name(key) + " is not declared"));
-        if (one.defaultValue() == null && !settings.containsKey(key)) {
-            problems.add(name(key) + " is required (not set" + placeOf(key) + "); allowed: " + one.allowed());
+        SettingDeclaration known =
+                declaration(key).orElseThrow(() -> new IllegalArgumentException(fullName(key) + " is not declared"));
+        if (known.defaultValue() == null && !settings.containsKey(key)) {
+            problems.add(
+                    fullName(key) + " is required (not set" + locationHint(key) + "); allowed: " + known.allowed());
         }
-        return given(key).orElse(Objects.requireNonNullElse(one.defaultValue(), ""));
+        return given(key).orElse(Objects.requireNonNullElse(known.defaultValue(), ""));
     }
 
     /**
@@ -232,23 +235,25 @@ public final class PluginConfig {
         if (setting == null) {
             String value =
                     declaration(key).map(SettingDeclaration::defaultValue).orElse("");
-            return name(key) + (value.isEmpty() ? " (not set" + placeOf(key) + ")" : " = " + value + " (default)");
+            return fullName(key)
+                    + (value.isEmpty() ? " (not set" + locationHint(key) + ")" : " = " + value + " (default)");
         }
-        String meant = declaration(key).isPresent() ? key : key + " " + nearest(key);
-        String text = SECRET.matcher(meant).find() ? "***" : setting.text();
-        String brief = text.length() <= SHOWN_MAX ? text : text.substring(0, SHOWN_MAX) + "...";
-        return name(key) + " = " + brief + " (" + setting.origin() + ")";
+        // Also mask the value of a secret whose key is misspelled.
+        String possibleKeys = declaration(key).isPresent() ? key : key + " " + suggestKey(key);
+        String text = SECRET.matcher(possibleKeys).find() ? "***" : setting.text();
+        String brief = text.length() <= SHOWN_CHARS_MAX ? text : text.substring(0, SHOWN_CHARS_MAX) + "...";
+        return fullName(key) + " = " + brief + " (" + setting.origin() + ")";
     }
 
     /** {@return all problems so far: undeclared keys, wrong values, missing settings, and those that were reported} */
     public List<String> problems() {
         List<String> all = new ArrayList<>();
         settings.forEach((key, setting) -> {
-            SettingDeclaration one = declaration(key).orElse(null);
-            if (one == null && !setting.origin().equals(LOCAL_CLUSTER)) {
-                all.add(describe(key) + ": unknown key; nearest known: " + name(nearest(key)));
-            } else if (one != null && !one.allows(setting.text())) {
-                all.add(describe(key) + "; allowed: " + one.allowedInsteadOf(setting.text()));
+            SettingDeclaration known = declaration(key).orElse(null);
+            if (known == null && !setting.origin().equals(LOCAL_CLUSTER)) {
+                all.add(describe(key) + ": unknown key; nearest known: " + fullName(suggestKey(key)));
+            } else if (known != null && !known.allows(setting.text())) {
+                all.add(describe(key) + "; allowed: " + known.describeAllowed(setting.text()));
             }
         });
         all.addAll(problems);
@@ -256,16 +261,17 @@ public final class PluginConfig {
     }
 
     private Optional<SettingDeclaration> declaration(String key) {
-        return declared.values().stream().filter(one -> one.matches(key)).findFirst();
+        return declared.values().stream().filter(known -> known.matches(key)).findFirst();
     }
 
+    /** Converts a full setting name to its key within a section; empty if the name belongs to another section. */
     private static Optional<String> keyIn(String section, String name) {
         String tier = name.startsWith(ADVANCED) ? ADVANCED : "";
         String prefix = tier + section + ".";
         return name.startsWith(prefix) ? Optional.of(tier + name.substring(prefix.length())) : Optional.empty();
     }
 
-    private String name(String key) {
+    private String fullName(String key) {
         String tier = key.startsWith(ADVANCED) ? ADVANCED : "";
         return section.isEmpty() ? key : tier + section + "." + key.substring(tier.length());
     }
@@ -274,41 +280,47 @@ public final class PluginConfig {
      * Returns the location to report for a missing setting: that of a related setting, or else of the setting that
      * chose the plug-in.
      */
-    private String placeOf(String key) {
+    private String locationHint(String key) {
         String parent = key.substring(0, key.lastIndexOf('.') + 1);
-        for (Map.Entry<String, Setting> one : settings.entrySet()) {
-            if (one.getKey().startsWith(parent)) {
-                return "; " + name(parent).replaceFirst("\\.$", "") + " is given at "
-                        + one.getValue().origin();
+        for (Map.Entry<String, Setting> entry : settings.entrySet()) {
+            if (entry.getKey().startsWith(parent)) {
+                return "; " + fullName(parent).replaceFirst("\\.$", "") + " is given at "
+                        + entry.getValue().origin();
             }
         }
         return chosenBy.isEmpty() ? "" : "; asked for by " + chosenBy;
     }
 
-    /** Returns the most similar key, with wildcards filled in from the unknown key. */
-    private String nearest(String unknown) {
+    /**
+     * Suggests a declared key for an unknown one, by the first of these that applies: the unknown key with one missing
+     * segment inserted; a key that begins with the unknown one; the key with the smallest edit distance. In a declared
+     * key, {@code NAME} stands for a name that the user chooses, and is filled in from the unknown key.
+     */
+    private String suggestKey(String unknown) {
         String[] given = unknown.split("\\.", -1);
-        // In stores.durability the name of the store is missing: it is not a store called durability.
+        // In "stores.durability", the last segment is a setting and not a store's name, so it must not fill in NAME.
         boolean endsInSetting = declared.keySet().stream().anyMatch(key -> key.endsWith("." + given[given.length - 1]));
-        int names = endsInSetting ? given.length - 1 : given.length;
+        int nameSegments = endsInSetting ? given.length - 1 : given.length;
         Set<String> known = new LinkedHashSet<>();
         for (SettingDeclaration setting : declared.values()) {
             String[] parts = setting.name().replace(".INDEX", "").split("\\.", -1);
             StringBuilder name = new StringBuilder();
             for (int i = 0; i < parts.length; i++) {
-                // A forgotten segment, such as "grpc", is far away by edit distance. Before NAME, any word would fit.
+                // Try inserting this segment, because edit distance would not find a missing one such as "grpc". Never
+                // insert the one before NAME, such as "stores": any misspelled word would then pass as a store's name.
                 List<String> completed = new ArrayList<>(List.of(given));
                 completed.add(Math.min(i, given.length - 1), parts[i]);
                 if (setting.matches(String.join(".", completed))
                         && !setting.name().contains(parts[i] + ".NAME")) {
                     return String.join(".", completed);
                 }
-                boolean wild = parts[i].equals("NAME");
-                name.append(i == 0 ? "" : ".").append(wild && i < names && !given[i].isEmpty() ? given[i] : parts[i]);
+                boolean isWildcard = parts[i].equals("NAME");
+                name.append(i == 0 ? "" : ".")
+                        .append(isWildcard && i < nameSegments && !given[i].isEmpty() ? given[i] : parts[i]);
             }
             known.add(name.toString());
         }
-        // A section that was given a value stands for its first setting, such as storage.engine.
+        // If the unknown key is a section, such as "storage", suggest its first setting.
         return known.stream()
                 .filter(name -> name.startsWith(unknown + "."))
                 .findFirst()

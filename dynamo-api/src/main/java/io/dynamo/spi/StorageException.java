@@ -23,7 +23,7 @@ public final class StorageException extends RuntimeException {
      * @param cause the underlying failure, if any
      */
     public StorageException(String message, @Nullable Throwable cause) {
-        this(message, cause, false, false);
+        this(message, cause, /* isDamage= */ false, /* isOverload= */ false);
     }
 
     private StorageException(String message, @Nullable Throwable cause, boolean isDamage, boolean isOverload) {
@@ -40,17 +40,17 @@ public final class StorageException extends RuntimeException {
      * @param cause the underlying failure, if any
      */
     public static StorageException damage(String message, @Nullable Throwable cause) {
-        return new StorageException(message, cause, true, false);
+        return new StorageException(message, cause, /* isDamage= */ true, /* isOverload= */ false);
     }
 
     /**
      * {@return an exception for a batch that was rejected because too many are waiting} The node reports this as
-     * overload, and not as a failure of the storage. Nothing of the batch may have been written.
+     * overload, and not as a failure of the storage. The engine must not have written any part of the batch.
      *
      * @param message which limit was reached
      */
     public static StorageException overload(String message) {
-        return new StorageException(message, null, false, true);
+        return new StorageException(message, /* cause= */ null, /* isDamage= */ false, /* isOverload= */ true);
     }
 
     /** {@return whether a batch was rejected because too many are waiting, so that a later attempt may succeed} */

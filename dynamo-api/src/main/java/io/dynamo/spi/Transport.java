@@ -3,8 +3,8 @@ package io.dynamo.spi;
 import java.util.List;
 
 /**
- * Carries frames between nodes, without acknowledgement. A frame may be lost, duplicated or reordered. It is never
- * changed, split, or delivered to another address. Requests, timeouts and retries are handled by the node.
+ * Carries frames (messages) between nodes, without acknowledgement. A frame may be lost, duplicated or reordered. It is
+ * never changed, split, or delivered to another address. Requests, timeouts and retries are handled by the node.
  *
  * <p>A frame must never reach a node of a cluster with a different name, even if it is sent to that node's address. A
  * frame may be empty, and a node may send one to itself. The transport reconnects by itself to a peer that restarts.
@@ -36,9 +36,9 @@ public interface Transport extends AutoCloseable {
     boolean send(Address to, Frame frame);
 
     /**
-     * Returns the size of the largest frame. A message is one frame and may hold a whole record, so a node refuses to
-     * start unless this is at least 512 KiB more than {@code limits.record}. Allow extra headroom, because a merged
-     * record can exceed that limit.
+     * Returns the size of the largest frame. One frame may hold a key with all its siblings, so a node refuses to start
+     * unless this is at least 512 KiB more than {@code limits.record}, the limit for such a key. Allow extra headroom,
+     * because merging the copies of several replicas can exceed that limit.
      *
      * @return the size in bytes, which never changes; {@link Integer#MAX_VALUE} if there is no limit
      */
@@ -47,8 +47,8 @@ public interface Transport extends AutoCloseable {
     }
 
     /**
-     * Returns whether only authenticated callers can connect. Clients may be among them, so a node that wants to join the
-     * cluster must then also know its secret.
+     * Returns whether only authenticated callers can connect. An authenticated caller may be just a client, so a node
+     * that wants to join must then also prove that it knows the cluster's secret.
      *
      * @return false if anyone can connect
      */
@@ -103,7 +103,8 @@ public interface Transport extends AutoCloseable {
         void receive(Frame frame);
 
         /**
-         * Returns the receiver for the frames of one node. It drops frames that name another node as their sender.
+         * Returns the receiver for the frames from one authenticated node. It drops frames that name another node as
+         * their sender.
          *
          * @param node the node id that the transport has verified
          * @return the receiver for all frames of that connection

@@ -28,13 +28,13 @@ public final class WriteBatch {
 
     /** Stores a value. The arrays are not copied. */
     public WriteBatch put(KeySpace space, byte[] key, byte[] value) {
-        changes.add(new Change(space, key, value, null));
+        changes.add(new Change(space, key, value, /* end= */ null));
         return this;
     }
 
     /** Removes a key. */
     public WriteBatch delete(KeySpace space, byte[] key) {
-        changes.add(new Change(space, key, null, null));
+        changes.add(new Change(space, key, /* value= */ null, /* end= */ null));
         return this;
     }
 
@@ -44,7 +44,7 @@ public final class WriteBatch {
      * @param to the first key after the range
      */
     public WriteBatch deleteRange(KeySpace space, byte[] from, byte[] to) {
-        changes.add(new Change(space, from, null, to));
+        changes.add(new Change(space, from, /* value= */ null, to));
         return this;
     }
 

@@ -26,7 +26,7 @@ public enum Dependency {
             "com.fasterxml.jackson.core:jackson-annotations:2.22",
             "com.fasterxml.jackson.annotation.JsonValue tools.jackson.databind.introspect.JacksonAnnotationIntrospector");
 
-    /** Manifests do not help: protobuf's has no standard version, and the module path ignores them. */
+    /** Finds the version in a jar's file name. Protobuf's manifest lacks it, and the module path ignores manifests. */
     private static final Pattern JAR =
             Pattern.compile("/((?:protobuf|grpc|jackson)-[a-z-]+|rocksdbjni)-(\\d[\\d.]*)(?:-\\w+)*\\.jar");
 
@@ -40,7 +40,7 @@ public enum Dependency {
     /**
      * @param needed the supported versions; the first number in it is the oldest
      * @param remedy the Maven coordinates that select a supported version
-     * @param classes the classes to initialize, and whose jars to check
+     * @param classes the classes to initialize and whose jars to check, separated by spaces
      */
     Dependency(String needed, String remedy, String classes) {
         this.needed = needed;
@@ -76,8 +76,7 @@ public enum Dependency {
             }
         }
         boolean isTooOld = versions.stream().anyMatch(version -> version.compareTo(oldest) < 0);
-        // The first jar is the library's public API. The others use each other's internals, which any release may
-        // change.
+        // The first jar is the public API. The others share internals, so they must all have the same version.
         boolean isMixed = versions.stream().skip(1).distinct().count() > 1;
         // A newer grpc-api runs on an older grpc-core, but not the reverse.
         isMixed |= this == GRPC && versions.stream().anyMatch(version -> version.compareTo(versions.get(0)) > 0);

@@ -3,9 +3,8 @@ package io.dynamo.internal;
 import io.dynamo.api.document.Document;
 
 /**
- * Renders documents as JSON, so that the dashboard can show records. The module {@code dynamo-json} provides it to
- * {@link java.util.ServiceLoader}, so that the dashboard also works without that module. Implementations are
- * thread-safe.
+ * Renders documents as JSON, so that the dashboard can show records. The module {@code dynamo-json} provides the
+ * implementation through {@link java.util.ServiceLoader}, which keeps it optional. Implementations are thread-safe.
  */
 public interface JsonDocuments {
 

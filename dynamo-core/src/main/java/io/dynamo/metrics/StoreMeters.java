@@ -12,10 +12,10 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 
-/** Records requests in meters with the tag {@code store}, which appear with the first request to a store. Thread-safe. */
+/** Records requests in meters tagged with {@code store}, which are created at a store's first request. Thread-safe. */
 final class StoreMeters implements RequestObserver {
 
-    /** Clients choose the names of stores, and each name costs about 40 time series. Further stores share one tag. */
+    /** Limits the time series, about 40 per store, since clients can create stores. Further stores share one tag. */
     private static final int STORES_MAX = 50;
 
     private static final String OTHER = "(other)";
@@ -38,31 +38,31 @@ final class StoreMeters implements RequestObserver {
     }
 
     @Override
-    public void read(String store, long nanos) {
-        of(store).reads().record(nanos, TimeUnit.NANOSECONDS);
+    public void onRead(String store, long nanos) {
+        metersOf(store).reads().record(nanos, TimeUnit.NANOSECONDS);
     }
 
     @Override
-    public void written(String store, long nanos) {
-        of(store).writes().record(nanos, TimeUnit.NANOSECONDS);
+    public void onWrite(String store, long nanos) {
+        metersOf(store).writes().record(nanos, TimeUnit.NANOSECONDS);
     }
 
     @Override
-    public void failed(String store) {
-        of(store).failures().increment();
+    public void onFailure(String store) {
+        metersOf(store).failures().increment();
     }
 
     @Override
-    public void storeDropped(String store) {
+    public void onStoreDropped(String store) {
         Meters known = byStore.get(store);
         if (known != null) {
-            // In this order, or a concurrent request could keep meters that are about to be removed.
+            // Unregister first. Otherwise a concurrent request could cache meters that are about to be removed.
             List.of(known.reads(), known.writes(), known.failures()).forEach(registry::remove);
             byStore.remove(store);
         }
     }
 
-    private Meters of(String store) {
+    private Meters metersOf(String store) {
         Meters known = byStore.get(store);
         if (known != null) {
             return known;

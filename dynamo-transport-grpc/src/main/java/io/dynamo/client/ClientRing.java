@@ -12,10 +12,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The placement of a cluster as a client knows it (Dynamo §6.4). Immutable.
+ * A client's copy of the ring: the members, and which of them store each partition (Dynamo §6.4). Immutable.
  *
- * @param digest identifies the placement
+ * @param digest a hash of the ring, by which the client detects that its copy is outdated
+ * @param ids the node ids, in the same order as {@code members}
  * @param local the members in the client's zone
+ * @param partitions the preference list of each partition
  */
 record ClientRing(
         long digest, List<String> ids, List<Address> members, Set<Address> local, List<List<Address>> partitions) {
@@ -62,12 +64,13 @@ record ClientRing(
 
     private int partition(String key) {
         byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
+        // A key with a group (a prefix in braces) is placed by its group, so that these keys share a partition.
         byte[] hash = Hashes.md5().digest(Objects.requireNonNullElse(KeyGroups.of(bytes), bytes));
         long position = 0;
         for (int i = 0; i < Long.BYTES; i++) {
             position = (position << Byte.SIZE) | (hash[i] & 0xff);
         }
-        // The upper half of the unsigned product position * Q.
+        // Scales the hash to a partition: the upper 64 bits of the unsigned product position * partition count.
         long high = Math.multiplyHigh(position, partitions.size());
         return (int) (position < 0 ? high + partitions.size() : high);
     }

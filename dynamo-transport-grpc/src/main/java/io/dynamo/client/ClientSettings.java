@@ -21,7 +21,7 @@ import java.util.Map;
  * @param timeout the time limit of an operation, including all attempts
  * @param connectTimeout the time limit for the first fetch of the ring, including all attempts
  * @param refresh the interval at which the ring is fetched
- * @param followsRing whether a request goes to an owner of its key first
+ * @param followsRing whether a request goes to a primary replica of its key first, rather than to any node
  * @param zone the zone whose nodes are asked first; empty for none
  * @param inFlightMax the number of operations that may run at the same time
  * @param maxResponseBytes the size of the largest response accepted
@@ -58,25 +58,21 @@ record ClientSettings(
         }
     }
 
-    /**
-     * Reads the settings.
-     *
-     * @throws ConfigException if any setting is wrong; lists every problem found
-     */
+    /** Reads the settings, or throws a {@link ConfigException} that lists every problem found. */
     static ClientSettings read(DynamoConfig config) {
-        Map<String, Setting> own = new LinkedHashMap<>();
+        Map<String, Setting> given = new LinkedHashMap<>();
         List<String> problems = new ArrayList<>();
         config.settings().forEach((name, setting) -> {
             if (name.startsWith(PREFIX + ".")) {
-                own.put(name.substring(PREFIX.length() + 1), setting);
+                given.put(name.substring(PREFIX.length() + 1), setting);
             } else {
                 problems.add(name + " (" + setting.origin() + "): not a client setting; nearest known: "
                         + ConfigUnits.nearest(name, NAMES));
             }
         });
-        PluginConfig client = new PluginConfig(PREFIX, own).declareBuiltIn(PREFIX);
+        PluginConfig client = new PluginConfig(PREFIX, given).declareBuiltIn(PREFIX);
         ClientSettings settings = new ClientSettings(
-                seeds(client, own),
+                seeds(client, given),
                 client.text("cluster"),
                 client.duration("timeout"),
                 client.duration("connect-timeout"),
@@ -122,6 +118,7 @@ record ClientSettings(
         return seeds;
     }
 
+    /** Parses a port number; returns -1 if it is invalid. */
     private static int port(String text) {
         try {
             int port = Integer.parseInt(text);

@@ -7,33 +7,31 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * Estimates the time of the cluster for write ids. It is the median of the clocks of the nodes and of this process, so that
- * one wrong clock changes nothing. Thread-safe.
+ * Estimates the cluster's time, because nodes reject a write whose id has a timestamp far from their clocks. The
+ * estimate is the median of the nodes' clocks and this process's, so one wrong clock changes nothing. Thread-safe.
  */
 final class ClusterClock {
 
-    private static final long AGREE_MILLIS = 5_000;
+    private static final long TOLERANCE_MILLIS = 5_000;
 
+    /** How far the clock of each node is ahead of this process. The median is taken over these offsets. */
     private final ConcurrentSkipListMap<String, Long> aheadMillis = new ConcurrentSkipListMap<>();
+
     private volatile long medianMillis;
     private volatile boolean isDisputed = true;
 
-    /**
-     * Records the time that a node reported.
-     *
-     * @param nodeMillis its time, in milliseconds since 1970
-     * @param ownMillis the time of this process
-     */
-    void heard(String node, long nodeMillis, long ownMillis) {
+    /** Records the time that a node reported and the time of this process, both in milliseconds since 1970. */
+    void recordNodeTime(String node, long nodeMillis, long ownMillis) {
         aheadMillis.put(node, nodeMillis - ownMillis);
         List<Long> clocks = new ArrayList<>(aheadMillis.values());
         boolean isOnlyNode = clocks.size() == 1;
+        // The offset of this process itself.
         clocks.add(0L);
         clocks.sort(null);
         // Nodes validate write ids, so if there is only one node to ask, its clock decides.
         long median = isOnlyNode ? nodeMillis - ownMillis : clocks.get(clocks.size() / 2);
         long agreeing = clocks.stream()
-                .filter(ahead -> Math.abs(ahead - median) <= AGREE_MILLIS)
+                .filter(ahead -> Math.abs(ahead - median) <= TOLERANCE_MILLIS)
                 .count();
         medianMillis = median;
         isDisputed = 2 * agreeing <= clocks.size();

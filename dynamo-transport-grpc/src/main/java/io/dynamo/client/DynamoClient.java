@@ -32,8 +32,8 @@ import org.slf4j.LoggerFactory;
  * }</pre>
  *
  * <p>The client caches the ring and routes each request directly to a replica of the key (Dynamo §6.4). If a node fails
- * or stops responding, the client fails over to the next one. Failover does not apply a write twice, provided that the
- * coordinators that already have the write are reachable.
+ * or stops responding, the client fails over to the next one. The next node checks whether the replicas already have
+ * a write, so the write is not applied twice as long as the nodes that coordinated earlier attempts are reachable.
  *
  * <p>This class is thread-safe. Application code, such as a codec or reconciler, runs on the calling thread in blocking
  * calls, and on the client's callback threads in asynchronous calls. All threads of the client are daemon threads.
@@ -44,11 +44,11 @@ public final class DynamoClient implements Dynamo {
     private final ClusterAdmin admin;
     private final Stores stores;
 
-    private DynamoClient(DynamoConfig config, boolean waits) {
+    private DynamoClient(DynamoConfig config, boolean waitsForCluster) {
         Dependency.PROTOBUF.check(DynamoClient.class);
         Dependency.GRPC.check(DynamoClient.class);
         ClientSettings settings = ClientSettings.read(Objects.requireNonNull(config, "config"));
-        this.connection = Connection.open(settings, waits);
+        this.connection = Connection.open(settings, waitsForCluster);
         this.stores = new Stores(
                 connection.runtime(),
                 new OperationLimit(settings.inFlightMax(), "client.in-flight", () -> {}),
@@ -121,16 +121,17 @@ public final class DynamoClient implements Dynamo {
         HealthRequest request =
                 HealthRequest.newBuilder().setCluster(ring().cluster()).build();
         try {
-            HealthResponse node = connection.call("health", AdminGrpc.getHealthMethod(), request);
+            HealthResponse node = connection.callAndWait("health", AdminGrpc.getHealthMethod(), request);
             return new Health(
                     node.getNode(),
                     node.getLive(),
                     node.getServing(),
-                    node.getServing(), // a client has no data to recover
+                    node.getServing(), // recovered: a client has no data to recover
                     node.getReady(),
                     node.getMissingList(),
                     node.getProblem());
         } catch (UnavailableException e) {
+            // No node has answered, so there is no node id, and nothing is live, serving, recovered or ready.
             return new Health("", false, false, false, false, List.of(), String.valueOf(e.getMessage()));
         }
     }
@@ -145,8 +146,8 @@ public final class DynamoClient implements Dynamo {
     }
 
     /**
-     * Finishes the accepted calls as {@link Dynamo#close} describes, for at most {@code client.timeout}, and then closes
-     * the connections.
+     * Finishes the accepted calls as {@link Dynamo#close} describes, for at most {@code client.timeout}, and then
+     * closes the connections.
      */
     @Override
     public void close() {

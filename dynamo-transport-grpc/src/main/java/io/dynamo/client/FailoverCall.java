@@ -27,30 +27,31 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends one request of a client to a node, and to the next one if that node fails or is silent for the failover
- * delay. If a write may have reached a node, the next one gets it as a retry, so that it is not applied twice.
+ * Sends one request of a client to the nodes of a {@link Route}, until one of them answers. Thread-safe.
  *
- * <p>The request keeps waiting at a node that serves other calls, or if all the other nodes are silent too. Sending it to
- * them would multiply an overload (ADR 0042).
- *
- * <p>A request with a choice of owners avoids {@link SlowNodes}. If its node pauses, a get also asks a second owner at once.
- * A write does not, since its retry would wait for the paused replica.
- *
- * <p>Once the outcome of a write is unknown it stays unknown, even if a later node refuses the write.
- *
- * <p>Thread-safe.
+ * <ul>
+ *   <li><b>Failover.</b> The next node is tried if the current one fails, or has answered no call of this client for
+ *       the failover delay (at most 500 ms). Then the earlier attempt stays open (hedging), and the first answer wins.
+ *   <li><b>Overload.</b> The request keeps waiting if its node still answers other calls, or if all remaining nodes are
+ *       down. More attempts would only add to the load.
+ *   <li><b>Pauses.</b> If the route offers several primary replicas, the request avoids one that has paused recently,
+ *       for example for garbage collection ({@link SlowNodes}). If its node pauses now, a get asks a second replica
+ *       early. A write does not: a retried write first reads all replicas, so it would wait for the paused one anyway.
+ *   <li><b>Writes.</b> If a write may have reached a node, the next node receives it marked as a retry, so that it is
+ *       not applied twice. If the call then fails, its outcome is unknown, even if the last node has refused the write.
+ * </ul>
  */
 final class FailoverCall<Q, A> {
 
     /** A short timeout shortens the failover delay, so that this many nodes can be tried. */
-    private static final int HEDGE_PARTS = 4;
+    private static final int NODES_PER_TIMEOUT = 4;
 
     /**
      * Describes the request.
      *
      * @param name the name for messages, for example {@code get carts/alice}
      * @param request creates the request of one attempt; the argument says whether an earlier attempt may have arrived
-     * @param id the id of a write; null for a request that changes nothing
+     * @param id the id by which nodes recognize the retries of a write; null for a request that changes nothing
      * @param timeout the time limit for all attempts together
      * @param isHedged whether to ask the next node while one does not answer
      */
@@ -65,21 +66,25 @@ final class FailoverCall<Q, A> {
     private final Operation<Q, A> operation;
     private final Channels channels;
     private final Calls calls;
-    private final Set<Address> local;
-    private final int choices;
+    private final Set<Address> localZoneNodes;
+    private final int choices; // the number of equally good replicas at the start of the route
     private final long startNanos = System.nanoTime();
     private final CompletableFuture<Answered<A>> result = new CompletableFuture<>();
-    private final List<ReplicaAnswer> answers = new ArrayList<>();
-    private final List<Try> open = new ArrayList<>(1);
+    private final List<ReplicaAnswer> failedAttempts = new ArrayList<>();
+    private final List<Try> openAttempts = new ArrayList<>(1);
 
     private List<Address> nodes;
+    /** The index in {@code nodes} of the next node to try. */
     private int next;
-    private boolean mayHaveArrived;
-    private boolean isRefused;
-    private @Nullable RuntimeException lastFailure;
-    private @Nullable ScheduledFuture<?> hedgeTimer;
 
-    /** A response and the node that sent it. */
+    /** Whether an attempt may have been executed, so that later attempts are retries. */
+    private boolean mayHaveArrived;
+    /** Whether a node has reported an error after which no other node is tried. */
+    private boolean isRefused;
+
+    private @Nullable RuntimeException lastFailure;
+    private @Nullable ScheduledFuture<?> failoverTimer;
+
     record Answered<A>(A answer, Address by) {}
 
     FailoverCall(Operation<Q, A> operation, Calls calls, Route route, Set<Address> local, boolean isRetry) {
@@ -88,16 +93,16 @@ final class FailoverCall<Q, A> {
         this.calls = calls;
         this.nodes = route.nodes();
         this.choices = route.choices();
-        this.local = local;
+        this.localZoneNodes = local;
         this.mayHaveArrived = isRetry;
     }
 
     /** Starts the call. If it fails, the future has the exception that an embedded node would have thrown. */
     CompletableFuture<Answered<A>> start() {
         if (nodes.isEmpty()) {
-            result.completeExceptionally(conclusion());
+            result.completeExceptionally(finalException());
         } else if (choices > 1) {
-            channels.slow.avoid(nodes.subList(0, choices), startNanos);
+            channels.slowNodes.demoteFirstIfSlow(nodes.subList(0, choices), startNanos);
         }
         tryNext();
         return result;
@@ -111,106 +116,108 @@ final class FailoverCall<Q, A> {
                 return;
             }
             attempt = new Try(nodes.get(next++));
-            open.add(attempt);
+            openAttempts.add(attempt);
             request = operation.request().apply(mayHaveArrived);
             if (next == 1 && choices > 1) {
-                watchForPause(channels.slow.overdueNanos(operation.id() != null), startNanos);
+                watchForPause(channels.slowNodes.overdueNanos(operation.id() != null), startNanos);
             } else {
-                arm(hedgeNanos());
+                setTimer(failoverDelayNanos());
             }
         }
         attempt.begin(request);
     }
 
-    /** Checks the first node at intervals, until it is time for the failover. */
+    /** Checks at intervals whether the first node has paused, until the failover delay is over. */
     private void watchForPause(long overdueNanos, long nowNanos) {
-        long untilFailoverNanos = startNanos + hedgeNanos() - nowNanos;
+        long untilFailoverNanos = startNanos + failoverDelayNanos() - nowNanos;
         if (overdueNanos < untilFailoverNanos) {
-            arm(overdueNanos, () -> checkForPause(overdueNanos, nowNanos + overdueNanos));
+            setTimer(overdueNanos, () -> checkForPause(overdueNanos, nowNanos + overdueNanos));
         } else {
-            arm(untilFailoverNanos);
+            setTimer(untilFailoverNanos);
         }
     }
 
+    /** If the first node has paused, marks it as slow and sends a get to a second replica too; else checks later. */
     private synchronized void checkForPause(long overdueNanos, long dueNanos) {
         if (next > 1 || result.isDone()) {
             return;
         }
         long now = System.nanoTime();
-        if (!SlowNodes.isPause(overdueNanos, channels.silentNanos(nodes.get(0)), now - dueNanos)) {
+        if (!SlowNodes.isPause(overdueNanos, channels.unresponsiveNanos(nodes.get(0)), now - dueNanos)) {
             watchForPause(overdueNanos, now);
             return;
         }
-        channels.slow.mark(nodes.get(0), now);
-        arm(startNanos + hedgeNanos() - now);
+        channels.slowNodes.markSlow(nodes.get(0), now);
+        setTimer(startNanos + failoverDelayNanos() - now);
         if (operation.id() == null) {
-            // This attempt does not count as open, so its failure changes nothing.
+            // This extra attempt is not added to openAttempts, so its failure is ignored.
             nodes.subList(1, choices).stream()
-                    .filter(node -> !channels.slow.isSlow(node, now))
+                    .filter(node -> !channels.slowNodes.isSlow(node, now))
                     .findFirst()
                     .ifPresent(node -> new Try(node).begin(operation.request().apply(false)));
         }
     }
 
-    private void arm(long delayNanos) {
-        arm(delayNanos, this::onOverdue);
+    private void setTimer(long delayNanos) {
+        setTimer(delayNanos, this::onFailoverTimer);
     }
 
-    private void arm(long delayNanos, Runnable task) {
-        disarm();
+    private void setTimer(long delayNanos, Runnable task) {
+        cancelTimer();
         if (operation.isHedged() && next < nodes.size() && !result.isDone()) {
             try {
-                hedgeTimer = channels.loop().schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+                failoverTimer = channels.loop().schedule(task, delayNanos, TimeUnit.NANOSECONDS);
             } catch (RejectedExecutionException e) {
                 // The client is closing, which ends the attempt.
-                hedgeTimer = null;
+                failoverTimer = null;
             }
         }
     }
 
-    private synchronized void disarm() {
-        if (hedgeTimer != null) {
-            hedgeTimer.cancel(false);
-            hedgeTimer = null;
+    private synchronized void cancelTimer() {
+        if (failoverTimer != null) {
+            failoverTimer.cancel(false);
+            failoverTimer = null;
         }
     }
 
-    private long hedgeNanos() {
-        long shareNanos = operation.timeout().toNanos() / HEDGE_PARTS;
-        // A healthy node takes seconds to report the status if another member is unresponsive.
+    private long failoverDelayNanos() {
+        long shareNanos = operation.timeout().toNanos() / NODES_PER_TIMEOUT;
+        // A status request gets the longer delay: even a healthy node waits seconds for an unresponsive member.
         return operation.method().equals(AdminGrpc.getStatusMethod())
                 ? shareNanos
                 : Math.min(shareNanos, channels.failoverNanos);
     }
 
-    private void onOverdue() {
+    /** Tries the next node, unless a node with an open attempt still answers other calls, or all others are down. */
+    private void onFailoverTimer() {
         synchronized (this) {
-            for (Try attempt : open) {
-                long silentNanos = channels.silentNanos(attempt.node);
-                if (silentNanos < hedgeNanos()) {
-                    arm(hedgeNanos() - silentNanos);
+            for (Try attempt : openAttempts) {
+                long unresponsiveNanos = channels.unresponsiveNanos(attempt.node);
+                if (unresponsiveNanos < failoverDelayNanos()) {
+                    setTimer(failoverDelayNanos() - unresponsiveNanos);
                     return;
                 }
                 channels.suspect(attempt.node);
             }
             if (nodes.subList(next, nodes.size()).stream().allMatch(channels::isDown)) {
-                arm(hedgeNanos());
+                setTimer(failoverDelayNanos());
                 return;
             }
-            mayHaveArrived |= open.stream().anyMatch(attempt -> attempt.wasSent);
+            mayHaveArrived |= openAttempts.stream().anyMatch(attempt -> attempt.wasSent);
             switchZone();
         }
         tryNext();
     }
 
     /**
-     * Lets a node outside the client's zone follow a silent one inside it, and the other way round. The whole zone or the
-     * link may be gone, and trying its nodes one by one would use up the timeout.
+     * Moves a node outside the client's zone up to be tried next if the unresponsive node is inside it, and vice versa.
+     * A whole zone may be unreachable, and trying its nodes one by one would use up the timeout.
      */
     private void switchZone() {
-        boolean wasLocal = local.contains(nodes.get(next - 1));
+        boolean wasLocal = localZoneNodes.contains(nodes.get(next - 1));
         for (int i = next; i < nodes.size(); i++) {
-            if (local.contains(nodes.get(i)) != wasLocal && !channels.isDown(nodes.get(i))) {
+            if (localZoneNodes.contains(nodes.get(i)) != wasLocal && !channels.isDown(nodes.get(i))) {
                 nodes = new ArrayList<>(nodes);
                 nodes.add(next, nodes.remove(i));
                 return;
@@ -222,71 +229,71 @@ final class FailoverCall<Q, A> {
         return operation.timeout().toNanos() - (System.nanoTime() - startNanos);
     }
 
-    private void succeeded(Try attempt, A answer) {
+    private void onSuccess(Try attempt, A answer) {
         long nanos = System.nanoTime() - attempt.beganNanos;
-        channels.answered(attempt.node);
+        channels.recordAnswer(attempt.node);
         if (result.complete(new Answered<>(answer, attempt.node)) && choices > 1) {
-            channels.slow.addLatency(operation.id() != null, nanos);
+            channels.slowNodes.addLatency(operation.id() != null, nanos);
         }
-        end(attempt);
+        cancelOtherAttempts(attempt);
     }
 
     /**
-     * Cancels the other attempts. One that is sent later could apply the write again after another client has replaced
-     * it.
+     * Cancels the other attempts. If one were sent later, it could apply the write again after another client has
+     * overwritten the value.
      */
-    private void end(Try winner) {
-        List<Try> others;
+    private void cancelOtherAttempts(Try winner) {
+        List<Try> losers;
         synchronized (this) {
-            if (!open.remove(winner)) {
-                // A second owner has answered a get. The timer still has to find out whether the first one stays
-                // silent.
+            if (!openAttempts.remove(winner)) {
+                // The extra get of checkForPause has won. The timer keeps running, to detect if the first node is down.
                 return;
             }
-            disarm();
-            others = List.copyOf(open);
+            cancelTimer();
+            losers = List.copyOf(openAttempts);
         }
-        others.forEach(other -> other.cancel.run());
+        losers.forEach(loser -> loser.cancel.run());
     }
 
-    private void failed(Try attempt, Throwable thrown) {
+    private void onFailure(Try attempt, Throwable thrown) {
+        // Null unless the node itself has reported the error, for example after a timeout or a lost connection.
         Failure failure = ErrorMapper.failureOf(thrown);
-        RuntimeException tooLarge = calls.tooLarge(operation.name(), Status.fromThrowable(thrown));
+        RuntimeException tooLarge = calls.responseTooLargeError(operation.name(), Status.fromThrowable(thrown));
         boolean hasEnded;
         synchronized (this) {
-            if (!open.remove(attempt)) {
+            if (!openAttempts.remove(attempt)) {
                 return;
             }
             mayHaveArrived |= failure == null
                     ? attempt.wasSent && !ErrorMapper.wasRejected(thrown)
                     : ErrorMapper.outcome(failure) == Outcome.UNKNOWN;
             isRefused |= failure != null && isFinal(failure.getKind());
-            answers.add(answer(attempt.node, thrown));
+            failedAttempts.add(describeFailure(attempt.node, thrown));
             // Keep the error that a node has reported, even if the next node is down.
             if (failure != null) {
-                lastFailure = reported(attempt.node, failure, thrown);
+                lastFailure = toException(attempt.node, failure, thrown);
             } else if (tooLarge != null) {
                 lastFailure = tooLarge;
                 isRefused = true;
             }
-            // A call that is not hedged notices a silent node only here.
+            // A call that is not hedged has no failover timer, so it detects an unresponsive node when it times out.
             boolean isOverdue = failure == null && !operation.isHedged() && leftNanos() <= 0;
-            if (isOverdue && channels.silentNanos(attempt.node) >= hedgeNanos()) {
+            if (isOverdue && channels.unresponsiveNanos(attempt.node) >= failoverDelayNanos()) {
                 channels.suspect(attempt.node);
             }
-            hasEnded = open.isEmpty() && (isRefused || next == nodes.size() || leftNanos() <= 0);
+            hasEnded = openAttempts.isEmpty() && (isRefused || next == nodes.size() || leftNanos() <= 0);
         }
         if (hasEnded) {
-            disarm();
-            result.completeExceptionally(conclusion());
+            cancelTimer();
+            result.completeExceptionally(finalException());
         } else {
             tryNext();
         }
     }
 
-    /** A node that is starting or closing describes only its own state, so the request and the address are added. */
-    private RuntimeException reported(Address node, Failure failure, Throwable thrown) {
-        RuntimeException reported = ErrorMapper.exception(failure, thrown, operation.id());
+    /** Converts a node's failure. If the node is starting or closing, adds the request and address to its message. */
+    private RuntimeException toException(Address node, Failure failure, Throwable thrown) {
+        RuntimeException reported = ErrorMapper.toException(failure, thrown, operation.id());
         return failure.getKind() == Kind.KIND_CLOSED
                 ? new UnavailableException(
                         operation.name() + " at " + node + ": " + reported.getMessage(),
@@ -304,19 +311,20 @@ final class FailoverCall<Q, A> {
         };
     }
 
-    private synchronized RuntimeException conclusion() {
+    private synchronized RuntimeException finalException() {
         RuntimeException last = lastFailure != null
                 ? lastFailure
-                : new UnavailableException(operation.name() + ": no node has answered: " + answers);
+                : new UnavailableException(operation.name() + ": no node has answered: " + failedAttempts);
         if (operation.id() == null || !mayHaveArrived) {
             return last;
         }
         return last instanceof DynamoException known
                 ? Failures.asUnknown(operation.id(), known)
-                : new UnavailableException(operation.name() + ": " + answers, Outcome.UNKNOWN, operation.id(), last);
+                : new UnavailableException(
+                        operation.name() + ": " + failedAttempts, Outcome.UNKNOWN, operation.id(), last);
     }
 
-    private ReplicaAnswer answer(Address node, Throwable thrown) {
+    private ReplicaAnswer describeFailure(Address node, Throwable thrown) {
         Status status = Status.fromThrowable(thrown);
         String detail = ConnectionErrors.text(status);
         if (status.getCode() == Status.Code.UNIMPLEMENTED) {
@@ -357,13 +365,13 @@ final class FailoverCall<Q, A> {
 
         @Override
         public void onNext(A answer) {
-            succeeded(this, answer);
+            onSuccess(this, answer);
         }
 
         @Override
         public void onError(Throwable thrown) {
             try {
-                failed(this, thrown);
+                onFailure(this, thrown);
             } catch (RuntimeException e) {
                 // Even after a bug in this class the caller must get an answer.
                 Outcome outcome = operation.id() == null ? Outcome.NOT_APPLIED : Outcome.UNKNOWN;

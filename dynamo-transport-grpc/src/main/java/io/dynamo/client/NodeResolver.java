@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Resolves a node's host name each time its channel reconnects; gRPC's own resolver keeps a result for 30 s. The JVM
- * and the name server have caches too, so the IP address that other nodes have reported is added as a fallback (ADR
- * 0019). While lookups fail or hang, the last result stays in use. TLS verifies the host name, whichever address is used.
+ * and the name server have caches too, so the IP address at which other nodes reach the node is added as a fallback.
+ * While lookups fail or hang, the last result stays in use. TLS verifies the host name, whichever address is used.
  *
  * <p>Thread: the channel's synchronization context, except for the lookup, which may block.
  */
@@ -28,7 +28,7 @@ final class NodeResolver extends NameResolver {
 
     private final Host host;
     private final Args args;
-    private @Nullable Listener2 listener;
+    private @Nullable Listener2 listener; // null before start and after shutdown
     private boolean isResolving;
 
     private NodeResolver(Host host, Args args) {
@@ -41,9 +41,9 @@ final class NodeResolver extends NameResolver {
         private final Address node;
         private final Map<Address, InetAddress> reportedIps;
         private final Executor lookups = Threads.latestOnly("dynamo-client-lookup");
-        private volatile List<InetAddress> resolved = List.of();
+        private volatile List<InetAddress> resolved = List.of(); // empty until a lookup has succeeded
 
-        /** The map is read again at each lookup. */
+        /** {@code reportedIps} is a live map, which is read again at each lookup. */
         Host(Address node, Map<Address, InetAddress> reportedIps) {
             this.node = node;
             this.reportedIps = reportedIps;
@@ -72,10 +72,10 @@ final class NodeResolver extends NameResolver {
                             .withCause(e));
                 }
             }
-            return known();
+            return knownAddresses();
         }
 
-        private StatusOr<List<EquivalentAddressGroup>> known() {
+        private StatusOr<List<EquivalentAddressGroup>> knownAddresses() {
             return StatusOr.fromValue(Stream.concat(resolved.stream(), Stream.ofNullable(reportedIps.get(node)))
                     .distinct()
                     .map(ip -> new EquivalentAddressGroup(new InetSocketAddress(ip, node.port())))
@@ -92,8 +92,8 @@ final class NodeResolver extends NameResolver {
     public void start(Listener2 listener) {
         this.listener = listener;
         if (!host.resolved.isEmpty()) {
-            // The lookup may hang.
-            args.getSynchronizationContext().execute(() -> publish(host.known()));
+            // Publish the previous result first, because the new lookup may hang.
+            args.getSynchronizationContext().execute(() -> publish(host.knownAddresses()));
         }
         refresh();
     }

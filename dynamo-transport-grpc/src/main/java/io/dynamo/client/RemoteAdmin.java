@@ -25,19 +25,16 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** Changes a remote cluster through any of its nodes. Thread-safe. */
+/** Inspects a remote cluster and changes its membership, by sending requests to its nodes. Thread-safe. */
 final class RemoteAdmin implements ClusterAdmin, Inspection {
 
-    /**
-     * A change takes as long as its data takes to move. If the node fails, another one is asked, and waits for the same
-     * change.
-     */
+    /** The timeout of a membership change, which lasts until its data has moved, even across a failover. */
     private static final Duration CHANGE_LIMIT = Duration.ofDays(7);
 
-    /** The node asks the owners of all partitions that would move. */
+    /** The timeout of a plan (a dry run), for which the node asks the replicas of all partitions that would move. */
     private static final Duration PLAN_LIMIT = Duration.ofSeconds(30);
 
-    /** The node waits 3 s for the members. Another node is asked after a quarter of this time. */
+    /** A second node is asked after 1/4 of this timeout. That must exceed the 3 s that a node waits for members. */
     private static final Duration STATUS_LIMIT = Duration.ofSeconds(16);
 
     private final Connection connection;
@@ -51,7 +48,7 @@ final class RemoteAdmin implements ClusterAdmin, Inspection {
     @Override
     public Membership members() {
         MembersRequest request = MembersRequest.newBuilder().setCluster(cluster).build();
-        return MembershipMapper.membership(connection.call("members", AdminGrpc.getMembersMethod(), request));
+        return MembershipMapper.toMembership(connection.callAndWait("members", AdminGrpc.getMembersMethod(), request));
     }
 
     @Override
@@ -60,8 +57,8 @@ final class RemoteAdmin implements ClusterAdmin, Inspection {
                 .setCluster(cluster)
                 .setKnownDigest(connection.ring().digest())
                 .build();
-        return connection.call("stores", AdminGrpc.getRingMethod(), request).getStoresList().stream()
-                .map(MembershipMapper::store)
+        return connection.callAndWait("stores", AdminGrpc.getRingMethod(), request).getStoresList().stream()
+                .map(MembershipMapper::toStoreView)
                 .toList();
     }
 
@@ -70,10 +67,10 @@ final class RemoteAdmin implements ClusterAdmin, Inspection {
         FailoverCall.Operation<StatusRequest, ClusterStatus> operation = new FailoverCall.Operation<>(
                 "status",
                 AdminGrpc.getStatusMethod(),
-                again -> StatusRequest.newBuilder().setCluster(cluster).build(),
-                null,
+                isRetry -> StatusRequest.newBuilder().setCluster(cluster).build(),
+                /* id= */ null,
                 STATUS_LIMIT,
-                true);
+                /* isHedged= */ true);
         return connection
                 .askAny(operation, response -> response.getMembership().getRing())
                 .thenApplyAsync(Function.identity(), connection.runtime().callbacks());
@@ -82,64 +79,67 @@ final class RemoteAdmin implements ClusterAdmin, Inspection {
     @Override
     public CompletionStage<Membership> plan(ClusterChange change) {
         Objects.requireNonNull(change, "change");
-        return asEmbedded(ask(change, true, PLAN_LIMIT));
+        return translateFailure(ask(change, /* isPlan= */ true, PLAN_LIMIT));
     }
 
     @Override
     public CompletionStage<Membership> change(ClusterChange change) {
         Objects.requireNonNull(change, "change");
-        return asEmbedded(ask(change, false, CHANGE_LIMIT));
+        return translateFailure(ask(change, /* isPlan= */ false, CHANGE_LIMIT));
     }
 
     @Override
-    public CompletableFuture<AdminResponse> ask(String member, AdminRequest asked) {
+    public CompletableFuture<AdminResponse> ask(String member, AdminRequest adminRequest) {
         InspectRequest request = InspectRequest.newBuilder()
                 .setCluster(cluster)
                 .setMember(member)
-                .setRequest(asked)
+                .setRequest(adminRequest)
                 .build();
         FailoverCall.Operation<InspectRequest, InspectResponse> operation = new FailoverCall.Operation<>(
-                "node " + member, AdminGrpc.getInspectMethod(), again -> request, null, connection.timeout(), false);
+                "node " + member, AdminGrpc.getInspectMethod(), isRetry -> request, null, connection.timeout(), false);
         return connection
                 .askMember(operation, member, InspectResponse::getRing)
                 .thenApplyAsync(
                         InspectResponse::getResponse, connection.runtime().callbacks());
     }
 
-    private CompletionStage<Membership> asEmbedded(CompletionStage<Membership> answer) {
+    private CompletionStage<Membership> translateFailure(CompletionStage<Membership> answer) {
         return answer.handleAsync(
                 (done, failure) -> {
                     if (failure == null) {
                         return done;
                     }
-                    throw new CompletionException(asEmbedded(Failures.unwrap(failure)));
+                    throw new CompletionException(translateFailure(Failures.unwrap(failure)));
                 },
                 connection.runtime().callbacks());
     }
 
-    /** Returns the failure that an embedded node reports. Only a node's own answer has a cause. */
-    private static Throwable asEmbedded(Throwable failure) {
+    /**
+     * Converts an {@code UnavailableException} to the exception that a node in the same JVM would throw. If it has no
+     * cause, no node has answered, so the message warns that the change may still be running.
+     */
+    private static Throwable translateFailure(Throwable failure) {
         if (!(failure instanceof UnavailableException)) {
             return failure;
         }
-        String doubt = failure.getCause() == null
+        String warning = failure.getCause() == null
                 ? "no node has confirmed that the change has finished; the" + " change may continue: see members(); "
                 : "";
-        return new IllegalStateException(doubt + failure.getMessage(), failure);
+        return new IllegalStateException(warning + failure.getMessage(), failure);
     }
 
     private CompletionStage<Membership> ask(ClusterChange change, boolean isPlan, Duration limit) {
-        ChangeRequest request = MembershipMapper.message(change, isPlan);
+        ChangeRequest request = MembershipMapper.toProto(change, isPlan);
         FailoverCall.Operation<ChangeRequest, io.dynamo.proto.Membership> operation = new FailoverCall.Operation<>(
                 "change of the cluster",
                 AdminGrpc.getChangeMethod(),
-                again -> request.toBuilder().setCluster(cluster).build(),
-                null,
+                isRetry -> request.toBuilder().setCluster(cluster).build(),
+                /* id= */ null,
                 limit,
-                // Not hedged: a change may take long.
-                false);
+                // A change may take long, so a slow response is no reason to ask a second node.
+                /* isHedged= */ false);
         return connection
                 .askAny(operation, io.dynamo.proto.Membership::getRing)
-                .thenApply(MembershipMapper::membership);
+                .thenApply(MembershipMapper::toMembership);
     }
 }

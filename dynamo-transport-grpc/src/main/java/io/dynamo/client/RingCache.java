@@ -33,38 +33,38 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Caches the ring for a client (Dynamo §6.4). It is fetched from a random node at intervals, and at once when a
- * response shows that it has changed, or no node can be reached.
+ * Caches the ring for a client, and computes the {@link Route} of each request from it (Dynamo §6.4). The ring is
+ * fetched from a random node at intervals. It is fetched at once if no node can be reached, or if a response carries a
+ * different ring digest (a hash of the ring). Each fetch also returns the store settings and the node's time. That time
+ * is needed for write ids, which make retries safe and contain a timestamp that nodes check against their clocks.
  */
 final class RingCache {
 
     private static final Logger LOG = LoggerFactory.getLogger("io.dynamo.client");
 
-    /**
-     * The shortest time between two fetches. Without it, a client would ask all the time while nodes have different
-     * rings.
-     */
-    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    /** The minimum time between fetches. Without it, a client would fetch continuously while nodes disagree. */
+    private static final long FETCH_GAP_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    /** The time between two fetches while a member may have a new IP address. */
-    private static final long MOVED_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** The time between fetches while a member is down: it may be back at a new IP address, which a fetch reports. */
+    private static final long IP_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** The length of a turn: the period for which gets prefer one primary replica. Taking turns spreads the load. */
     private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** A random offset, so that clients that share a clock do not all prefer the same owner at once. */
-    private final long firstTurn = ThreadLocalRandom.current().nextInt();
+    /** A random offset, so that clients that share a clock do not all prefer the same primary at once. */
+    private final long turnOffset = ThreadLocalRandom.current().nextInt();
 
     private final ClientSettings settings;
     final Channels channels;
-    private final AtomicBoolean asking = new AtomicBoolean();
-    private volatile @Nullable ClientRing ring;
-    private volatile RingResponse stores = RingResponse.getDefaultInstance();
-    private volatile Map<String, Integer> replicas = Map.of();
+    private final AtomicBoolean isFetching = new AtomicBoolean();
+    private volatile @Nullable ClientRing ring; // null until a seed has answered
+    private volatile RingResponse lastResponse = RingResponse.getDefaultInstance();
+    private volatile Map<String, Integer> replicasByStore = Map.of();
     private final ClusterClock clock = new ClusterClock();
-    private volatile long askedNanos;
+    private volatile long lastFetchNanos;
     // Both are guarded by this.
-    private long askedTimeNanos = System.nanoTime() - PAUSE_NANOS;
-    private CompletableFuture<Void> timeAnswered = CompletableFuture.completedFuture(null);
+    private long lastTimeFetchNanos = System.nanoTime() - FETCH_GAP_NANOS;
+    private CompletableFuture<Void> timeFetch = CompletableFuture.completedFuture(null);
 
     RingCache(ClientSettings settings, Channels channels) {
         this.settings = settings;
@@ -72,14 +72,14 @@ final class RingCache {
     }
 
     /**
-     * Fetches the ring from the first seed that answers. The first call of a process is slow, as it loads and compiles
-     * its code. So silent seeds are asked again within {@code client.connect-timeout}.
+     * Fetches the ring from the first seed that answers. A new JVM's first call may time out merely because classes are
+     * still loading, so after a timeout the seeds are asked again, until {@code client.connect-timeout} has passed.
      *
-     * @param waits whether to ask again even if the seeds are down, or do not serve yet
+     * @param waitsForCluster whether to ask again even if the seeds are down, or do not serve yet
      * @throws UnavailableException if none answers; with the reasons of the last attempts
      * @throws IllegalStateException if the seed belongs to another cluster
      */
-    void first(boolean waits) {
+    void fetchFromSeeds(boolean waitsForCluster) {
         List<Address> seeds = new ArrayList<>(settings.seeds());
         Collections.shuffle(seeds, ThreadLocalRandom.current());
         long startNanos = System.nanoTime();
@@ -91,8 +91,9 @@ final class RingCache {
             asksAgain = false;
             for (Address seed : seeds) {
                 try {
-                    take(seed, fetch(seed, Math.min(settings.timeout().toNanos(), endNanos - System.nanoTime())));
-                    asksAgain = waits && stores.getNotServing();
+                    onRingResponse(
+                            seed, fetch(seed, Math.min(settings.timeout().toNanos(), endNanos - System.nanoTime())));
+                    asksAgain = waitsForCluster && lastResponse.getNotServing();
                     if (!asksAgain) {
                         break;
                     }
@@ -101,7 +102,7 @@ final class RingCache {
                         throw new SecurityException(e.getStatus().getDescription(), e);
                     }
                     // Retrying does not fix a certificate error.
-                    asksAgain |= (waits && !(e.getCause() instanceof SSLException))
+                    asksAgain |= (waitsForCluster && !(e.getCause() instanceof SSLException))
                             || e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED;
                     tries.add(new ReplicaAnswer(
                             seed.host() + ":" + seed.port(),
@@ -110,7 +111,7 @@ final class RingCache {
                             reason(e.getStatus())));
                 }
             }
-        } while (asksAgain && pause(endNanos));
+        } while (asksAgain && sleepBeforeRetry(endNanos));
         if (ring == null) {
             String limit = asksAgain ? " within client.connect-timeout" : "";
             throw new UnavailableException("no seed has answered" + limit + ": " + tries);
@@ -118,11 +119,14 @@ final class RingCache {
         agreeOnClock();
     }
 
-    /** Waits, and returns whether to ask again. A last attempt without enough time would hide why the others failed. */
-    private boolean pause(long endNanos) {
-        channels.retry();
-        boolean isLast = endNanos - System.nanoTime() < 2 * PAUSE_NANOS;
-        long untilNanos = isLast ? endNanos : System.nanoTime() + PAUSE_NANOS;
+    /**
+     * Sleeps between two rounds over the seeds, and returns whether to start another. A round without enough time is
+     * skipped, because its timeouts would hide why the earlier rounds failed.
+     */
+    private boolean sleepBeforeRetry(long endNanos) {
+        channels.reconnect();
+        boolean isLast = endNanos - System.nanoTime() < 2 * FETCH_GAP_NANOS;
+        long untilNanos = isLast ? endNanos : System.nanoTime() + FETCH_GAP_NANOS;
         while (untilNanos - System.nanoTime() > 0 && !Thread.currentThread().isInterrupted()) {
             LockSupport.parkNanos(untilNanos - System.nanoTime());
         }
@@ -135,35 +139,35 @@ final class RingCache {
     }
 
     private RingResponse fetch(Address node, long timeoutNanos) {
-        return AdminGrpc.newBlockingStub(channels.to(node))
+        return AdminGrpc.newBlockingStub(channels.channelTo(node))
                 .withDeadlineAfter(Math.max(1, timeoutNanos), TimeUnit.NANOSECONDS)
                 .ring(RingRequest.getDefaultInstance());
     }
 
     /** Asks more nodes for their time if the first one and this process disagree: either clock may be wrong. */
     private void agreeOnClock() {
-        for (Address node : known().members()) {
+        for (Address node : currentRing().members()) {
             if (!clock.isDisputed()) {
                 return;
             }
             try {
-                take(node, fetch(node, settings.timeout().toNanos()));
+                onRingResponse(node, fetch(node, settings.timeout().toNanos()));
             } catch (StatusRuntimeException e) {
                 LOG.debug("could not fetch the cluster time from {}", node, e);
             }
         }
     }
 
-    void refreshLater(ScheduledExecutorService timer) {
+    void scheduleRefresh(ScheduledExecutorService timer) {
         long millis = settings.refresh().toMillis();
         var unused = timer.scheduleWithFixedDelay(this::refresh, millis, millis, TimeUnit.MILLISECONDS);
     }
 
-    /** Fetches the ring from a node whose response named a different one. */
-    void heard(long digest, Address node) {
+    /** Fetches the ring from a node if the digest in its response differs from that of the cached ring. */
+    void onRingDigest(long digest, Address node) {
         ClientRing known = ring;
-        if (known != null && known.digest() != digest && System.nanoTime() - askedNanos > PAUSE_NANOS) {
-            ask(node, known);
+        if (known != null && known.digest() != digest && System.nanoTime() - lastFetchNanos > FETCH_GAP_NANOS) {
+            fetchIfIdle(node, known);
         }
     }
 
@@ -175,53 +179,53 @@ final class RingCache {
                     .filter(node -> !channels.isDown(node))
                     .toList();
             List<Address> from = nodes.isEmpty() ? settings.seeds() : nodes;
-            ask(from.get(ThreadLocalRandom.current().nextInt(from.size())), known);
+            fetchIfIdle(from.get(ThreadLocalRandom.current().nextInt(from.size())), known);
         }
     }
 
     /**
-     * Asks all nodes for their time, after they have refused the id of a write. Their clocks or that of this
-     * process may have jumped, which invalidates the known offsets.
+     * Asks all nodes for their time, after a node has refused the id of a write. Their clocks or that of this process
+     * may have jumped, which invalidates the known offsets.
      *
      * @return a future that completes when each node has answered or failed
      */
-    synchronized CompletableFuture<Void> askTime() {
-        if (System.nanoTime() - askedTimeNanos >= PAUSE_NANOS) {
-            askedTimeNanos = System.nanoTime();
-            ClientRing known = known();
-            timeAnswered = CompletableFuture.allOf(known.members().stream()
-                    .map(node -> fetchLater(node, known))
+    synchronized CompletableFuture<Void> fetchNodeTimes() {
+        if (System.nanoTime() - lastTimeFetchNanos >= FETCH_GAP_NANOS) {
+            lastTimeFetchNanos = System.nanoTime();
+            ClientRing known = currentRing();
+            timeFetch = CompletableFuture.allOf(known.members().stream()
+                    .map(node -> fetchAsync(node, known))
                     .toArray(CompletableFuture<?>[]::new));
         }
-        return timeAnswered.copy();
+        return timeFetch.copy();
     }
 
-    /** Checks whether silent nodes answer again or have moved, so that no request has to wait to find out. */
+    /** Checks whether unresponsive nodes answer again or have moved, so that no request has to wait to find out. */
     void probe() {
-        ClientRing known = known();
-        if (System.nanoTime() - askedNanos > MOVED_NANOS
+        ClientRing known = currentRing();
+        if (System.nanoTime() - lastFetchNanos > IP_CHECK_NANOS
                 && known.members().stream().anyMatch(channels::mayHaveMoved)) {
             refresh();
         }
         known.members().stream().filter(channels::claimProbe).forEach(node -> {
-            var unused = fetchLater(node, known);
+            var unused = fetchAsync(node, known);
         });
     }
 
-    private void ask(Address node, ClientRing known) {
-        if (asking.compareAndSet(false, true)) {
-            askedNanos = System.nanoTime();
-            var unused = fetchLater(node, known).thenRun(() -> asking.set(false));
+    private void fetchIfIdle(Address node, ClientRing known) {
+        if (isFetching.compareAndSet(false, true)) {
+            lastFetchNanos = System.nanoTime();
+            var unused = fetchAsync(node, known).thenRun(() -> isFetching.set(false));
         }
     }
 
     /** Fetches the ring without waiting for it. The future completes normally even if the node fails. */
-    private CompletableFuture<Void> fetchLater(Address node, ClientRing known) {
+    private CompletableFuture<Void> fetchAsync(Address node, ClientRing known) {
         CompletableFuture<Void> ended = new CompletableFuture<>();
         StreamObserver<RingResponse> answer = new StreamObserver<>() {
             @Override
             public void onNext(RingResponse response) {
-                take(node, response);
+                onRingResponse(node, response);
                 channels.clearSuspicion(node);
             }
 
@@ -237,7 +241,7 @@ final class RingCache {
             }
         };
         try {
-            AdminGrpc.newStub(channels.to(node))
+            AdminGrpc.newStub(channels.channelTo(node))
                     .withDeadlineAfter(settings.timeout().toNanos(), TimeUnit.NANOSECONDS)
                     .ring(
                             RingRequest.newBuilder()
@@ -250,17 +254,18 @@ final class RingCache {
         return ended;
     }
 
-    private void take(Address from, RingResponse response) {
-        String theirs = response.getCluster();
-        // Once a node has answered, the client stays with that cluster, even if another one has the same name.
+    /** Checks the response's cluster, then stores its time, its store settings and, if it has changed, its ring. */
+    private void onRingResponse(Address from, RingResponse response) {
+        String reported = response.getCluster();
+        // At first, client.cluster (empty for any) must match. Later the id must match too, as in NAME/ID.
         String own = ring == null ? settings.cluster() : cluster();
-        if (!own.isEmpty() && !own.equals(theirs) && !theirs.startsWith(own + "/")) {
-            throw new IllegalStateException("node " + response.getNode() + " belongs to cluster \"" + theirs + "\"; "
+        if (!own.isEmpty() && !own.equals(reported) && !reported.startsWith(own + "/")) {
+            throw new IllegalStateException("node " + response.getNode() + " belongs to cluster \"" + reported + "\"; "
                     + (ring == null ? "client.cluster is" : "this client has connected to") + " \"" + own + "\"");
         }
-        clock.heard(from.toString(), response.getNowMillis(), System.currentTimeMillis());
-        stores = response;
-        replicas = response.getStoresList().stream()
+        clock.recordNodeTime(from.toString(), response.getNowMillis(), System.currentTimeMillis());
+        lastResponse = response;
+        replicasByStore = response.getStoresList().stream()
                 .collect(Collectors.toMap(StoreSettings::getName, StoreSettings::getN));
         ClientRing known = ring;
         if (known == null || known.digest() != response.getDigest()) {
@@ -288,59 +293,61 @@ final class RingCache {
         });
     }
 
-    /** Returns the cluster's name and id, as its nodes reported them. */
+    /** Returns the cluster's name and id in the form {@code NAME/ID}. */
     String cluster() {
-        return stores.getCluster();
+        return lastResponse.getCluster();
     }
 
     Duration writeIdRetention() {
-        return Duration.ofMillis(stores.getWriteIdRetentionMillis());
+        return Duration.ofMillis(lastResponse.getWriteIdRetentionMillis());
     }
 
     long digest() {
-        return known().digest();
+        return currentRing().digest();
     }
 
     ClusterClock clock() {
         return clock;
     }
 
-    /** Returns the time by the cluster's clock, for write ids. */
+    /** Returns the estimated time of the nodes' clocks, for the timestamps in write ids. */
     long nowMillis() {
         return System.currentTimeMillis() + clock.aheadMillis();
     }
 
     /**
-     * Returns the nodes to ask for a key: its owners, then the other nodes, and unreachable ones last. Within each group
-     * the client's zone comes first.
+     * Returns the nodes to ask for a key: its primaries (the first N of its preference list), then the other nodes, and
+     * unreachable ones last. Within each of these parts, the client's zone comes first.
      *
-     * @param takesTurns whether the nearest owners take turns at coming first, as for a get (Dynamo §6.4). The order is the
-     *     same for all keys, so that concurrent gets share their messages
+     * @param takesTurns whether the nearest primaries take turns at coming first, as for a get. During a turn, all keys
+     *     prefer the same nodes, so that concurrent gets can be batched into one message
      */
     List<Address> nodesFor(String store, String key, boolean takesTurns) {
         return route(store, key, takesTurns).nodes();
     }
 
-    /** Returns the same nodes as {@link #nodesFor}, with the nearest owners that are up as the choices. */
+    /** Returns {@link #nodesFor} as a route, which also says how many of its first nodes are equally good (or 0). */
     Route route(String store, String key, boolean takesTurns) {
-        return settings.followsRing() ? preferred(store, key, takesTurns) : new Route(anyNodes(), 0);
+        return settings.followsRing() ? preferenceRoute(store, key, takesTurns) : new Route(anyNodes(), 0);
     }
 
     /** Returns the route along a key's preference list, even if the client otherwise sends its requests to any node. */
-    Route preferred(String store, String key, boolean takesTurns) {
-        ClientRing known = known();
+    Route preferenceRoute(String store, String key, boolean takesTurns) {
+        ClientRing known = currentRing();
         List<Address> nodes = new ArrayList<>(known.preferenceList(key));
-        int owners = Math.min(nodes.size(), replicasOf(store));
-        int localOwners = known.moveLocalFirst(nodes.subList(0, owners));
-        known.moveLocalFirst(nodes.subList(owners, nodes.size()));
-        int nearest = localOwners > 0 ? localOwners : owners;
-        long turn = firstTurn + System.nanoTime() / TURN_NANOS;
+        int primaries = Math.min(nodes.size(), replicasOf(store));
+        int localPrimaries = known.moveLocalFirst(nodes.subList(0, primaries));
+        known.moveLocalFirst(nodes.subList(primaries, nodes.size()));
+        // The nearest primaries are those in the client's zone, or all primaries if it has none.
+        int nearest = localPrimaries > 0 ? localPrimaries : primaries;
+        long turn = turnOffset + System.nanoTime() / TURN_NANOS;
         for (int i = 1; takesTurns && i < nearest; i++) {
             if (rank(nodes.get(i), turn) < rank(nodes.get(0), turn)) {
                 Collections.swap(nodes, 0, i);
             }
         }
         List<Address> ordered = reachableFirst(nodes);
+        // Count how many of the leading nodes are nearest primaries that are up.
         int choices = 0;
         while (choices < nearest
                 && nodes.indexOf(ordered.get(choices)) < nearest
@@ -350,29 +357,29 @@ final class RingCache {
         return new Route(ordered, choices);
     }
 
-    /** Returns the N of a store. */
     int replicasOf(String store) {
-        return replicas.getOrDefault(store, stores.getStoreDefaults().getN());
+        return replicasByStore.getOrDefault(
+                store, lastResponse.getStoreDefaults().getN());
     }
 
+    /** Returns a pseudo-random number that is fixed for a node during one turn. The lowest one is asked first. */
     private static long rank(Address node, long turn) {
         return new SplittableRandom(turn << Integer.SIZE ^ node.hashCode()).nextLong();
     }
 
     /** Returns all nodes in random order, with the client's zone first and unreachable ones last. */
     List<Address> anyNodes() {
-        List<Address> nodes = new ArrayList<>(known().members());
+        List<Address> nodes = new ArrayList<>(currentRing().members());
         Collections.shuffle(nodes, ThreadLocalRandom.current());
-        known().moveLocalFirst(nodes);
+        currentRing().moveLocalFirst(nodes);
         return reachableFirst(nodes);
     }
 
-    /** Returns the members in the client's zone. */
-    Set<Address> local() {
-        return known().local();
+    Set<Address> localZoneNodes() {
+        return currentRing().local();
     }
 
-    private ClientRing known() {
+    private ClientRing currentRing() {
         ClientRing known = ring;
         if (known == null) {
             throw new IllegalStateException("the client is not connected");
@@ -386,7 +393,7 @@ final class RingCache {
         for (Address node : nodes) {
             (channels.isDown(node) ? down : up).add(node);
         }
-        if (up.isEmpty() && System.nanoTime() - askedNanos > PAUSE_NANOS) {
+        if (up.isEmpty() && System.nanoTime() - lastFetchNanos > FETCH_GAP_NANOS) {
             // The cached members may all have been replaced. Then the ring is fetched from a seed.
             refresh();
         }
@@ -397,7 +404,7 @@ final class RingCache {
     /** Returns the address of a member; null if the cached ring has no such member. */
     @Nullable
     Address addressOf(String id) {
-        ClientRing known = known();
+        ClientRing known = currentRing();
         int index = known.ids().indexOf(id);
         return index < 0 ? null : known.members().get(index);
     }

@@ -7,7 +7,10 @@ import io.grpc.ClientInterceptor;
 import io.grpc.Context;
 import io.grpc.MethodDescriptor;
 
-/** Keeps the cancellation and the deadline of an application's own gRPC handler away from the client's calls. */
+/**
+ * Starts calls in gRPC's root context. Otherwise a call made inside an application's own gRPC handler would inherit
+ * that handler's deadline and cancellation.
+ */
 final class RootContextInterceptor implements ClientInterceptor {
     @Override
     public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {

@@ -86,8 +86,8 @@ class CertificateRenewalIT {
                     .with("client.tls.cert", cert)
                     .with("client.tls.key", key)
                     .with("client.tls.trust", trust);
-            ManagedChannel channel =
-                    new Channels(ClientSettings.read(config), timer).to(new Address("127.0.0.1", server.getPort()));
+            ManagedChannel channel = new Channels(ClientSettings.read(config), timer)
+                    .channelTo(new Address("127.0.0.1", server.getPort()));
             Runnable reload = timer.getQueue().element();
             assertThat(reconnect(channel)).contains("CN=old");
 

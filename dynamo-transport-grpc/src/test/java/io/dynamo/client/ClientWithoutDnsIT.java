@@ -49,7 +49,7 @@ class ClientWithoutDnsIT {
     static final class Reconnect {
         public static void main(String[] args) throws IOException {
             FakeDns.answer("127.0.0.1 a");
-            ManagedChannel channel = channels().to(new Address("a", serve().getPort()));
+            ManagedChannel channel = channels().channelTo(new Address("a", serve().getPort()));
             call(channel);
             if (args[0].equals("fails")) {
                 FakeDns.answer();
@@ -78,16 +78,16 @@ class ClientWithoutDnsIT {
             Channels channels = channels();
             Address stuck = new Address("stuck", port);
             FakeDns.hang();
-            ManagedChannel first = channels.to(stuck);
+            ManagedChannel first = channels.channelTo(stuck);
             patiently("a new channel").until(() -> {
-                channels.retry();
+                channels.reconnect();
                 return first.isShutdown();
             });
-            assertThat(channels.to(stuck).getState(true)).isNotEqualTo(ConnectivityState.READY);
+            assertThat(channels.channelTo(stuck).getState(true)).isNotEqualTo(ConnectivityState.READY);
             Awaitility.await().during(Duration.ofMillis(300)).until(() -> FakeDns.lookups() == 1);
 
             FakeDns.answer("127.0.0.1 a");
-            call(channels.to(new Address("a", port)));
+            call(channels.channelTo(new Address("a", port)));
         }
     }
 

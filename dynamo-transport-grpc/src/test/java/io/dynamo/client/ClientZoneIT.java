@@ -56,8 +56,8 @@ class ClientZoneIT {
         nodes.forEach(ScriptedNode::close);
     }
 
-    private Store<String> connect(String zone, int owners) {
-        nodes.forEach(node -> node.owners(owners));
+    private Store<String> connect(String zone, int primaries) {
+        nodes.forEach(node -> node.primaries(primaries));
         client = DynamoClient.connect(DynamoConfig.empty()
                 .with("client.seeds", "127.0.0.1:" + us.get(0).port())
                 .with("client.zone", zone)
@@ -81,7 +81,7 @@ class ClientZoneIT {
     }
 
     @Test
-    void everyKindOfRequest_staysInTheZone_andWritesGoToItsFirstOwner() {
+    void everyKindOfRequest_staysInTheZone_andWritesGoToItsFirstPrimary() {
         Store<String> store = connect("eu", 6);
 
         for (int i = 0; i < 10; i++) {
@@ -98,14 +98,14 @@ class ClientZoneIT {
     }
 
     @Test
-    void distantOwners_comeBeforeLocalNodesThatAreNoOwners() {
+    void distantPrimaries_comeBeforeLocalNodesThatAreNoPrimaries() {
         connect("eu", 3);
 
         assertThat(order(false)).containsExactly(1, 0, 2, 3, 5, 4);
     }
 
     @Test
-    void gets_takeTurnsAmongTheLocalOwners() {
+    void gets_takeTurnsAmongTheLocalPrimaries() {
         connect("eu", 4);
         Set<Integer> first = new HashSet<>();
 
@@ -143,7 +143,7 @@ class ClientZoneIT {
     }
 
     @Test
-    void silentZone_delaysOneRequestForEachNode_andIsUsedAgainWhenItAnswers() {
+    void unresponsiveZone_delaysOneRequestForEachNode_andIsUsedAgainWhenItAnswers() {
         Store<String> store = connect("eu", 6);
         eu.forEach(node -> node.answer(Answer.FROZEN));
 
@@ -163,7 +163,7 @@ class ClientZoneIT {
     }
 
     @Test
-    void silentNode_whileTheOtherZoneIsCutOff_isReplacedWithinTheZone() {
+    void unresponsiveNode_whileTheOtherZoneIsCutOff_isReplacedWithinTheZone() {
         Store<String> store = connect("eu", 6);
         us.forEach(node -> node.answer(Answer.FROZEN));
         eu.get(0).answer(Answer.FROZEN);
@@ -174,7 +174,7 @@ class ClientZoneIT {
     }
 
     @Test
-    void clientThatOnlyScans_leavesASilentZoneToo() {
+    void clientThatOnlyScans_leavesAnUnresponsiveZoneToo() {
         Store<String> store = connect("eu", 6);
         eu.forEach(node -> node.answer(Answer.FROZEN));
 

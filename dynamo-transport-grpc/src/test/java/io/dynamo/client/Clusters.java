@@ -55,7 +55,7 @@ record Clusters(LocalCluster cluster, int firstPort) implements AutoCloseable {
     /** Returns the number of waits that all nodes hold. */
     int waits() {
         return cluster.nodes().stream()
-                .mapToInt(node -> ((EmbeddedNode) node).core().waitCount())
+                .mapToInt(node -> ((EmbeddedNode) node).core().longPollCount())
                 .sum();
     }
 

@@ -104,7 +104,7 @@ class DynamoClientIT {
         assertThat(remote.getNodesList()).allSatisfy(node -> {
             assertThat(node.getHeapBytesMax()).isEqualTo(Runtime.getRuntime().maxMemory());
             assertThat(node.getStoresList())
-                    .map(MembershipMapper::store)
+                    .map(MembershipMapper::toStoreView)
                     .contains(new StoreView("last", StoreMode.LWW, 3));
         });
     }
@@ -117,7 +117,7 @@ class DynamoClientIT {
             for (String node : List.of("a", "b", "c", "d", "e")) {
                 caller.ring()
                         .clock()
-                        .heard(
+                        .recordNodeTime(
                                 nodes.address(node).toString(),
                                 Duration.ofMinutes(10).toMillis(),
                                 0);
@@ -149,15 +149,15 @@ class DynamoClientIT {
     }
 
     @Test
-    void gets_goToEachOwnerInTurn_andToNoOtherNode() {
-        List<Address> owners = client.ring().nodesFor("any", "turns", false).subList(0, 3);
+    void gets_goToEachPrimaryInTurn_andToNoOtherNode() {
+        List<Address> primaries = client.ring().nodesFor("any", "turns", false).subList(0, 3);
         Set<Address> asked = new HashSet<>();
 
         await().pollInterval(Duration.ofMillis(20))
                 .atMost(Duration.ofSeconds(30))
                 .until(() -> {
                     asked.add(client.ring().nodesFor("any", "turns", true).get(0));
-                    return asked.containsAll(owners);
+                    return asked.containsAll(primaries);
                 });
 
         assertThat(asked).hasSize(3);

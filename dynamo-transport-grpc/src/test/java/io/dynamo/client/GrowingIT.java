@@ -12,7 +12,7 @@ import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.api.admin.ClusterAdmin.Move;
 import io.dynamo.api.admin.ClusterAdmin.Phase;
-import io.dynamo.api.admin.MemberChange;
+import io.dynamo.api.admin.MembershipChange;
 import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.testsupport.FreePorts;
 import java.time.Duration;
@@ -136,13 +136,16 @@ class GrowingIT {
                     assertThat(one.lostAt(node)).as("lost at %s", node.id()).isZero();
                 }
 
-                a.admin().change(MemberChange.leave("b")).toCompletableFuture().join();
+                a.admin()
+                        .change(MembershipChange.leave("b"))
+                        .toCompletableFuture()
+                        .join();
                 three.cluster().kill("b");
                 assertNothingIsLost(one, two, a, three.cluster().node("c"), d);
 
                 three.cluster().kill("c");
                 d.admin()
-                        .change(MemberChange.remove("c").forced())
+                        .change(MembershipChange.remove("c").forced())
                         .toCompletableFuture()
                         .join();
                 assertNothingIsLost(one, two, a, d);
@@ -199,7 +202,7 @@ class GrowingIT {
         try (Clusters four = Clusters.open(4);
                 DynamoClient client = Clusters.connect(four.seed("a"))) {
             assertThat(client.admin()
-                            .plan(MemberChange.leave("d"))
+                            .plan(MembershipChange.leave("d"))
                             .toCompletableFuture()
                             .join()
                             .moves())
@@ -208,7 +211,7 @@ class GrowingIT {
             assertThat(client.admin().members())
                     .isEqualTo(four.cluster().node("b").admin().members());
             assertThatThrownBy(() -> client.admin()
-                            .plan(MemberChange.leave("x"))
+                            .plan(MembershipChange.leave("x"))
                             .toCompletableFuture()
                             .join())
                     .cause()
@@ -224,12 +227,15 @@ class GrowingIT {
         try (Clusters three = Clusters.open(3);
                 DynamoClient client = Clusters.connect(three.seed("a"))) {
             CompletableFuture<?> replaced =
-                    client.admin().change(MemberChange.replace("c", "d")).toCompletableFuture();
+                    client.admin().change(MembershipChange.replace("c", "d")).toCompletableFuture();
             Awaitility.await()
                     .atMost(SETTLED)
                     .until(() -> client.admin().members().phase() == Phase.COPYING);
 
-            client.admin().change(MemberChange.abort()).toCompletableFuture().join();
+            client.admin()
+                    .change(MembershipChange.abort())
+                    .toCompletableFuture()
+                    .join();
             assertThat(replaced)
                     .failsWithin(SETTLED)
                     .withThrowableThat()
@@ -244,7 +250,7 @@ class GrowingIT {
                 DynamoClient client = Clusters.connect(three.seed("a"))) {
             three.cluster().kill("b");
             three.cluster().kill("c");
-            assertThat(client.admin().change(MemberChange.remove("c").forced()))
+            assertThat(client.admin().change(MembershipChange.remove("c").forced()))
                     .failsWithin(Duration.ofMinutes(1))
                     .withThrowableThat()
                     .havingCause()
@@ -255,11 +261,11 @@ class GrowingIT {
 
     @Test
     @Tag("deep")
-    void planOfAJoin_withZoneAndWeight_showsTheNextOwners() {
+    void planOfAJoin_withZoneAndWeight_showsTheNextPrimaries() {
         try (Clusters three = Clusters.open(3);
                 DynamoClient client = Clusters.connect(three.seed("a"))) {
             List<Move> planned = client.admin()
-                    .plan(MemberChange.join("d", 2, "west"))
+                    .plan(MembershipChange.join("d", 2, "west"))
                     .toCompletableFuture()
                     .join()
                     .moves();
@@ -307,7 +313,7 @@ class GrowingIT {
             try (DynamoNode b = join("b", one.seed("a"), "transport.grpc.port", port)) {
                 awaitMembers(b, "a", "b");
                 b.admin()
-                        .change(MemberChange.leave("a").forced())
+                        .change(MembershipChange.leave("a").forced())
                         .toCompletableFuture()
                         .join();
                 one.cluster().kill("a");

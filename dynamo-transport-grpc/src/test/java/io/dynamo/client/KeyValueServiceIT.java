@@ -28,7 +28,7 @@ import io.dynamo.client.proto.RingRequest;
 import io.dynamo.client.proto.RingResponse;
 import io.dynamo.client.proto.Seen;
 import io.dynamo.client.proto.Value;
-import io.dynamo.client.proto.WriteName;
+import io.dynamo.client.proto.WriteIdentity;
 import io.dynamo.client.proto.WriteOptions;
 import io.dynamo.client.proto.WriteResponse;
 import io.dynamo.internal.Library;
@@ -171,9 +171,10 @@ class KeyValueServiceIT {
                 .build();
         PutRequest.Builder put = put("twice", "once", BLIND);
         WriteResponse first =
-                a.put(put.setName(WriteName.newBuilder().setId(id)).build());
-        WriteResponse again = b.put(
-                put.setName(WriteName.newBuilder().setId(id).setIsRetry(true)).build());
+                a.put(put.setName(WriteIdentity.newBuilder().setId(id)).build());
+        WriteResponse again =
+                b.put(put.setName(WriteIdentity.newBuilder().setId(id).setIsRetry(true))
+                        .build());
         assertThat(again.getContext()).isEqualTo(first.getContext());
         assertThat(texts(get("twice"))).containsExactly("once");
     }
@@ -227,7 +228,7 @@ class KeyValueServiceIT {
                 "timeout = PT0S");
         refused(
                 () -> a.put(put("k", "v", BLIND)
-                        .setName(WriteName.newBuilder().setIsRetry(true))
+                        .setName(WriteIdentity.newBuilder().setIsRetry(true))
                         .build()),
                 "name.id");
         refused(
@@ -359,7 +360,7 @@ class KeyValueServiceIT {
 
     @Test
     void retry_isNeverReportedAsNotApplied() {
-        WriteName old = WriteName.newBuilder()
+        WriteIdentity old = WriteIdentity.newBuilder()
                 .setId(WriteId.newBuilder()
                         .setEpochMillis(System.currentTimeMillis() - 60_000)
                         .setRandom(5))
@@ -377,7 +378,7 @@ class KeyValueServiceIT {
     void writeIdOutsideTheWindow_isRefused() {
         long now = System.currentTimeMillis();
         for (long millis : new long[] {0, now - 60_000, now + 3_600_000, now * 1_000}) {
-            WriteName name = WriteName.newBuilder()
+            WriteIdentity name = WriteIdentity.newBuilder()
                     .setId(WriteId.newBuilder().setEpochMillis(millis).setRandom(5))
                     .build();
             refused(() -> a.put(put("k", "v", BLIND).setName(name).build()), "ms old", "write-id.retention");

@@ -28,14 +28,14 @@ class NodeResolverIT {
         DynamoConfig config = DynamoConfig.empty().with("client.seeds", "localhost:" + node.port());
         Channels channels = new Channels(ClientSettings.read(config), null);
         try {
-            ManagedChannel channel = channels.to(node);
-            channels.retry();
+            ManagedChannel channel = channels.channelTo(node);
+            channels.reconnect();
             patiently("a failure").until(() -> channels.mayHaveMoved(node));
 
             channels.reportIp(node, "127.0.0.2");
 
             patiently("a connection").until(() -> {
-                channels.retry();
+                channels.reconnect();
                 return channel.getState(false) == ConnectivityState.READY;
             });
             assertThat(channel.authority()).isEqualTo("localhost:" + node.port());

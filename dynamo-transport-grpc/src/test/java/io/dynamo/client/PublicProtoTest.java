@@ -42,7 +42,7 @@ class PublicProtoTest {
         file.getServices().forEach(one -> one.getMethods().forEach(this::describe));
         file.getMessageTypes().forEach(this::describe);
         file.getEnumTypes().forEach(this::describe);
-        // The console's messages may change.
+        // The dashboard's messages may change.
         file.getDependencies().stream()
                 .filter(other -> !other.getName().endsWith("/inspect.proto"))
                 .forEach(this::describe);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests which requests avoid a slow node. Three of four owners are in the client's zone, and a failover takes 15 s. */
+/** Tests which requests avoid a slow node. Three of four primaries are in the client's zone, and a failover takes 15 s. */
 class SlowNodeIT {
 
     private final List<ScriptedNode> nodes = new ArrayList<>();
@@ -40,7 +40,7 @@ class SlowNodeIT {
             nodes.get(i).zone(i < 3 ? "eu" : "us");
         }
         nodes.forEach(node -> node.ring(nodes));
-        nodes.forEach(node -> node.owners(4));
+        nodes.forEach(node -> node.primaries(4));
         client = DynamoClient.connect(DynamoConfig.empty()
                 .with("client.seeds", "127.0.0.1:" + nodes.get(0).port())
                 .with("client.zone", "eu")
@@ -61,7 +61,7 @@ class SlowNodeIT {
     }
 
     private void markForGood(int node) {
-        channels.slow.mark(
+        channels.slowNodes.markSlow(
                 address(node), System.nanoTime() + Duration.ofHours(1).toNanos());
     }
 
@@ -75,7 +75,7 @@ class SlowNodeIT {
 
     /** Starts a get that is overdue after 10 ms. */
     private CompletableFuture<?> get() {
-        channels.slow.addLatency(false, 1);
+        channels.slowNodes.addLatency(false, 1);
         return store.async().get("k").toCompletableFuture();
     }
 
@@ -91,7 +91,7 @@ class SlowNodeIT {
     }
 
     @Test
-    void lastWriteWins_staysWithTheFirstOwner_alsoWithAContext() {
+    void lastWriteWins_staysWithTheFirstPrimary_alsoWithAContext() {
         Store<String> last = client.store("last", Codec.utf8(), Reconciler.lastWriteWins());
         markForGood(0);
 
@@ -102,7 +102,7 @@ class SlowNodeIT {
     }
 
     @Test
-    void slowNode_comesBeforeSilentAndDistantOnes() {
+    void slowNode_comesBeforeUnresponsiveAndDistantOnes() {
         markForGood(0);
         for (int node : List.of(1, 2)) {
             nodes.get(node).answer(Answer.FROZEN);
@@ -118,16 +118,16 @@ class SlowNodeIT {
     @Tag("deep")
     void overdueWrite_marksItsNode_andIsNotRetried() {
         store.put("first", "v", Context.none());
-        settles(() -> channels.slow.overdueNanos(true) < Long.MAX_VALUE);
+        settles(() -> channels.slowNodes.overdueNanos(true) < Long.MAX_VALUE);
         nodes.get(0).answer(Answer.SILENCE);
 
         var unused = store.async().put("k", "v", Context.none());
 
-        settles(() -> channels.slow.isSlow(address(0), System.nanoTime()) && asked() == 2);
+        settles(() -> channels.slowNodes.isSlow(address(0), System.nanoTime()) && asked() == 2);
     }
 
     @Test
-    void overdueGet_asksOneMoreOwner() {
+    void overdueGet_asksOneMorePrimary() {
         nodes.forEach(node -> node.answer(Answer.SILENCE));
 
         var unused = get();
@@ -136,7 +136,7 @@ class SlowNodeIT {
     }
 
     @Test
-    void overdueGet_asksNoOwnerThatIsSlowOrDistant() {
+    void overdueGet_asksNoPrimaryThatIsSlowOrDistant() {
         nodes.forEach(node -> node.answer(Answer.SILENCE));
         List.of(0, 1, 2).forEach(this::markForGood);
 
@@ -145,19 +145,19 @@ class SlowNodeIT {
         settles(() -> asked() == 1);
     }
 
-    /** Starts a get at node 0, whichever owner's turn it is. */
+    /** Starts a get at node 0, whichever primary's turn it is. */
     private CompletableFuture<FailoverCall.Answered<GetResponse>> getAtFirstNode(Duration timeout) {
-        channels.slow.addLatency(false, 1);
+        channels.slowNodes.addLatency(false, 1);
         var get = new FailoverCall.Operation<>(
                 "get", KeyValueGrpc.getGetMethod(), again -> GetRequest.getDefaultInstance(), null, timeout, true);
         Route route = client.ring().route("s", "k", false);
         return new FailoverCall<>(
-                        get, new Calls(channels, 1 << 20), route, client.ring().local(), false)
+                        get, new Calls(channels, 1 << 20), route, client.ring().localZoneNodes(), false)
                 .start();
     }
 
     @Test
-    void secondOwnerRefuses_theGetKeepsWaitingAtTheFirst() {
+    void secondPrimaryRefuses_theGetKeepsWaitingAtTheFirst() {
         nodes.get(0).answer(Answer.AFTER_THE_OTHERS);
         nodes.get(1).answer(Answer.OVERLOADED);
 
@@ -170,7 +170,7 @@ class SlowNodeIT {
 
     @Test
     @Tag("deep")
-    void frozenNode_becomesSuspect_thoughAnotherOwnerHasAnsweredTheGet() {
+    void frozenNode_becomesSuspect_thoughAnotherPrimaryHasAnsweredTheGet() {
         nodes.get(0).answer(Answer.FROZEN);
 
         assertThat(getAtFirstNode(Duration.ofSeconds(4)).join().by()).isEqualTo(address(1));

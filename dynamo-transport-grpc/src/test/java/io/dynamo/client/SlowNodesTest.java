@@ -16,24 +16,24 @@ class SlowNodesTest {
 
     private final SlowNodes slow = new SlowNodes();
 
-    private List<Address> order(long nowNanos, Address... owners) {
-        List<Address> order = new ArrayList<>(List.of(owners));
-        slow.avoid(order, nowNanos);
+    private List<Address> order(long nowNanos, Address... primaries) {
+        List<Address> order = new ArrayList<>(List.of(primaries));
+        slow.demoteFirstIfSlow(order, nowNanos);
         return order;
     }
 
     @Test
     void slowNode_isAvoidedForTwoSeconds() {
-        slow.mark(A, 0);
+        slow.markSlow(A, 0);
 
         assertThat(order(1_999 * MS, A, B, C)).containsExactly(B, C, A);
         assertThat(order(2_000 * MS, A, B, C)).containsExactly(A, B, C);
     }
 
     @Test
-    void severalSlowOwners_onlyTheLatestIsAvoided() {
-        slow.mark(A, 0);
-        slow.mark(B, 1);
+    void severalSlowPrimaries_onlyTheLatestIsAvoided() {
+        slow.markSlow(A, 0);
+        slow.markSlow(B, 1);
 
         assertThat(order(2, A, B, C)).startsWith(A);
         assertThat(order(2, B, C, A)).startsWith(C);

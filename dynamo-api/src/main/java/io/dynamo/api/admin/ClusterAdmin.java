@@ -10,8 +10,8 @@ import java.util.concurrent.CompletionStage;
  * it from the cluster, and moves no data.
  *
  * <pre>{@code
- * node.admin().plan(MemberChange.leave("d")).toCompletableFuture().join();     // what would move
- * node.admin().change(MemberChange.leave("d")).toCompletableFuture().join();   // returns when d may be stopped
+ * node.admin().plan(MembershipChange.leave("d")).toCompletableFuture().join();     // what would move
+ * node.admin().change(MembershipChange.leave("d")).toCompletableFuture().join();   // returns when d may be stopped
  * node.admin().change(new StoreQuorum("cart", 3, 2, 2));                       // N = 3, R = 2, W = 2 on all nodes
  * node.admin().change(StoreDrop.of("cart-copy").forced());                     // deletes a store
  * }</pre>
@@ -61,14 +61,14 @@ public interface ClusterAdmin {
      * This method waits up to ten minutes for the node to start.
      *
      * <p>A change is rejected if its {@linkplain #plan plan} lists harmful consequences. The departure of a member can
-     * be {@linkplain MemberChange#forced forced} regardless, and a {@link StoreDrop} must always be forced.
+     * be {@linkplain MembershipChange#forced forced} regardless, and a {@link StoreDrop} must always be forced.
      *
      * @return completes when all data has moved and all members that are up know the result. Completed exceptionally
      *     with an {@link IllegalArgumentException} if the change is not possible, or rejected; with a
      *     {@link java.util.concurrent.CancellationException} if it was aborted, or the new node did not start; with a
      *     {@link SecurityException} if the certificate of a remote client does not allow changes; or with an
-     *     {@link IllegalStateException} if its outcome is unknown, as when no majority of the members agrees within 20
-     *     s. A remote client tries each member for that long
+     *     {@link IllegalStateException} if its outcome is unknown, as when no majority of the members agrees within
+     *     20 seconds. A remote client tries each member for that long
      */
     CompletionStage<Membership> change(ClusterChange change);
 
@@ -76,14 +76,14 @@ public interface ClusterAdmin {
      * The members of the cluster.
      *
      * @param number a sequence number that increases with each step of a change
-     * @param phase the step that is in progress
+     * @param phase the phase of the change in progress; {@link Phase#STABLE} if no partition is moving
      * @param members the members that were not removed, sorted by id
      * @param moves the partitions that move to other primary replicas; empty if none does
      * @param quorums the N, R and W in effect: first the defaults, then those of each store that overrides them
      * @param waitsFor the ids of the members that the change is waiting for: those that are down or, if none is, those
      *     that are still transferring data
-     * @param consequences the harmful effects of a departure, a larger N or a drop, one sentence each; empty except in
-     *     a plan
+     * @param consequences the harmful effects of removing a member, raising N or dropping a store, one sentence each;
+     *     empty except in a plan
      */
     record Membership(
             long number,
@@ -100,11 +100,11 @@ public interface ClusterAdmin {
          * @return the values that are currently in effect
          */
         public StoreQuorum quorum(String store) {
-            StoreQuorum others = quorums.get(0);
+            StoreQuorum defaults = quorums.get(0);
             return quorums.stream()
                     .filter(quorum -> quorum.store().equals(store))
                     .findFirst()
-                    .orElseGet(() -> new StoreQuorum(store, others.n(), others.r(), others.w()));
+                    .orElseGet(() -> new StoreQuorum(store, defaults.n(), defaults.r(), defaults.w()));
         }
 
         /**
@@ -118,7 +118,7 @@ public interface ClusterAdmin {
         }
     }
 
-    /** The steps of a change. */
+    /** The phases of a change. One that moves partitions goes from COPYING to SWITCHING, and then back to STABLE. */
     enum Phase {
         /** No partition is being moved. */
         STABLE,
@@ -133,7 +133,7 @@ public interface ClusterAdmin {
      *
      * @param address host and port at which other nodes reach the member; empty if it has never started
      * @param zone its zone; empty if zones are not used
-     * @param isUp whether the node that responds has a connection to it
+     * @param isUp whether the node that reports this membership has a connection to the member
      * @param isLeaving whether it is handing its partitions over
      * @param copying how many partitions it has yet to copy, as it last reported
      */
@@ -147,7 +147,8 @@ public interface ClusterAdmin {
      * For a large partition they are estimated from a sample, which may miss rare large values. If no primary replica
      * responds, the averages of the other partitions are used.
      *
-     * @param stores the stores with this N; the empty name stands for all stores that have no N of their own
+     * @param stores the stores that this move applies to, which all have the same N; the empty name stands for all
+     *     stores that have no N of their own
      * @param from its current primary replicas: the first N nodes of the preference list
      * @param to its next primary replicas
      * @param keys the number of keys that each new replica copies, including tombstones that are not purged yet

@@ -1,4 +1,4 @@
 package io.dynamo.api.admin;
 
 /** A membership change or a change to a store, which {@link ClusterAdmin} applies to a running cluster. */
-public sealed interface ClusterChange permits MemberChange, StoreQuorum, StoreDrop {}
+public sealed interface ClusterChange permits MembershipChange, StoreQuorum, StoreDrop {}

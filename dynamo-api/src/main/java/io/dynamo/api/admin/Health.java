@@ -9,15 +9,17 @@ import java.util.List;
  * it. Use {@code recovered} as the readiness probe of a platform that restarts nodes, such as Kubernetes. In a rolling
  * restart that you control, wait for {@code ready} before you stop the next node.
  *
- * @param live false only if a restart can help, as after a failed write. A node stays live while its disk is slow or
- *     hangs, and while its memory engine is full
+ * @param live false only if a restart can help, as after a storage failure. A node stays live while its disk is slow
+ *     or hangs, and while its in-memory storage is full
  * @param serving whether it can serve requests: enough nodes are reachable for the default R and W of every key. A node
  *     whose storage has failed does not count for W
- * @param recovered whether it is serving, and has copied its partitions after joining or after losing data, as a node in
- *     memory does at every restart. For a member whose data is intact, and for a client, this equals {@code serving}
- * @param ready whether another node can be stopped safely. This requires that all members are connected and their
- *     storage accepts writes, none is recovering data, none has hints for a member that is back up, and no partition is being moved. A node is also not
- *     ready while its clock differs from the members' median by more than {@code clock.skew-max}
+ * @param recovered whether it is serving, and has copied its partitions after joining or after losing data, as a node
+ *     with in-memory storage does at every restart. For a member whose data is intact, and for a client, this equals
+ *     {@code serving}
+ * @param ready whether another node can be stopped safely. This requires that all members are connected and can store
+ *     writes, that no member is recovering data or has hints for a member that is back up, and that no partition is
+ *     being moved. A node is also not ready while its clock differs from the members' median by more than
+ *     {@code clock.skew-max}
  * @param missing the ids of the members without a working connection
  * @param problem why the node is not live or not ready, as human-readable text; empty if all is well
  */

@@ -3,22 +3,22 @@ package io.dynamo.api.admin;
 import java.util.Optional;
 
 /**
- * The limits of a key that is written with {@link io.dynamo.api.Option#restored()}.
+ * The raised limits for a key that is restored from a backup, with {@link io.dynamo.api.Option#restored()}.
  *
  * <p><b>Internal:</b> only the modules of this library use it, and any release may change it.
  *
  * @param keyBytes {@code limits.key}
  * @param valueBytes {@code limits.value}
  * @param siblings {@link #FACTOR} times {@code limits.siblings-max}
- * @param totalBytes the size of all siblings together: {@link #FACTOR} times {@code limits.record}, but no more than the
- *     nodes can send each other
+ * @param totalBytes the size of all siblings together: {@link #FACTOR} times {@code limits.record}, but no more than
+ *     the nodes can send each other
  * @hidden
  */
 public record RestoreLimits(int keyBytes, int valueBytes, int siblings, int totalBytes) {
 
     /**
-     * The factor by which the normal limits are raised. It allows for this many coordinators each filling a key to its
-     * limits before their records are merged.
+     * The factor by which the normal limits are raised. A key can exceed those limits, because several coordinators may
+     * each fill it before their records are merged. This factor allows for 16 such coordinators.
      */
     public static final int FACTOR = 16;
 

@@ -10,6 +10,7 @@ final class SmallZones {
 
     private SmallZones() {}
 
+    /** Warns of each zone that has at most half the members of the largest, or too few for its share of N replicas. */
     static List<String> warnings(Membership membership) {
         Map<String, Integer> sizes = new TreeMap<>();
         membership.members().stream()

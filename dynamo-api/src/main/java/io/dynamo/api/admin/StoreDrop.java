@@ -3,8 +3,9 @@ package io.dynamo.api.admin;
 import java.util.Objects;
 
 /**
- * Deletes a store on all members, for {@link ClusterAdmin}: its keys, its mode, and its N, R and W. It is rejected
- * unless it is {@linkplain #forced forced}. A member that is down or unreachable deletes its copy when it reconnects.
+ * A change that deletes a store on all members, including its keys, its mode, and its N, R and W. {@link ClusterAdmin}
+ * rejects it unless it is {@linkplain #forced forced}. A member that is down or unreachable deletes its copy when it
+ * reconnects.
  *
  * <p>The next use of the name defines a new, empty store, even through a {@link io.dynamo.api.Store} that was opened
  * earlier. Contexts from before the drop are rejected.

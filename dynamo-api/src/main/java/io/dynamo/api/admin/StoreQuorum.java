@@ -26,11 +26,11 @@ public record StoreQuorum(String store, int n, int r, int w) implements ClusterC
         check("w", w, n, "n = ", store);
     }
 
-    private static void check(String name, int value, int most, String limit, String store) {
-        if (value < 1 || value > most) {
+    private static void check(String name, int value, int max, String maxLabel, String store) {
+        if (value < 1 || value > max) {
             String where = store.isEmpty() ? "all other stores" : "store " + store;
             throw new IllegalArgumentException(
-                    name + " = " + value + " for " + where + "; allowed: 1 to " + limit + most);
+                    name + " = " + value + " for " + where + "; allowed: 1 to " + maxLabel + max);
         }
     }
 }

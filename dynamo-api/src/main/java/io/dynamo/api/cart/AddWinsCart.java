@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 
 /**
  * An immutable shopping cart CRDT whose merge never loses an added item and never resurrects a removed one (Dynamo
- * §4.4). It is a {@link Document} with one path per SKU (product id). The quantity is the last value that was set, plus
- * the additions that the {@code set} had not seen.
+ * §4.4). It is a {@link Document} with one path per SKU (product id). The quantity of a SKU is the last value given to
+ * {@link #set}, plus all later or concurrent additions.
  *
  * <ul>
  *   <li>Concurrent additions of a SKU are summed: if two clients each add 1, the quantity is 2.
@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
  *   <li>Merging is commutative, associative and idempotent; a retried write changes nothing.
  * </ul>
  *
- * <p><b>A cart changes only inside {@link io.dynamo.api.Store#update}, and moves between keys only as its
+ * <p><b>Change a cart only inside {@link io.dynamo.api.Store#update}, and copy it to another key only through its
  * {@link #items}.</b> A cart carries the history of the key from which it was read. Stored under another key, or at a
  * later time, that history would make a merge drop items. Therefore {@code put} and {@code putAll} throw an
  * {@link IllegalArgumentException} for any cart. So does {@code update}, unless its function returns a cart that was
@@ -118,7 +118,7 @@ public record AddWinsCart(Document document) implements DocumentValue<AddWinsCar
      * wins. Concurrent additions are added to the new quantity.
      *
      * <p>If the cart already has this quantity, the call changes nothing, so it does not win over a concurrent change.
-     * A form can therefore submit its unchanged lines too.
+     * A web form can therefore safely submit all lines of a cart, including the unchanged ones.
      *
      * <p>An update that reaches none of the key's primary replicas does not see the stored cart. The quantity that it
      * sets is then added to the additions that it has missed. Pass {@code Option.pr(1)} to make such an update fail
@@ -154,7 +154,7 @@ public record AddWinsCart(Document document) implements DocumentValue<AddWinsCar
         return Long.parseLong(set) + document.sum(path);
     }
 
-    /** Renews the root of a changed document, so that the change survives a concurrent delete of the key. */
+    /** Wraps a changed document, and rewrites its root so that the change survives a concurrent delete of the key. */
     private AddWinsCart renewed(Document changed) {
         return changed == document ? this : with(changed.renew(""));
     }

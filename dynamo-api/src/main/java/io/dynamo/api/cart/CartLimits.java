@@ -18,7 +18,7 @@ final class CartLimits {
         }
     }
 
-    /** Accepts any positive quantity, because the items of another cart may be sums of many calls. */
+    /** Checks that all quantities are positive. There is no maximum, because they may be the totals of another cart. */
     static Set<Map.Entry<String, Integer>> checkItems(Map<String, Integer> items) {
         Objects.requireNonNull(items, "items").forEach((sku, quantity) -> {
             if (quantity == null || quantity < 1) {
@@ -28,7 +28,7 @@ final class CartLimits {
         return items.entrySet();
     }
 
-    /** Also refuses text without an exact UTF-8 form, which would be decoded as a different sku. */
+    /** Checks the length of a SKU, and that encoding it as UTF-8 does not change it. */
     static void checkSku(String sku) {
         byte[] bytes = Objects.requireNonNull(sku, "sku").getBytes(StandardCharsets.UTF_8);
         if (bytes.length == 0 || bytes.length > SKU_BYTES_MAX) {

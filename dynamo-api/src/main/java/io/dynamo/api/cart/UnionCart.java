@@ -22,8 +22,6 @@ import java.util.TreeMap;
  *
  * <p>A SKU is 1 to 256 bytes long in UTF-8. One call adds a quantity of 1 to 1,000,000, and the total per SKU is capped
  * at {@link Integer#MAX_VALUE}.
- *
- * <p>Source: Dynamo §4.4.
  */
 public final class UnionCart {
 

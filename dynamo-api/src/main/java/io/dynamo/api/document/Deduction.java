@@ -4,21 +4,25 @@ import io.dynamo.api.document.Document.Dot;
 import java.util.Comparator;
 
 /**
- * Records how much of another actor's share of a sum was removed. If that actor has added more concurrently, only the
- * excess counts. If the share has since been compacted, the deduction removes the base of the sum.
+ * Records that an update has removed another actor's share of a sum. A sum is a CRDT counter with one <em>share</em>
+ * per <em>actor</em> (writer). Compaction folds the shares of inactive actors into the sum's <em>base</em>.
  *
- * @param actor the owner of the share, or {@link #BASE}
- * @param path the hash of the sum's path, so that a removed name is not stored
- * @param counter the owner's counter at the last add that the removal has seen
+ * <p>Dropping the share is not enough. A share is a running total, so a concurrent add would bring all of it back. For
+ * example, an update removes a share of 5 while its actor adds 2. The merge keeps the new share of 7, and the deduction
+ * of 5 makes the sum 2. If the share has been compacted meanwhile, the deduction removes the whole base of the sum.
+ *
+ * @param actor the actor whose share was removed; {@link #BASE} if the base was removed
+ * @param pathHash the hash of the sum's path, so that a removed name is not stored
+ * @param counter that actor's update counter at the last add that the removal has seen
  * @param total the share's total after that add
- * @param dot the removal
+ * @param dot the id of the update that has removed the share
  */
-record Deduction(long actor, long path, long counter, long total, Dot dot) {
+record Deduction(long actor, long pathHash, long counter, long total, Dot dot) {
     /** The pseudo-actor that owns the base of every sum. No real actor has this id. */
     static final long BASE = 0;
 
     static final Comparator<Deduction> ORDER = Comparator.comparingLong(Deduction::actor)
-            .thenComparingLong(Deduction::path)
+            .thenComparingLong(Deduction::pathHash)
             .thenComparingLong(Deduction::counter)
             .thenComparing(Deduction::dot, Dot.ORDER);
 

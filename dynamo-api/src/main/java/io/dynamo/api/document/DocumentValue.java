@@ -3,8 +3,8 @@ package io.dynamo.api.document;
 import io.dynamo.api.WriteId;
 
 /**
- * A value whose state is a {@link Document}. {@link io.dynamo.api.Store#update} stamps its pending changes, and
- * compacts its metadata.
+ * A value whose state is a {@link Document}. {@link io.dynamo.api.Store#update} stamps its pending changes (assigns
+ * them a writer and a timestamp), and compacts its metadata.
  *
  * @param <V> the implementing type
  */
@@ -24,6 +24,8 @@ public interface DocumentValue<V> {
      * @hidden
      */
     default V stamp(WriteId write) {
-        return with(document().stamp(write, 0, null).document());
+        return with(document()
+                .stamp(write, /* lowWatermarkMillis= */ 0, /* previous= */ null)
+                .document());
     }
 }

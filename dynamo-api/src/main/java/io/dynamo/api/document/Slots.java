@@ -7,9 +7,11 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Holds the slots of a tree in ascending order of their paths. Empty slots are left out, so that equal states have one
- * form. An update copies and reads all slots several times, which is much faster with arrays than with a search tree.
- * The arrays are short pages, so that an insert or a removal does not shift all slots.
+ * Holds the slots of a document, sorted by path. A {@link Slot} is the content of one path, such as {@code /a/b}. Empty
+ * slots are left out, so that equal states have the same representation.
+ *
+ * <p>The slots are kept in short sorted arrays, called pages. An update copies and reads all slots several times, which
+ * is much faster with arrays than with a search tree. Paging keeps an insert or a removal from shifting all slots.
  */
 final class Slots {
     static final int PAGE_SIZE = 128;
@@ -57,10 +59,10 @@ final class Slots {
         return all;
     }
 
-    /** Returns a new list of the slots below a path. '0' is the character after '/'. */
+    /** Returns a new list of the slots below a path. */
     List<Slot> below(String path) {
         String from = path + '/';
-        String to = path + '0';
+        String to = path + '0'; // '0' is the character after '/'
         List<Slot> below = new ArrayList<>();
         for (List<Slot> page : pages.subMap(pages.floorKey(from), to).values()) {
             below.addAll(page.subList(indexOf(page, from), indexOf(page, to)));
@@ -69,7 +71,7 @@ final class Slots {
     }
 
     /** Returns the index of each slot's parent in a sorted list; -1 if the list lacks it. */
-    static int[] parents(List<Slot> sorted) {
+    static int[] parentIndexes(List<Slot> sorted) {
         int[] parents = new int[sorted.size()];
         for (int i = 0; i < parents.length; i++) {
             Slot child = sorted.get(i);

@@ -5,11 +5,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The versions of one key that one node stores (Dynamo §4.4). Other replicas may store others.
+ * The versions of one key that one node stores (Dynamo §4.4). Other replicas may store different versions.
  *
  * @param versions the concurrent versions, tombstones included; empty if the node stores nothing of the key
- * @param clock the vector clock of the record: for each actor, the number up to which all its writes are known
- * @param detached known writes that are separated from the clock by a gap
+ * @param clock the vector clock of the record: for each actor (one run of a coordinating node), the counter up to which
+ *     all its writes are known
+ * @param detached the known writes that the clock does not cover, because an earlier write of their actor is missing
  * @param hintFor the primary replicas for which the node keeps the record (hinted handoff, §4.6); empty if the node is
  *     a primary replica itself
  */
@@ -33,7 +34,7 @@ public record LocalRecord(
      * One entry of a vector clock.
      *
      * @param node the id of the coordinator; empty if this node does not know which node the actor belongs to, and for
-     *     a retried write, whose actor belongs to none
+     *     a retried write, whose actor belongs to no node
      * @param actor identifies the coordinator's process; a node gets a new actor after a restart
      * @param counter the number of the write among those of the actor, from 1
      */
@@ -56,8 +57,8 @@ public record LocalRecord(
      * @param writtenBy the write that created it
      * @param writtenAt when it was written, by the clock of its coordinator
      * @param value the encoded value; empty for a tombstone, or if it is withheld
-     * @param withheldBytes the size of a value that was not sent to the dashboard; always empty in the node's own
-     *     process
+     * @param withheldBytes the size of a value that was withheld from a remote dashboard, because it is too large or
+     *     was not requested; always empty in the node's own process
      */
     public record LocalVersion(
             ClockEntry writtenBy, Instant writtenAt, Optional<byte[]> value, Optional<Integer> withheldBytes) {

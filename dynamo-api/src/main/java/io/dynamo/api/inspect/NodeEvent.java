@@ -11,6 +11,9 @@ import java.util.Optional;
 /**
  * An event that occurred on one node, from that node's point of view.
  *
+ * <p>A key is <em>watched</em> after {@link EventSubscription#watch}. A <em>primary replica</em> of a key is one of the
+ * first N nodes of its preference list.
+ *
  * <p>Any release may add event types, so a listener should ignore those that it does not know.
  */
 public sealed interface NodeEvent {
@@ -42,8 +45,8 @@ public sealed interface NodeEvent {
      * {@code trace.coordinator()} is the other node.
      *
      * @param writeId the id of a write, as in {@link io.dynamo.api.WriteResult#id}; empty for a read
-     * @param request its number at this node, which also appears in each {@link RequestServed}; 0 if no other node was
-     *     asked
+     * @param request the number of the request at this node, which also appears in each {@link RequestServed}; 0 if no
+     *     other node was contacted
      * @param problem why it failed, as human-readable text; empty if it succeeded
      * @param trace its messages, late ones included
      */
@@ -144,10 +147,10 @@ public sealed interface NodeEvent {
      *
      * @param from its previous state
      * @param to its new state
-     * @param why the reason for the new state, as human-readable text; empty if the member is up
+     * @param reason the reason for the new state, as human-readable text; empty if the member is up
      */
     record MemberChanged(
-            String node, Instant at, String member, MemberStatus.State from, MemberStatus.State to, String why)
+            String node, Instant at, String member, MemberStatus.State from, MemberStatus.State to, String reason)
             implements NodeEvent {}
 
     /**
@@ -159,21 +162,21 @@ public sealed interface NodeEvent {
     record GossipRound(String node, Instant at, String to, boolean changed) implements NodeEvent {}
 
     /**
-     * This node has learned the next step of a {@link io.dynamo.api.admin.ClusterChange} (Dynamo §4.8.1).
+     * This node has learned of the next step of a {@link io.dynamo.api.admin.ClusterChange} (Dynamo §4.8.1).
      *
-     * @param number the step, as in {@link io.dynamo.api.admin.ClusterAdmin.Membership#number}
+     * @param number the sequence number of the step, as in {@link io.dynamo.api.admin.ClusterAdmin.Membership#number}
      * @param learnedFrom the id of the member that reported the step; empty if this node leads the change
      */
     record ClusterChanged(String node, Instant at, long number, String learnedFrom) implements NodeEvent {}
 
     /**
-     * The number of partitions that this node has left to recover after data loss has changed.
+     * This node is recovering from data loss, and the number of remaining partitions has changed.
      *
      * @param partitionsLeft how many partitions may still lack data; 0 at the end of the recovery
      */
     record RecoveryChanged(String node, Instant at, int partitionsLeft) implements NodeEvent {}
 
-    /** This node has purged a tombstone, because no replica has an older version of its key any more. */
+    /** This node has removed a tombstone (a delete marker), because no replica still has an older version. */
     record TombstoneRemoved(String node, Instant at, String store, String key) implements NodeEvent {}
 
     /**

@@ -37,7 +37,8 @@ public interface NodeInspector {
      * Reads the roots of this node's Merkle trees (Dynamo §4.7). Primary replicas with equal roots store the same
      * versions.
      *
-     * @return a root for each partition that this node owns, except those whose tree is not built yet
+     * @return a root for each partition of which this node is a primary replica, except those whose tree is not built
+     *     yet
      */
     CompletionStage<List<Root>> roots(String store);
 
@@ -46,15 +47,15 @@ public interface NodeInspector {
      *
      * @param path the path of the tree node, in hexadecimal digits: empty for the root, then one digit for each step
      *     down
-     * @return the node's 16 children; empty if the tree ends there, if there is no data, or if the tree is not built
-     *     yet
+     * @return the tree node's 16 children; empty if the tree ends there, if there is no data, or if the tree is not
+     *     built yet
      * @throws IllegalArgumentException if there is no such partition or path
      */
     CompletionStage<List<TreeNode>> tree(String store, int partition, String path);
 
     /**
-     * Reads the hashes of the keys below a node of this node's Merkle tree. Primary replicas compare these where the
-     * tree ends, which is at its root if the partition has few keys.
+     * Reads the hashes of the keys below a node of this node's Merkle tree. Replicas compare these hashes once they
+     * reach a tree node without children. In a partition with few keys, that is already the root.
      *
      * @param path the path of the tree node, as for {@link #tree}
      * @return the first 100 keys, in the order of the tree; completed exceptionally if the storage cannot be read
@@ -88,7 +89,7 @@ public interface NodeInspector {
     record TreeNode(String path, String hash) {}
 
     /**
-     * One key below a Merkle tree.
+     * One key of a Merkle tree.
      *
      * @param hash the hash over its versions, in 32 hexadecimal digits
      */
@@ -111,7 +112,7 @@ public interface NodeInspector {
         /**
          * Returns how many partitions the ring has.
          *
-         * @return Q, the same for the life of the cluster
+         * @return the number (Q in the paper), which never changes during the life of the cluster
          */
         public int partitions() {
             return owners.size();

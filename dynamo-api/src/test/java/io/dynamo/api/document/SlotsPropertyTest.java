@@ -45,11 +45,16 @@ final class SlotsPropertyTest {
         for (int i = 0; i < 50; i++) {
             String path = anyPath(4);
             assertThat(slots.get(path)).isEqualTo(expected.getOrDefault(path, Slot.empty(path)));
-            assertThat(slots.below(path)).isEqualTo(List.copyOf(expected.subMap(path + '/', path + '0').values()));
+            assertThat(slots.below(path))
+                    .isEqualTo(
+                            List.copyOf(expected.subMap(path + '/', path + '0').values()));
         }
         List<String> paths = List.copyOf(expected.keySet());
-        assertThat(Slots.parents(slots.all()))
-                .isEqualTo(paths.stream().map(Tree::parent).mapToInt(paths::indexOf).toArray());
+        assertThat(Slots.parentIndexes(slots.all()))
+                .isEqualTo(paths.stream()
+                        .map(Tree::parent)
+                        .mapToInt(paths::indexOf)
+                        .toArray());
     }
 
     private String anyPath(int partsMax) {

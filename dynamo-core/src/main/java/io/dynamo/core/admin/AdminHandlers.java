@@ -27,16 +27,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.zip.CRC32;
 
-/** Answers each kind of {@link AdminRequest} from the state of this node (ADR 0052). Thread-safe. */
+/** Answers the {@link AdminRequest}s of dashboards and members from the state of this node. Thread-safe. */
 final class AdminHandlers {
 
-    /** The most keys in a request. */
     private static final int KEYS_MAX = 256;
 
     private static final int FEEDS_MAX = 32;
     private static final long IDLE_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
-    /** Identifies a feed. Store and flag are part of the id, so polling a feed needs the same rights as opening it. */
+    /** Identifies one dashboard page's event buffer. A poll must repeat all fields, so it needs the same access. */
     private record FeedId(long number, String store, boolean withValues) {}
 
     private final NodeCore core;
@@ -45,7 +44,7 @@ final class AdminHandlers {
     private final BiFunction<String, Executor, ByteStore> stores;
     private final Executor answers;
 
-    // Confined to the first lane.
+    // Accessed only on the node's first lane (a serial executor), so it needs no lock.
     private final Map<FeedId, EventFeed> feeds = new LinkedHashMap<>();
 
     AdminHandlers(
@@ -60,9 +59,9 @@ final class AdminHandlers {
         this.answers = core.runtime().answers();
     }
 
-    /** Rejects a request that exceeds a limit, or whose required rights this version does not know. */
+    /** Rejects a request that exceeds a limit, or whose required permissions this version does not know. */
     void check(AdminRequest request) {
-        // The page accepts keys of 1 KiB, whatever the limit is.
+        // Allow at least 1 KiB per key: the dashboard accepts keys of that size even if limits.key is lower.
         int max = KEYS_MAX * Math.max(1 << 10, core.settings().limits().keyBytesMax());
         int keys = request.getPlaces().getKeysCount() + request.getLeaves().getKnownCount();
         int watched = request.getEvents().getKeysCount();
@@ -87,26 +86,27 @@ final class AdminHandlers {
     CompletableFuture<AdminResponse> answer(AdminRequest request) {
         check(request);
         AdminResponse.Builder out = AdminResponse.newBuilder();
-        // Status and size responses must not queue behind the responses to an overloaded application.
+        // The "answers" executor also serves the application. Status and size bypass it, to work under overload.
         Executor executor = request.hasStatus() || request.hasSize() ? Runnable::run : answers;
         return CompletableFuture.completedFuture(request)
-                .thenComposeAsync(same -> fill(request, out), executor)
+                .thenComposeAsync(same -> fillResponse(request, out), executor)
                 .thenApply(filled -> out.build());
     }
 
-    private CompletionStage<?> fill(AdminRequest request, AdminResponse.Builder out) {
+    private CompletionStage<?> fillResponse(AdminRequest request, AdminResponse.Builder out) {
         EmbeddedInspector inspector = admin.inspector();
         String store = request.getStore();
-        Subtree at = request.hasTree() ? request.getTree() : request.getLeaves();
+        Subtree subtree = request.hasTree() ? request.getTree() : request.getLeaves();
         return switch (request.getRequestCase()) {
-            case STATUS -> reporter.withHints().thenAccept(out::setStatus);
+            case STATUS -> reporter.statusWithHints().thenAccept(out::setStatus);
             case SIZE -> {
                 int partition = request.getSize();
                 inspector.checkPartition(partition);
                 yield core.read(partition, data -> out.setSize(SizeRequestHandler.measure(core.services(), partition)));
             }
             case MEMBERS ->
-                CompletableFuture.completedFuture(out.setMembers(MembershipMapper.message(admin.members(), 0)));
+                CompletableFuture.completedFuture(
+                        out.setMembers(MembershipMapper.toProto(admin.members(), /* ring= */ 0)));
             case OWNERS -> {
                 Placement placement = inspector.placement();
                 out.getOwnersBuilder().addAllMembers(placement.members()).addAllOwners(placement.owners());
@@ -129,18 +129,20 @@ final class AdminHandlers {
                         .thenAccept(all -> all.forEach(root -> out.putRoots(root.partition(), root.hash())));
             case TREE ->
                 inspector
-                        .tree(store, at.getPartition(), at.getPath())
+                        .tree(store, subtree.getPartition(), subtree.getPath())
                         .thenAccept(all -> all.forEach(node -> out.addTree(hash(node.path(), node.hash()))));
             case LEAVES ->
                 inspector
-                        .leaves(store, at.getPartition(), at.getPath())
-                        .thenAccept(all -> all.forEach(leaf -> out.addLeaves(hash(name(leaf, at), leaf.hash()))));
-            case KEYS -> keys(request, out.getKeysBuilder());
-            case GET -> get(request, out.getGetBuilder());
+                        .leaves(store, subtree.getPartition(), subtree.getPath())
+                        .thenAccept(all ->
+                                all.forEach(leaf -> out.addLeaves(hash(leafLabel(leaf, subtree), leaf.hash()))));
+            case KEYS -> fillKeyPage(request, out.getKeysBuilder());
+            case GET -> fillSiblings(request, out.getGetBuilder());
             case EVENTS -> {
                 Stores.checkName(store);
                 yield CompletableFuture.runAsync(
-                        () -> out.setEvents(fetch(request)), core.firstLane().lane()::execute);
+                        () -> out.setEvents(fetchEvents(request)),
+                        core.firstLane().lane()::execute);
             }
             case REQUEST_NOT_SET -> throw unknownRequest();
         };
@@ -150,7 +152,8 @@ final class AdminHandlers {
         return AdminResponse.Hash.newBuilder().setName(name).setHash(hash);
     }
 
-    private static String name(Leaf leaf, Subtree asked) {
+    /** Returns a leaf's key if the caller already knows it, and otherwise a short hash that hides the key. */
+    private static String leafLabel(Leaf leaf, Subtree asked) {
         CRC32 hash = new CRC32();
         hash.update(leaf.key().getBytes(StandardCharsets.UTF_8));
         return asked.getKnownList().contains(leaf.key())
@@ -158,16 +161,16 @@ final class AdminHandlers {
                 : "#" + HexFormat.of().toHexDigits(hash.getValue(), 6);
     }
 
-    private CompletionStage<?> keys(AdminRequest request, AdminResponse.KeyPage.Builder out) {
+    private CompletionStage<?> fillKeyPage(AdminRequest request, AdminResponse.KeyPage.Builder out) {
         ByteStore store = stores.apply(request.getStore(), answers);
-        long timeoutNanos = store.timeoutNanos(RequestOptions.NONE, false);
+        long timeoutNanos = store.timeoutNanos(RequestOptions.NONE, /* isWrite= */ false);
         return store.keys(request.getKeys().toByteArray(), RequestOptions.NONE, timeoutNanos)
                 .thenAccept(page -> out.addAllKeys(page.items()).setNext(ByteString.copyFrom(page.next())));
     }
 
-    private CompletionStage<?> get(AdminRequest request, AdminResponse.Siblings.Builder out) {
+    private CompletionStage<?> fillSiblings(AdminRequest request, AdminResponse.Siblings.Builder out) {
         ByteStore store = stores.apply(request.getStore(), answers);
-        long timeoutNanos = store.timeoutNanos(RequestOptions.NONE, false);
+        long timeoutNanos = store.timeoutNanos(RequestOptions.NONE, /* isWrite= */ false);
         return store.get(request.getGet(), RequestOptions.NONE, timeoutNanos).thenAccept(read -> {
             out.setContext(read.context().toToken());
             for (var sibling : read.values()) {
@@ -181,7 +184,8 @@ final class AdminHandlers {
         });
     }
 
-    private Batch fetch(AdminRequest request) {
+    /** Returns the next events for a dashboard page, and opens its feed on the first poll. */
+    private Batch fetchEvents(AdminRequest request) {
         FeedId id = new FeedId(request.getEvents().getFeed(), request.getStore(), request.getWithValues());
         EventFeed feed = feeds.get(id);
         if (feed == null) {
@@ -191,15 +195,15 @@ final class AdminHandlers {
             }
             feed = new EventFeed(core, id.store(), id.withValues());
             feeds.put(id, feed);
-            endWhenIdle(id, feed);
+            closeWhenIdle(id, feed);
         }
         return feed.fetch(request);
     }
 
-    private void endWhenIdle(FeedId id, EventFeed feed) {
+    private void closeWhenIdle(FeedId id, EventFeed feed) {
         long leftNanos = IDLE_NANOS_MAX - feed.idleNanos();
         if (leftNanos > 0) {
-            core.runtime().schedule(leftNanos, () -> core.firstLane().lane().execute(() -> endWhenIdle(id, feed)));
+            core.runtime().schedule(leftNanos, () -> core.firstLane().lane().execute(() -> closeWhenIdle(id, feed)));
         } else {
             feeds.remove(id);
             feed.close();

@@ -22,10 +22,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Sends admin requests to members, this node included, and serves theirs (ADR 0052). Thread-safe. */
+/**
+ * Sends admin requests to members, this node included, and serves theirs. Thread-safe: messages are sent from a lane
+ * (one of the node's serial executors). A member is <em>linked</em> while it answers heartbeats.
+ */
 final class AdminRequests {
 
-    private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long RETRY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final NodeCore core;
     private final LaneServices services;
@@ -40,25 +43,28 @@ final class AdminRequests {
 
     void serve(Caller caller, AskRequest ask) {
         var unused = ask(core.id(), ask.request())
-                .exceptionally(failure -> failed(Failures.unwrap(failure)))
+                .exceptionally(failure -> errorResponse(Failures.unwrap(failure)))
                 .thenAccept(response -> caller.reply(new AskResponse(response)));
     }
 
-    private static AdminResponse failed(Throwable why) {
+    private static AdminResponse errorResponse(Throwable failure) {
         return AdminResponse.newBuilder()
-                .setProblem(String.valueOf(why.getMessage()))
-                .setInvalid(why instanceof IllegalArgumentException)
+                .setProblem(String.valueOf(failure.getMessage()))
+                .setInvalid(failure instanceof IllegalArgumentException)
                 .build();
     }
 
-    /** Asks a member once. The answer may complete on a lane; it fails if the member refuses, or is silent for two seconds. */
+    /**
+     * Sends a request to a member once. The result may complete on a lane. It fails if the member refuses the request,
+     * or does not respond within two seconds.
+     */
     CompletableFuture<AdminResponse> ask(String member, AdminRequest request) {
         if (member.equals(core.id())) {
             return CompletableFuture.completedFuture(request).thenCompose(handler);
         }
         CompletableFuture<AdminResponse> result = new CompletableFuture<>();
         Consumer<String> fail =
-                why -> result.completeExceptionally(new UnavailableException("node " + member + ": " + why));
+                reason -> result.completeExceptionally(new UnavailableException("node " + member + ": " + reason));
         services.lane().execute(() -> {
             Peer peer = core.membership().peer(member);
             if (peer == null || !peer.isLinked() || services.requests().isFull()) {
@@ -82,29 +88,29 @@ final class AdminRequests {
     }
 
     /**
-     * Asks each member until it answers or its link ends: it may be busy, or one step of a change ahead or behind.
-     *
-     * @return the answers that have arrived within the limit, sorted by member
+     * Sends a request to all members, and returns the answers that arrive within the limit, by member. A failed request
+     * is retried while the member is linked, as the member may be busy, or on a newer or older cluster state.
      */
     CompletableFuture<Map<String, AdminResponse>> askAll(AdminRequest request, Duration limit) {
         Peer[] members = core.routing().members();
         Round round = new Round(request, members.length);
-        // Not on the lane, which may be stuck.
+        // The timeout does not run on the lane, because the lane may be stuck.
         core.runtime().schedule(limit.toNanos(), round::end);
         Arrays.stream(members).forEach(round::send);
         return round.result;
     }
 
+    /** Collects the answers of all members to one request. */
     private final class Round {
 
         private final AdminRequest request;
-        private final AtomicInteger open;
+        private final AtomicInteger pendingMembers;
         private final Map<String, AdminResponse> answers = new ConcurrentSkipListMap<>();
         private final CompletableFuture<Map<String, AdminResponse>> result = new CompletableFuture<>();
 
         Round(AdminRequest request, int members) {
             this.request = request;
-            this.open = new AtomicInteger(members);
+            this.pendingMembers = new AtomicInteger(members);
         }
 
         void send(Peer member) {
@@ -112,8 +118,8 @@ final class AdminRequests {
                     .thenAccept(response -> answers.put(member.id(), response))
                     .whenComplete((done, failure) -> {
                         if (failure != null && member.isLinked() && !result.isDone()) {
-                            core.runtime().schedule(AGAIN_NANOS, () -> send(member));
-                        } else if (open.decrementAndGet() == 0) {
+                            core.runtime().schedule(RETRY_DELAY_NANOS, () -> send(member));
+                        } else if (pendingMembers.decrementAndGet() == 0) {
                             end();
                         }
                     });

@@ -2,7 +2,7 @@ package io.dynamo.core.admin;
 
 import io.dynamo.api.admin.ClusterAdmin.Membership;
 import io.dynamo.api.admin.ClusterChange;
-import io.dynamo.api.admin.MemberChange;
+import io.dynamo.api.admin.MembershipChange;
 import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.ClusterState.Standing;
@@ -12,8 +12,8 @@ final class ClusterChanges {
 
     private ClusterChanges() {}
 
-    /** Returns the next state; the current one if the change has already begun, so that a command may be repeated. */
-    static ClusterState successor(ClusterState state, MemberChange change) {
+    /** Returns the next state, or the current one if the change has already begun, so that a command can be retried. */
+    static ClusterState successor(ClusterState state, MembershipChange change) {
         ClusterState.Member member = state.member(change.node());
         boolean isRepeated = member != null
                 && switch (change.kind()) {
@@ -41,7 +41,7 @@ final class ClusterChanges {
         if (change instanceof StoreQuorum quorum) {
             return now.quorum(quorum.store()).equals(quorum);
         }
-        return !(change instanceof MemberChange asked)
+        return !(change instanceof MembershipChange asked)
                 || switch (asked.kind()) {
                     case LEAVE -> !isMember(asked.node(), now);
                     case REPLACE -> !isMember(asked.node(), now) && isMember(asked.successor(), now);

@@ -2,7 +2,7 @@ package io.dynamo.core.admin;
 
 import io.dynamo.api.admin.ClusterAdmin.Move;
 import io.dynamo.api.admin.ClusterChange;
-import io.dynamo.api.admin.MemberChange;
+import io.dynamo.api.admin.MembershipChange;
 import io.dynamo.api.admin.StoreDrop;
 import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.core.config.NodeSettings;
@@ -20,20 +20,20 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Lists the harm that removing members, raising N or dropping a store would cause. A plan shows it, and the change is
- * refused.
+ * Lists the harm that removing members, raising N or dropping a store would cause, as sentences for the operator. A
+ * plan shows them. If there are any, the change is refused unless it is forced.
  */
 final class Consequences {
 
-    /** The overhead per key: its digest, and the engine's bookkeeping for both. */
+    /** The disk space per key beyond its record: its Merkle tree leaf, and the engine's bookkeeping for both. */
     private static final int KEY_OVERHEAD_BYTES = 200;
 
     /**
      * What the members have reported.
      *
-     * @param freeBytes the room on each member that is up
+     * @param freeBytes the free storage space of each member; contains only the members that are up
      * @param recovering the members that have lost data, and have not recovered it yet
-     * @param sizes by partition
+     * @param sizes the size of each moving partition that a primary has reported
      */
     record Survey(Map<String, Long> freeBytes, List<String> recovering, Map<Integer, PartitionSize> sizes) {
 
@@ -48,14 +48,14 @@ final class Consequences {
     private final Survey survey;
     private final List<String> removed;
     private final List<String> sentences = new ArrayList<>();
-    private final BitSet lost = new BitSet();
+    private final BitSet lostPartitionSet = new BitSet();
 
     Consequences(NodeSettings settings, ClusterState before, ClusterState after, ClusterChange change, Survey survey) {
         this.settings = settings;
         this.before = before;
         this.after = after;
         this.survey = survey;
-        this.removed = change instanceof MemberChange members && members.kind() == MemberChange.Kind.REMOVE
+        this.removed = change instanceof MembershipChange members && members.kind() == MembershipChange.Kind.REMOVE
                 ? before.currentIds().stream().filter(members.nodes()::contains).toList()
                 : List.of();
         if (change instanceof StoreDrop drop) {
@@ -70,14 +70,14 @@ final class Consequences {
                     .forEach(id ->
                             sentences.add("node " + id + " is up, and removing it would not transfer its data: use"
                                     + " leave instead, or stop it first"));
-            if (needsOverruling()) {
+            if (mustBypassVote()) {
                 sentences.add("no majority is up, so " + after.currentIds()
                         + " would decide without a vote: writes stored only on " + removed
                         + " would be lost. If those nodes are still running, they"
                         + " continue as a second cluster (split brain)");
             }
-            storesByN(before.readers()).forEach(this::addLastCopies);
-            storesByN(after.latest()).forEach(this::addTooFewMembers);
+            storesByN(before.readPlacement()).forEach(this::addLastCopies);
+            storesByN(after.latestPlacement()).forEach(this::addTooFewMembers);
             addFullMembers();
         }
     }
@@ -88,11 +88,11 @@ final class Consequences {
 
     /** Returns how many partitions lose their last copy, in at least one store. */
     int lostPartitions() {
-        return lost.cardinality();
+        return lostPartitionSet.cardinality();
     }
 
-    /** Returns whether the voters that are up are not a majority, and the change removes all members that are down. */
-    boolean needsOverruling() {
+    /** Returns whether this removes all members that are down, while too few are up for the usual majority vote. */
+    boolean mustBypassVote() {
         long up = before.voters().stream().filter(survey::isUp).count();
         return !removed.isEmpty()
                 && 2 * up <= before.voters().size()
@@ -100,6 +100,7 @@ final class Consequences {
                 && after.currentIds().stream().allMatch(survey::isUp);
     }
 
+    /** Returns, for each N in use, a phrase that names the stores with that N. */
     private Map<Integer, String> storesByN(Placement placement) {
         Map<Integer, String> stores = new TreeMap<>();
         for (StoreQuorum quorum : new Quorums(settings, placement).all()) {
@@ -109,59 +110,64 @@ final class Consequences {
         return stores;
     }
 
+    /** Reports partitions that lose their last copy, or whose remaining primaries are all down or recovering. */
     private void addLastCopies(int n, String stores) {
-        Placement readers = before.readers();
+        Placement current = before.readPlacement();
         List<String> remaining = after.currentIds();
         BitSet gone = new BitSet();
         int atRisk = 0;
         Set<String> needed = new TreeSet<>();
-        for (int partition = 0; partition < readers.partitions(); partition++) {
-            List<String> owners = Moves.owners(readers, partition, n);
-            List<String> left = owners.stream().filter(remaining::contains).toList();
-            if (owners.stream().noneMatch(removed::contains) || left.stream().anyMatch(this::hasItsData)) {
+        for (int partition = 0; partition < current.partitions(); partition++) {
+            List<String> primaries = Moves.primaries(current, partition, n);
+            List<String> survivors =
+                    primaries.stream().filter(remaining::contains).toList();
+            if (primaries.stream().noneMatch(removed::contains)
+                    || survivors.stream().anyMatch(this::hasItsData)) {
                 continue;
             }
-            if (left.isEmpty()) {
+            if (survivors.isEmpty()) {
                 gone.set(partition);
             } else {
                 atRisk++;
-                needed.addAll(left);
+                needed.addAll(survivors);
             }
         }
-        String of = " of " + readers.partitions() + " partitions would lose their last ";
+        String phrase = " of " + current.partitions() + " partitions would lose their last ";
         if (!gone.isEmpty()) {
-            sentences.add(gone.cardinality() + of + "copy, and all their keys (" + stores + ")");
+            sentences.add(gone.cardinality() + phrase + "copy, and all their keys (" + stores + ")");
         }
         if (atRisk > 0) {
-            sentences.add(atRisk + of + "known copy: their other replicas " + needed + " are down or have lost data ("
-                    + stores + ")");
+            sentences.add(atRisk + phrase + "known copy: their other replicas " + needed
+                    + " are down or have lost data (" + stores + ")");
         }
-        lost.or(gone);
+        lostPartitionSet.or(gone);
     }
 
     private boolean hasItsData(String id) {
         return survey.isUp(id) && !survey.recovering().contains(id);
     }
 
+    /** Reports that fewer than N members would remain, but only if this change is what shrinks the cluster. */
     private void addTooFewMembers(int n, String stores) {
-        long members = staying(after);
+        long members = stayingMembers(after);
         if (members < n
-                && members < staying(before)
-                && members < before.owners().members().size()) {
+                && members < stayingMembers(before)
+                && members < before.placement().members().size()) {
             sentences.add("each key would have only " + members + " of N = " + n + " copies (" + stores
                     + "): add a node first, or lower N");
         }
     }
 
-    private static long staying(ClusterState state) {
+    private static long stayingMembers(ClusterState state) {
         return state.members().stream()
                 .filter(member -> member.standing() == Standing.JOINED)
                 .count();
     }
 
+    /** Reports members that would receive more data than they have free space for. */
     private void addFullMembers() {
         Map<String, Long> gains = new TreeMap<>();
-        for (Move move : new Moves(settings, after.owners(), after.latest()).sized(survey.sizes())) {
+        for (Move move : new Moves(settings, after.placement(), after.latestPlacement()).withSizes(survey.sizes())) {
             move.to().stream()
                     .filter(id -> !move.from().contains(id))
                     .forEach(id -> gains.merge(id, move.bytes() + move.keys() * KEY_OVERHEAD_BYTES, Long::sum));

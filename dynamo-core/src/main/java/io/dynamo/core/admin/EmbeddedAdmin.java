@@ -5,7 +5,7 @@ import io.dynamo.api.admin.ClusterAdmin;
 import io.dynamo.api.admin.ClusterAdmin.Move;
 import io.dynamo.api.admin.ClusterAdmin.Phase;
 import io.dynamo.api.admin.ClusterChange;
-import io.dynamo.api.admin.MemberChange;
+import io.dynamo.api.admin.MembershipChange;
 import io.dynamo.api.admin.StoreDrop;
 import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.api.admin.StoreView;
@@ -45,12 +45,25 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
-/** Changes the cluster through one node. Thread-safe. */
+/**
+ * Plans and runs an operator's changes (of members, quorums and stores) through one node. Thread-safe.
+ *
+ * <p>The members agree on a numbered sequence of cluster states. A change that moves data passes through the phases
+ * COPYING (the next primaries copy their partitions) and SWITCHING (reads go to them) back to STABLE. A member is
+ * <em>linked</em> while it is connected and answers heartbeats. Here, a change has up to three steps:
+ *
+ * <ol>
+ *   <li>If it could cause harm, a preview computes the next cluster state, and asks the members for their free space
+ *       and partition sizes. A change with {@link Consequences} is refused unless it is forced.
+ *   <li>The members vote on the next state. A join skips this step here, because the new node proposes it itself.
+ *   <li>This node polls its cluster state until the change has ended, and then completes the caller's future.
+ * </ol>
+ */
 public final class EmbeddedAdmin implements ClusterAdmin, Inspection {
 
-    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final long START_NANOS = TimeUnit.MINUTES.toNanos(10);
-    /** Any client may ask for a plan, and each one costs a thread and requests to the owners. */
+    private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long JOIN_TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(10);
+    /** Any client may ask for a plan, and each one costs a thread and requests to the primaries. */
     private static final int PLANS_MAX = 8;
 
     private final NodeCore core;
@@ -59,8 +72,8 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection {
     private final AdminHandlers handlers;
     private final AdminRequests requests;
     private final StatusCollector statuses;
-    private final AtomicInteger plans = new AtomicInteger();
-    // Fails when the node is closed: it would never learn that a change has ended.
+    private final AtomicInteger runningPlans = new AtomicInteger();
+    // Fails when the node is closed, and never succeeds. Pending calls race against it, so that none hangs forever.
     private final CompletableFuture<Membership> closed = new CompletableFuture<>();
 
     private record Preview(ClusterState before, ClusterState after, Survey survey) {}
@@ -104,7 +117,10 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection {
         return toView(state, Collections.emptyMap(), waitsFor(state), List.of());
     }
 
-    /** Members that have no link to another one report that they are catching up, but they are not the cause. */
+    /**
+     * Returns the members that hold up the current change: those that are down or, if all are up, those that are
+     * catching up (copying data or delivering hints). While one is down, the others cannot finish, so they are omitted.
+     */
     private List<String> waitsFor(ClusterState state) {
         List<Peer> peers = state.phase() == ClusterState.Phase.STABLE
                 ? List.of()
@@ -130,8 +146,8 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection {
     public CompletionStage<Membership> plan(ClusterChange change) {
         Objects.requireNonNull(change, "change");
         core.limit().stack().check();
-        if (plans.incrementAndGet() > PLANS_MAX) {
-            plans.decrementAndGet();
+        if (runningPlans.incrementAndGet() > PLANS_MAX) {
+            runningPlans.decrementAndGet();
             return CompletableFuture.failedStage(new OverloadedException(
                     "node " + core.id() + " is computing " + PLANS_MAX + " plans already: try again in a second",
                     Duration.ofSeconds(1)));
@@ -139,20 +155,20 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection {
 
         return unlessClosed(preview(change, UnaryOperator.identity())
                 .thenApply(preview -> toView(preview, change))
-                .whenComplete((plan, failure) -> plans.decrementAndGet()));
+                .whenComplete((plan, failure) -> runningPlans.decrementAndGet()));
     }
 
     /**
-     * Computes the successor of a state, and asks the members what it would mean for them.
+     * Computes the state that a change would lead to, and collects the member reports needed to assess it.
      *
-     * @param start returns that state, given the current one
+     * @param start maps the current state to the state to which the change is applied
      */
     private CompletableFuture<Preview> preview(ClusterChange change, UnaryOperator<ClusterState> start) {
-        // Not on the caller's thread, which may be a network thread: choosing the next owners can take seconds.
+        // Not on the caller's thread, which may be a network thread: choosing the next primaries can take seconds.
         Executor callbacks = core.runtime().callbacks();
         ClusterState current = core.membership().state();
         return CompletableFuture.supplyAsync(() -> start.apply(current), callbacks)
-                .thenComposeAsync(before -> preview(change, before, successor(before, change)), callbacks);
+                .thenComposeAsync(before -> preview(change, before, nextState(before, change)), callbacks);
     }
 
     private CompletableFuture<Preview> preview(ClusterChange change, ClusterState before, ClusterState after) {
@@ -164,9 +180,10 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection {
                 .thenApplyAsync(survey -> new Preview(before, after, survey), callbacks);
     }
 
+    /** Adds the recovering members, and the sizes of the partitions that would move, to the free space. */
     private CompletableFuture<Survey> survey(ClusterState after, Map<String, Long> freeBytes) {
         Membership now = members();
-        // During a move, members also count partitions that they are only comparing. That is not recovery.
+        // copying() means recovery only in a stable cluster. During a change, it also counts partitions that move.
         List<String> recovering = now.members().stream()
                 .filter(member -> now.phase() == Phase.STABLE && member.copying() > 0)
                 .map(Member::id)
@@ -183,22 +200,26 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection {
         return toView(preview.after(), preview.survey().sizes(), List.of(), consequences);
     }
 
+    /** Returns whether a change can lose data or fill a disk: a higher N, a store drop, a leave or a removal. */
     private boolean mayHarm(ClusterChange change) {
         if (change instanceof StoreQuorum wanted) {
             return wanted.n() > core.routing().quorum(wanted.store()).n();
         }
         return change instanceof StoreDrop
-                || is(MemberChange.Kind.LEAVE, change)
-                || is(MemberChange.Kind.REMOVE, change);
+                || isKind(MembershipChange.Kind.LEAVE, change)
+                || isKind(MembershipChange.Kind.REMOVE, change);
     }
 
-    private static boolean is(MemberChange.Kind kind, ClusterChange change) {
-        return change instanceof MemberChange members && members.kind() == kind;
+    private static boolean isKind(MembershipChange.Kind kind, ClusterChange change) {
+        return change instanceof MembershipChange members && members.kind() == kind;
     }
 
-    /** Checks a change against the state being voted on: two changes that are each safe may be unsafe together. */
-    private CompletableFuture<ClusterState> judge(ClusterChange change, Preview preview) {
-        boolean isForced = (change instanceof MemberChange members && members.isForced())
+    /**
+     * Proposes a change, unless it is harmful and not forced. The check uses the state being voted on, not the
+     * previewed one, because two changes that are each safe may be unsafe together.
+     */
+    private CompletableFuture<ClusterState> checkAndPropose(ClusterChange change, Preview preview) {
+        boolean isForced = (change instanceof MembershipChange members && members.isForced())
                 || (change instanceof StoreDrop drop && drop.isForced());
         String refused = change instanceof StoreQuorum
                 ? "refused until there is enough storage space: "
@@ -206,8 +227,8 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection {
         Consequences planned =
                 new Consequences(settings(), preview.before(), preview.after(), change, preview.survey());
         AtomicReference<Consequences> proposed = new AtomicReference<>(planned);
-        UnaryOperator<ClusterState> how = before -> {
-            ClusterState after = successor(before, change);
+        UnaryOperator<ClusterState> step = before -> {
+            ClusterState after = nextState(before, change);
             if (after != before) {
                 Consequences now = new Consequences(settings(), before, after, change, preview.survey());
                 if (!isForced && !now.sentences().isEmpty()) {
@@ -217,13 +238,13 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection {
             }
             return after;
         };
-        return (planned.needsOverruling()
-                        ? core.membership().overrule(how)
-                        : core.membership().change(how))
+        return (planned.mustBypassVote()
+                        ? core.membership().overrule(step)
+                        : core.membership().change(step))
                 .thenApply(state -> {
-                    if (isForced && change instanceof MemberChange) {
+                    if (isForced && change instanceof MembershipChange) {
                         Consequences accepted = Objects.requireNonNull(proposed.get());
-                        core.forced(accepted.sentences(), accepted.lostPartitions());
+                        core.recordForcedChange(accepted.sentences(), accepted.lostPartitions());
                     }
                     return state;
                 });
@@ -234,53 +255,55 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection {
         Objects.requireNonNull(change, "change");
         core.limit().stack().check();
         CompletableFuture<Membership> ended = new CompletableFuture<>();
-        if (change instanceof MemberChange join && join.kind() == MemberChange.Kind.JOIN) {
+        if (change instanceof MembershipChange join && join.kind() == MembershipChange.Kind.JOIN) {
             return unlessClosed(CompletableFuture.runAsync(
-                            () -> check(join), core.runtime().callbacks())
+                            () -> checkJoin(join), core.runtime().callbacks())
                     .thenCompose(possible -> {
-                        awaitStart(join.node(), any -> true, ended, state -> awaitEnd(join, state.number(), ended));
+                        awaitJoin(join.node(), any -> true, ended, state -> awaitEnd(join, state.number(), ended));
                         return ended;
                     }));
         }
-        if (change instanceof MemberChange replace && needsSuccessorFirst(replace)) {
+        if (change instanceof MembershipChange replace && needsSuccessorFirst(replace)) {
             joinThenLeave(replace, ended);
-        } else if (change instanceof MemberChange replace && replacesFailedMember(replace)) {
-            // That member cannot store the new state, so the change would wait for it forever.
-            MemberChange remove = MemberChange.remove(replace.node());
+        } else if (change instanceof MembershipChange replace && replacesFailedMember(replace)) {
+            // The member's storage has failed, so it could never finish leaving. Start the replacement, then remove it.
+            MembershipChange remove = MembershipChange.remove(replace.node());
             CompletableFuture<ClusterState> removed = core.membership()
-                    .change(state -> successor(state, replace))
+                    .change(state -> nextState(state, replace))
                     .thenCompose(replacing -> preview(remove, current -> replacing))
-                    .thenCompose(preview -> judge(remove, preview));
+                    .thenCompose(preview -> checkAndPropose(remove, preview));
             awaitEnd(removed, change, ended);
         } else if (mayHarm(change)) {
-            // While reads are switching owners, only a removal can start. Other changes wait until the switch is done.
-            UnaryOperator<ClusterState> start =
-                    state -> state.isSwitching() && !is(MemberChange.Kind.REMOVE, change) ? state.advance() : state;
-            awaitEnd(preview(change, start).thenCompose(preview -> judge(change, preview)), change, ended);
+            // In the phase SWITCHING, only a removal can start at once. Any other change waits for that phase to end,
+            // so it is previewed on the state that follows.
+            UnaryOperator<ClusterState> start = state ->
+                    state.isSwitching() && !isKind(MembershipChange.Kind.REMOVE, change) ? state.advance() : state;
+            awaitEnd(preview(change, start).thenCompose(preview -> checkAndPropose(change, preview)), change, ended);
         } else {
-            awaitEnd(core.membership().change(state -> successor(state, change)), change, ended);
+            awaitEnd(core.membership().change(state -> nextState(state, change)), change, ended);
         }
         return unlessClosed(ended);
     }
 
-    /** Completes as soon as the change is chosen, when no other member knows it yet. */
+    /** Changes a quorum without announcing it. Completes when the vote ends, before other members know the result. */
     CompletionStage<Membership> changeByGossip(StoreQuorum quorum) {
         return unlessClosed(core.membership()
-                .changeByGossip(state -> successor(state, quorum))
+                .changeByGossip(state -> nextState(state, quorum))
                 .thenApply(this::toView));
     }
 
     /**
-     * Replaces a member in two steps: waits until the successor has joined, then lets the member leave. The wait is not part
-     * of the cluster state, so an abort cannot name it: any new state cancels it, unless the member has left or was removed.
+     * Replaces a member in two steps: waits until the successor has joined, then lets the member leave. Only this node
+     * knows of the pending replacement, so an abort cannot cancel it directly. Instead, it is canceled if the cluster
+     * state changes while the successor has not joined and the old member is still a full member.
      */
-    private void joinThenLeave(MemberChange replace, CompletableFuture<Membership> ended) {
-        long asked = core.membership().state().number();
+    private void joinThenLeave(MembershipChange replace, CompletableFuture<Membership> ended) {
+        long initialNumber = core.membership().state().number();
         UnaryOperator<ClusterState> leave =
                 state -> isJoined(replace.successor(), state) ? state.leave(replace.node()) : state;
-        awaitStart(
+        awaitJoin(
                 replace.successor(),
-                state -> state.number() == asked || !isJoined(replace.node(), state),
+                state -> state.number() == initialNumber || !isJoined(replace.node(), state),
                 ended,
                 state -> awaitEnd(core.membership().change(leave), replace, ended));
     }
@@ -296,22 +319,24 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection {
         });
     }
 
-    private boolean replacesFailedMember(MemberChange change) {
-        Peer member =
-                change.kind() == MemberChange.Kind.REPLACE ? core.membership().peer(change.node()) : null;
+    private boolean replacesFailedMember(MembershipChange change) {
+        Peer member = change.kind() == MembershipChange.Kind.REPLACE
+                ? core.membership().peer(change.node())
+                : null;
         return member != null && member.isLinked() && core.hasFailedStorage(member);
     }
 
-    /** Returns whether a change replaces a member, and the others are too few for W until its successor runs. */
-    private boolean needsSuccessorFirst(MemberChange change) {
+    /** Returns whether a change replaces a member, and the other members are too few for W without its successor. */
+    private boolean needsSuccessorFirst(MembershipChange change) {
         ClusterState state = core.membership().state();
         List<String> next =
-                state.latest().members().stream().map(RingMember::id).toList();
-        return change.kind() == MemberChange.Kind.REPLACE
+                state.latestPlacement().members().stream().map(RingMember::id).toList();
+        return change.kind() == MembershipChange.Kind.REPLACE
                 && next.contains(change.node())
                 && !state.currentIds().contains(change.successor())
-                && next.size() < state.latest().partitions()
-                && new Quorums(settings(), state.latest()).all().stream().anyMatch(quorum -> quorum.w() >= next.size());
+                && next.size() < state.latestPlacement().partitions()
+                && new Quorums(settings(), state.latestPlacement())
+                        .all().stream().anyMatch(quorum -> quorum.w() >= next.size());
     }
 
     private CompletionStage<Membership> unlessClosed(CompletableFuture<Membership> answer) {
@@ -320,11 +345,11 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection {
     }
 
     /** Refuses a join that the seeds would refuse. A join that has already begun is accepted. */
-    private void check(MemberChange join) {
+    private void checkJoin(MembershipChange join) {
         ClusterState state = core.membership().state();
         ClusterState.Member member = state.member(join.node());
         if (member == null || member.standing() == Standing.REMOVED) {
-            var unused = successor(state, join);
+            var unused = nextState(state, join);
         } else if (member.standing() == Standing.LEAVING) {
             throw new IllegalArgumentException(
                     "node " + join.node() + " is leaving: abort that, or wait until it has left");
@@ -332,44 +357,46 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection {
     }
 
     /**
-     * A new node commits its own join: an owner that is not running yet could keep writes from reaching their quorum.
+     * Polls until a new node has joined, then calls {@code onJoined}. Fails {@code ended} on timeout, or once
+     * {@code isWanted} is false. This node does not propose the join, because the new node may not be running yet: as a
+     * primary, it would then keep writes from reaching their quorum.
      */
-    private void awaitStart(
+    private void awaitJoin(
             String id,
             Predicate<ClusterState> isWanted,
             CompletableFuture<Membership> ended,
-            Consumer<ClusterState> started) {
-        awaitStart(id, core.runtime().nanoTime() + START_NANOS, isWanted, ended, started);
+            Consumer<ClusterState> onJoined) {
+        awaitJoin(id, core.runtime().nanoTime() + JOIN_TIMEOUT_NANOS, isWanted, ended, onJoined);
     }
 
-    private void awaitStart(
+    private void awaitJoin(
             String id,
             long endNanos,
             Predicate<ClusterState> isWanted,
             CompletableFuture<Membership> ended,
-            Consumer<ClusterState> started) {
+            Consumer<ClusterState> onJoined) {
         ClusterState state = core.membership().state();
         if (core.services().stopReason().isRemoved()) {
-            ended.completeExceptionally(unfinished("was removed"));
+            ended.completeExceptionally(unfinishedError("was removed"));
         } else if (isJoined(id, state)) {
-            started.accept(state);
+            onJoined.accept(state);
         } else if (!isWanted.test(state)) {
-            ended.completeExceptionally(overtaken());
+            ended.completeExceptionally(supersededError());
         } else if (core.runtime().nanoTime() - endNanos > 0) {
             ended.completeExceptionally(new CancellationException(
                     "node " + id + " has not joined within ten minutes: open it with cluster.seeds"));
         } else {
-            core.runtime().schedule(LOOK_NANOS, () -> awaitStart(id, endNanos, isWanted, ended, started));
+            core.runtime().schedule(POLL_INTERVAL_NANOS, () -> awaitJoin(id, endNanos, isWanted, ended, onJoined));
         }
     }
 
-    /** Stops waiting for changes. */
+    /** Fails all pending calls. Changes that have begun continue on the other members. */
     public void close() {
         statuses.close();
-        closed.completeExceptionally(unfinished("is closed"));
+        closed.completeExceptionally(unfinishedError("is closed"));
     }
 
-    private static CancellationException overtaken() {
+    private static CancellationException supersededError() {
         return new CancellationException("the change was aborted, or superseded by another one: see members()");
     }
 
@@ -378,40 +405,40 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection {
         return member != null && member.standing() == Standing.JOINED;
     }
 
-    private IllegalStateException unfinished(String why) {
+    private IllegalStateException unfinishedError(String reason) {
         return new IllegalStateException(
-                "node " + core.id() + " " + why + "; the change may continue: see members() of another node");
+                "node " + core.id() + " " + reason + "; the change may continue: see members() of another node");
     }
 
-    private ClusterState successor(ClusterState state, ClusterChange change) {
+    private ClusterState nextState(ClusterState state, ClusterChange change) {
         if (change instanceof StoreDrop drop) {
-            return successor(state, drop);
+            return nextState(state, drop);
         }
         return change instanceof StoreQuorum quorum
-                ? successor(state, quorum)
-                : ClusterChanges.successor(state, (MemberChange) change);
+                ? nextState(state, quorum)
+                : ClusterChanges.successor(state, (MembershipChange) change);
     }
 
-    /** Drops a store even if it is already gone: it may have been redefined without this node knowing yet. */
-    private ClusterState successor(ClusterState state, StoreDrop drop) {
+    /** Drops a store. One that was dropped before is accepted too: another node may have just recreated it. */
+    private ClusterState nextState(ClusterState state, StoreDrop drop) {
         Stores.checkName(drop.store());
         List<String> names = stores().stream().map(StoreView::name).toList();
-        if (!names.contains(drop.store()) && !state.owners().generations().containsKey(drop.store())) {
+        if (!names.contains(drop.store()) && !state.placement().generations().containsKey(drop.store())) {
             throw new IllegalArgumentException(
                     "store " + drop.store() + " does not exist; allowed: a name that dynamo stores lists");
         }
         return state.drop(drop.store());
     }
 
-    private ClusterState successor(ClusterState state, StoreQuorum wanted) {
+    private ClusterState nextState(ClusterState state, StoreQuorum wanted) {
         if (!wanted.store().isEmpty()) {
             Stores.checkName(wanted.store());
         }
         Quorums.check(wanted, settings().store(wanted.store()));
-        return state.quorum(toView(state).quorum(wanted.store()), wanted);
+        return state.withQuorum(toView(state).quorum(wanted.store()), wanted);
     }
 
-    /** Waits until no partition moves, and all members know it. */
+    /** Polls until the change that produced state {@code number} has ended on all members that are up. */
     private void awaitEnd(ClusterChange change, long number, CompletableFuture<Membership> ended) {
         if (core.services().stopReason().isRemoved()) {
             endWithoutThisNode(change, ended);
@@ -422,21 +449,24 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection {
             if (ClusterChanges.hasTakenEffect(change, now)) {
                 ended.complete(now);
             } else {
-                ended.completeExceptionally(overtaken());
+                ended.completeExceptionally(supersededError());
             }
         } else {
-            core.runtime().schedule(LOOK_NANOS, () -> awaitEnd(change, number, ended));
+            core.runtime().schedule(POLL_INTERVAL_NANOS, () -> awaitEnd(change, number, ended));
         }
     }
 
-    /** A node stops before it uses a state in which it is not a member, so it knows only the previous one. */
+    /**
+     * Ends a change after this node was removed. A node stops before it adopts a state in which it is not a member, so
+     * the outcome is derived from the last state that it knows.
+     */
     private void endWithoutThisNode(ClusterChange change, CompletableFuture<Membership> ended) {
         ClusterState state = core.membership().state();
         Membership last = toView(state.phase() == ClusterState.Phase.SWITCHING ? state.advance() : state);
         if (!ClusterChanges.isMember(core.id(), last) && ClusterChanges.hasTakenEffect(change, last)) {
             ended.complete(last);
         } else {
-            ended.completeExceptionally(unfinished("was removed"));
+            ended.completeExceptionally(unfinishedError("was removed"));
         }
     }
 
@@ -459,22 +489,23 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection {
                 state.number(),
                 phase,
                 members,
-                state.owners() == state.latest()
+                state.placement() == state.latestPlacement()
                         ? List.of()
-                        : new Moves(settings(), state.owners(), state.latest()).sized(sizes),
-                new Quorums(settings(), state.readers()).all(),
+                        : new Moves(settings(), state.placement(), state.latestPlacement()).withSizes(sizes),
+                new Quorums(settings(), state.readPlacement()).all(),
                 waitsFor,
                 consequences);
     }
 
     private Member toView(ClusterState.Member member) {
         Peer peer = core.membership().peer(member.id());
+        // The number of partitions that the member has yet to copy from other replicas.
         int copying = peer == null
                 ? 0
                 : peer.isSelf()
                         ? core.recovery().map(RecoveryProgress::getPartitions).orElse(0)
-                        : peer.copying();
-        String address = member.isExpected() ? "" : member.address().toString();
+                        : peer.partitionsToCopy();
+        String address = member.awaitsFirstStart() ? "" : member.address().toString();
         return new Member(
                 member.id(),
                 address,

@@ -32,13 +32,16 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Exposes the state and data of one node to tools. Thread-safe. */
+/**
+ * Exposes the ring, records and Merkle trees of one node to tools. Thread-safe: the data of a partition is read on its
+ * lane, the serial executor that owns it.
+ */
 public final class EmbeddedInspector implements StagingInspector {
 
     private static final int LEAVES_MAX = 100;
 
-    /** The maximum number of digests that the lane reads at once to build a tree: about a millisecond. */
-    private static final int BUILD_MAX = 2_048;
+    /** The maximum number of key hashes read in one step of building a tree. A step takes about a millisecond. */
+    private static final int BUILD_DIGESTS_MAX = 2_048;
 
     private final NodeCore core;
     private final EmbeddedAdmin admin;
@@ -51,10 +54,10 @@ public final class EmbeddedInspector implements StagingInspector {
     @Override
     public Placement placement() {
         RoutingTable routing = core.routing();
-        List<String> owners = IntStream.range(0, core.partitions())
+        List<String> assigned = IntStream.range(0, core.partitions())
                 .mapToObj(partition -> routing.preferenceList(partition)[0].id())
                 .toList();
-        return new Placement(core.membership().state().currentIds(), owners);
+        return new Placement(core.membership().state().currentIds(), assigned);
     }
 
     @Override
@@ -62,7 +65,8 @@ public final class EmbeddedInspector implements StagingInspector {
         Stores.checkName(store);
         Objects.requireNonNull(key, "key");
         StoredKey placed = StoredKey.of(store, key.getBytes(StandardCharsets.UTF_8), core.partitions());
-        return outside(core.read(placed.partition(), data -> data.replica().show(placed)));
+        return onCallbackThread(
+                core.read(placed.partition(), data -> data.replica().localRecord(placed)));
     }
 
     @Override
@@ -80,33 +84,36 @@ public final class EmbeddedInspector implements StagingInspector {
                 });
             }
         }
-        return outside(all);
+        return onCallbackThread(all);
     }
 
     private CompletableFuture<Optional<Root>> root(String store, int partition) {
         return core.read(
                 partition,
-                data -> Optional.ofNullable(built(data.trees(), partition))
+                data -> Optional.ofNullable(treesIfReady(data.trees(), partition))
                         .map(trees -> Optional.ofNullable(trees.get(store))
                                 .map(MerkleTree::root)
                                 .orElse(Digest.NONE))
                         .map(hash -> new Root(partition, hex(hash))));
     }
 
-    /** One pass counts the records, the next one adds them. A larger tree needs more calls, or a comparison. */
-    private static @Nullable Map<String, MerkleTree> built(PartitionTrees trees, int partition) {
-        for (int pass = 0; pass < 2 && trees.isToBeBuilt(partition); pass++) {
-            trees.build(partition, BUILD_MAX);
+    /**
+     * Returns a partition's Merkle trees by store, or null if they are not ready. Runs up to two build steps first: one
+     * counts the records, the next adds them. Larger trees are finished by further calls, or by anti-entropy.
+     */
+    private static @Nullable Map<String, MerkleTree> treesIfReady(PartitionTrees trees, int partition) {
+        for (int pass = 0; pass < 2 && trees.needsBuild(partition); pass++) {
+            trees.buildSlice(partition, BUILD_DIGESTS_MAX);
         }
-        return trees.ready(partition);
+        return trees.treesIfBuilt(partition);
     }
 
     @Override
     public CompletionStage<List<TreeNode>> tree(String store, int partition, String path) {
         Stores.checkName(store);
         TreeNodeId node = treeNode(partition, path);
-        return outside(core.read(partition, data -> {
-            Map<String, MerkleTree> trees = built(data.trees(), partition);
+        return onCallbackThread(core.read(partition, data -> {
+            Map<String, MerkleTree> trees = treesIfReady(data.trees(), partition);
             MerkleTree tree = trees == null ? null : trees.get(store);
             if (tree == null || node.depth() >= tree.level()) {
                 return List.of();
@@ -122,10 +129,10 @@ public final class EmbeddedInspector implements StagingInspector {
     public CompletionStage<List<Leaf>> leaves(String store, int partition, String path) {
         Stores.checkName(store);
         TreeNodeId node = treeNode(partition, path);
-        return outside(core.read(
+        return onCallbackThread(core.read(
                 partition,
                 data -> data.trees().page(store, partition, node, new byte[0], LEAVES_MAX).leaves().stream()
-                        .map(leaf -> new Leaf(RecordEvents.text(leaf.key()), hex(leaf.digest())))
+                        .map(leaf -> new Leaf(RecordEvents.keyText(leaf.key()), hex(leaf.digest())))
                         .toList()));
     }
 
@@ -157,15 +164,15 @@ public final class EmbeddedInspector implements StagingInspector {
     public CompletionStage<Long> compareNow(int partition) {
         checkPartition(partition);
         CompletableFuture<Long> repaired = new CompletableFuture<>();
-        Peer[] list = core.routing().preferenceList(partition);
-        int owners = Math.min(list.length, core.routing().replicasMax());
-        boolean isOwner = Arrays.stream(list, 0, owners).anyMatch(Peer::isSelf);
-        if (isOwner && owners > 1) {
-            new Comparison(partition, owners - 1, repaired).start();
+        Peer[] peers = core.routing().preferenceList(partition);
+        int primaries = Math.min(peers.length, core.routing().replicasMax());
+        boolean isPrimary = Arrays.stream(peers, 0, primaries).anyMatch(Peer::isSelf);
+        if (isPrimary && primaries > 1) {
+            new Comparison(partition, primaries - 1, repaired).start();
         } else {
             repaired.complete(0L);
         }
-        return outside(repaired);
+        return onCallbackThread(repaired);
     }
 
     @Override
@@ -183,23 +190,23 @@ public final class EmbeddedInspector implements StagingInspector {
         core.postponeComparisons(partition, time.toNanos());
     }
 
-    /** Adds up the exchanges with all other owners. Confined to the partition's lane. */
+    /** Runs anti-entropy with each other primary, and sums the repaired records. Runs on the partition's lane. */
     private final class Comparison {
-        private static final long AGAIN_NANOS = 200_000_000;
+        private static final long RETRY_DELAY_NANOS = 200_000_000;
         private static final int TRIES_MAX = 50;
 
         private final int partition;
-        private final int others;
-        private final CompletableFuture<Long> sum;
+        private final int otherPrimaries;
+        private final CompletableFuture<Long> totalRepaired;
         private long repaired;
-        private int ended;
-        private boolean isBusy;
+        private int ended; // the exchanges of the current attempt that have ended
+        private boolean isBusy; // whether one of them could not run
         private int tries;
 
-        Comparison(int partition, int others, CompletableFuture<Long> sum) {
+        Comparison(int partition, int otherCount, CompletableFuture<Long> sum) {
             this.partition = partition;
-            this.others = others;
-            this.sum = sum;
+            this.otherPrimaries = otherCount;
+            this.totalRepaired = sum;
         }
 
         void start() {
@@ -209,22 +216,22 @@ public final class EmbeddedInspector implements StagingInspector {
         private void ended(ExchangeResult result) {
             repaired += result.repaired();
             isBusy |= result.state() == ExchangeResult.State.BUSY;
-            if (++ended < others) {
+            if (++ended < otherPrimaries) {
                 return;
             }
             if (isBusy && ++tries < TRIES_MAX) {
-                // A tree has to be built first, which this call has started.
+                // A Merkle tree was not ready. This attempt has started building it, so try again later.
                 isBusy = false;
                 ended = 0;
-                core.runtime().schedule(AGAIN_NANOS, this::start);
+                core.runtime().schedule(RETRY_DELAY_NANOS, this::start);
             } else {
-                sum.complete(repaired);
+                totalRepaired.complete(repaired);
             }
         }
     }
 
-    /** The application continues on a callback thread, never on a lane. */
-    private <T> CompletionStage<T> outside(CompletableFuture<T> answer) {
+    /** Moves the completion to a callback thread, so that application code never runs on a lane. */
+    private <T> CompletionStage<T> onCallbackThread(CompletableFuture<T> answer) {
         return answer.thenApplyAsync(Function.identity(), core.runtime().callbacks());
     }
 
@@ -234,11 +241,11 @@ public final class EmbeddedInspector implements StagingInspector {
         Objects.requireNonNull(key, "key");
         byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
         StoredKey placed = StoredKey.of(store, bytes, core.partitions());
-        Peer[] list = core.routing().preferenceList(placed.partition());
+        Peer[] peers = core.routing().preferenceList(placed.partition());
         return new PlacedKey(
                 HexFormat.of().toHexDigits(Ring.position(bytes)),
                 placed.partition(),
-                Arrays.stream(list).map(Peer::id).toList(),
-                Math.min(list.length, core.routing().quorum(store).n()));
+                Arrays.stream(peers).map(Peer::id).toList(),
+                Math.min(peers.length, core.routing().quorum(store).n()));
     }
 }

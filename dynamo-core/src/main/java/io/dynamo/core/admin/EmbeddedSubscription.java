@@ -9,7 +9,7 @@ import io.dynamo.internal.store.Stores;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
-/** Connects a listener with its node. Thread-safe. */
+/** Lets a listener watch keys on a node, and end its subscription to the node's events. Thread-safe. */
 public final class EmbeddedSubscription implements EventSubscription {
 
     private final NodeCore core;
@@ -20,7 +20,7 @@ public final class EmbeddedSubscription implements EventSubscription {
         this.queue = queue;
     }
 
-    /** The first event is read on the key's lane, so that no later event is older. */
+    /** Emits the key's current record first. That read is serialized with the writes, so events stay in order. */
     @Override
     public void watch(String store, String key) {
         Stores.checkName(store);
@@ -28,7 +28,7 @@ public final class EmbeddedSubscription implements EventSubscription {
         StoredKey placed = place(store, key);
         queue.watch(placed.toString(), placed.bytes());
         var unused = core.read(placed.partition(), data -> {
-            queue.emit((node, at) -> new RecordChanged(node, at, data.replica().show(placed)));
+            queue.emit((node, at) -> new RecordChanged(node, at, data.replica().localRecord(placed)));
             return placed;
         });
     }

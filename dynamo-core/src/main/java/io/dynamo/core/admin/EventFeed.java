@@ -21,17 +21,18 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Keeps a node's events until a dashboard fetches them. Events that do not fit are counted, so a slow dashboard costs the
- * node neither time nor memory.
+ * Buffers a node's events until a dashboard fetches them. Events that do not fit are dropped and counted, so a slow
+ * dashboard costs the node neither time nor memory. Events are sent in numbered batches. Each fetch acknowledges the
+ * last batch received, and an unacknowledged batch is sent again.
  *
- * <p>Thread: events arrive one at a time on any thread; all else is confined to a lane.
+ * <p>Thread: events arrive one at a time on any thread; all other methods run on one serial executor.
  */
 final class EventFeed {
 
     /** A feed takes no more events once it has this many encoded bytes. */
     private static final int BYTES_MAX = 128 << 10;
 
-    /** The most bytes of one key's values that are sent. */
+    /** The maximum number of bytes sent for all values of one key. */
     private static final int VALUE_BYTES_MAX = 16 << 10;
 
     private final NodeCore core;
@@ -39,15 +40,16 @@ final class EventFeed {
     private final boolean withValues;
     private final EventSubscription subscription;
     private final Queue<Event> waiting = new ConcurrentLinkedQueue<>();
-    private final AtomicInteger bytes = new AtomicInteger();
-    private final AtomicLong lost = new AtomicLong();
+    private final AtomicInteger waitingBytes = new AtomicInteger();
+    private final AtomicLong droppedEvents = new AtomicLong();
 
-    /** The keys whose latest record was lost. */
+    /** The keys whose latest {@code RecordChanged} event was dropped. */
     private final Set<String> outdated = new ConcurrentSkipListSet<>();
 
     private List<String> watched = List.of();
-    private List<Event> sent = List.of();
-    private long number;
+    private List<Event> lastBatch = List.of();
+    // The number of the batch sent last; 0 before the first fetch.
+    private long batchNumber;
     private long fetchedNanos;
 
     EventFeed(NodeCore core, String store, boolean withValues) {
@@ -55,17 +57,17 @@ final class EventFeed {
         this.store = store;
         this.withValues = withValues;
         this.fetchedNanos = core.runtime().nanoTime();
-        this.subscription = new EmbeddedSubscription(core, core.events().listenToWatchedKeys(this::add));
+        this.subscription = new EmbeddedSubscription(core, core.events().listenToWatchedKeys(this::onEvent));
     }
 
-    private void add(NodeEvent event) {
-        if (bytes.get() < BYTES_MAX) {
-            Event message = withoutHiddenValues(EventMapper.message(event));
-            bytes.addAndGet(message.getSerializedSize());
+    private void onEvent(NodeEvent event) {
+        if (waitingBytes.get() < BYTES_MAX) {
+            Event message = withoutHiddenValues(EventMapper.toProto(event));
+            waitingBytes.addAndGet(message.getSerializedSize());
             waiting.add(message);
             return;
         }
-        lost.incrementAndGet();
+        droppedEvents.incrementAndGet();
         if (event instanceof RecordChanged changed) {
             outdated.add(changed.record().key());
         }
@@ -84,8 +86,9 @@ final class EventFeed {
         return out.build();
     }
 
-    /** Hides the tree nodes of stores for which the caller has not shown the right to read. */
+    /** Hides the Merkle tree nodes in an anti-entropy event, except those of a store that the caller may read. */
     private Event withoutHiddenPath(Event event) {
+        // Read permission for the store was checked only if the caller asked for values or watches keys.
         boolean mayRead = withValues || !watched.isEmpty();
         List<String> path = event.getReplicasCompared().getPathList().stream()
                 .map(node -> mayRead && node.startsWith(store + '/') ? node : "hidden")
@@ -96,27 +99,27 @@ final class EventFeed {
         return out.build();
     }
 
-    /** Returns whether only the size of one of a key's values is sent. */
+    /** Returns whether a value is withheld, so that only its size is sent. */
     static boolean isWithheld(int size, int siblings, boolean withValues) {
         return !withValues || size > VALUE_BYTES_MAX / siblings;
     }
 
     /** Returns the next batch, or resends the previous one if the caller did not receive it. */
     Batch fetch(AdminRequest request) {
-        if (Inspection.reveals(request).isEmpty() && !watched.isEmpty()) {
-            // Its caller may lack the right to read the events of these keys.
+        if (Inspection.revealedStore(request).isEmpty() && !watched.isEmpty()) {
+            // A request for no keys or values needs no read permission, but the batch may hold earlier keys' events.
             throw new IllegalArgumentException("watched keys = 0; allowed: at least 1, or a new feed");
         }
         fetchedNanos = core.runtime().nanoTime();
-        if (number == 0 || request.getEvents().getReceived() == number) {
-            number++;
-            sent = drain();
-            watch(request.getEvents().getKeysList());
+        if (batchNumber == 0 || request.getEvents().getReceived() == batchNumber) {
+            batchNumber++;
+            lastBatch = drain();
+            updateWatchedKeys(request.getEvents().getKeysList());
         }
         return Batch.newBuilder()
-                .setNumber(number)
-                .setStatus(StatusReporter.brief(core))
-                .addAllEvents(sent)
+                .setNumber(batchNumber)
+                .setStatus(StatusReporter.briefStatus(core))
+                .addAllEvents(lastBatch)
                 .build();
     }
 
@@ -127,17 +130,17 @@ final class EventFeed {
             events.add(next.hasReplicasCompared() ? withoutHiddenPath(next) : next);
             taken += next.getSerializedSize();
         }
-        long missed = lost.getAndSet(0);
-        bytes.addAndGet(-taken);
+        long missed = droppedEvents.getAndSet(0);
+        waitingBytes.addAndGet(-taken);
         if (missed > 0) {
-            events.add(EventMapper.message(new EventsLost(
+            events.add(EventMapper.toProto(new EventsLost(
                     core.id(), Instant.ofEpochMilli(core.runtime().wallMillis()), missed)));
         }
         return events;
     }
 
-    /** Watching a key emits its current record, which also replaces a lost one. */
-    private void watch(List<String> keys) {
+    /** Sets the watched keys. Outdated keys are watched again, because that emits their current record. */
+    private void updateWatchedKeys(List<String> keys) {
         watched.stream().filter(key -> !keys.contains(key)).forEach(key -> subscription.unwatch(store, key));
         keys.stream()
                 .filter(key -> outdated.remove(key) || !watched.contains(key))

@@ -15,11 +15,12 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Computes the data that moves from one placement to the next. Stores with the same N, before and after, move together.
+ * Computes the data that moves from one placement (assignment of partitions to members) to the next. Stores are grouped
+ * by their N before and after the change, because the stores of such a group have the same primaries.
  */
 final class Moves {
 
-    private record Replicas(int before, int after) {}
+    private record ReplicaCounts(int before, int after) {}
 
     private record Size(long keys, long bytes) {
 
@@ -34,7 +35,7 @@ final class Moves {
     private final Placement to;
     private final Quorums before;
     private final Quorums after;
-    private final Map<Replicas, List<String>> stores = new LinkedHashMap<>();
+    private final Map<ReplicaCounts, List<String>> storesByReplicas = new LinkedHashMap<>();
 
     Moves(NodeSettings settings, Placement from, Placement to) {
         this.from = from;
@@ -44,30 +45,28 @@ final class Moves {
         Stream.concat(before.all().stream(), after.all().stream())
                 .map(StoreQuorum::store)
                 .distinct()
-                .forEach(store -> stores.computeIfAbsent(replicas(store), ignored -> new ArrayList<>())
+                .forEach(store -> storesByReplicas
+                        .computeIfAbsent(replicas(store), ignored -> new ArrayList<>())
                         .add(store));
-        stores.replaceAll((replicas, names) -> List.copyOf(names));
+        storesByReplicas.replaceAll((replicas, names) -> List.copyOf(names));
     }
 
-    private Replicas replicas(String store) {
-        return new Replicas(before.of(store).n(), after.of(store).n());
+    private ReplicaCounts replicas(String store) {
+        return new ReplicaCounts(
+                before.forStore(store).n(), after.forStore(store).n());
     }
 
-    /**
-     * Returns the moves, in the order of their partitions.
-     *
-     * @param sizes by partition; one that is missing gets the mean of the others
-     */
-    List<Move> sized(Map<Integer, PartitionSize> sizes) {
-        Map<Replicas, Size> means = new LinkedHashMap<>();
-        stores.keySet().forEach(replicas -> means.put(replicas, mean(sizes, replicas)));
+    /** Returns the moves by partition. A partition missing from {@code sizes} is assumed to have the mean size. */
+    List<Move> withSizes(Map<Integer, PartitionSize> sizes) {
+        Map<ReplicaCounts, Size> means = new LinkedHashMap<>();
+        storesByReplicas.keySet().forEach(replicas -> means.put(replicas, mean(sizes, replicas)));
         List<Move> moves = new ArrayList<>();
         for (int partition = 0; partition < from.partitions(); partition++) {
             PartitionSize reported = sizes.get(partition);
-            for (Map.Entry<Replicas, List<String>> group : stores.entrySet()) {
-                Replicas replicas = group.getKey();
-                List<String> current = owners(from, partition, replicas.before());
-                List<String> next = owners(to, partition, replicas.after());
+            for (Map.Entry<ReplicaCounts, List<String>> group : storesByReplicas.entrySet()) {
+                ReplicaCounts replicas = group.getKey();
+                List<String> current = primaries(from, partition, replicas.before());
+                List<String> next = primaries(to, partition, replicas.after());
                 if (!current.equals(next)) {
                     Size size = reported == null ? means.getOrDefault(replicas, Size.NONE) : size(reported, replicas);
                     moves.add(new Move(partition, group.getValue(), current, next, size.keys(), size.bytes()));
@@ -77,7 +76,7 @@ final class Moves {
         return List.copyOf(moves);
     }
 
-    private Size mean(Map<Integer, PartitionSize> sizes, Replicas replicas) {
+    private Size mean(Map<Integer, PartitionSize> sizes, ReplicaCounts replicas) {
         Size all = sizes.values().stream()
                 .map(reported -> size(reported, replicas))
                 .reduce(Size.NONE, Size::plus);
@@ -85,7 +84,7 @@ final class Moves {
         return new Size(all.keys() / count, all.bytes() / count);
     }
 
-    private Size size(PartitionSize partition, Replicas replicas) {
+    private Size size(PartitionSize partition, ReplicaCounts replicas) {
         Size size = Size.NONE;
         for (StoreSize store : partition.getStoresList()) {
             if (replicas(store.getStore()).equals(replicas)) {
@@ -95,7 +94,7 @@ final class Moves {
         return size;
     }
 
-    static List<String> owners(Placement placement, int partition, int n) {
+    static List<String> primaries(Placement placement, int partition, int n) {
         return Arrays.stream(placement.preferenceList(partition))
                 .limit(n)
                 .mapToObj(member -> placement.members().get(member).id())

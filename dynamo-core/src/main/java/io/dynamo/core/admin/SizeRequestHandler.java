@@ -12,21 +12,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports the size of this node's copy of a partition. A small store is counted. A large one is only sampled, so that
- * requests on the same lane do not wait long: the first digests, as these are sorted by a hash of their keys.
+ * Reports the size of this node's copy of a partition, per store. A small store is counted. A large one is estimated
+ * from its first Merkle tree leaves (digests), so that other requests do not have to wait long. The leaves are
+ * sorted by a hash of their keys, so the first ones are a random sample.
  */
 final class SizeRequestHandler {
 
     private static final int RECORDS_MAX = 256;
     private static final int BYTES_MAX = 4 << 20;
-    /** Estimates the number of keys with a standard error of 1.6 %. */
+    /** A sample of this size estimates the number of keys with a standard error of 1.6 %. */
     private static final int DIGESTS_MAX = 4_096;
     /** The stores of a partition share these limits, but each gets at least 1/PARTS_MAX of them. */
     private static final int PARTS_MAX = 32;
 
     private SizeRequestHandler() {}
 
-    /** Returns the sizes. Throws if this node does not know them. */
+    /** Returns the sizes of all stores in a partition. Throws while the partition is recovering from data loss. */
     static PartitionSize measure(NodeServices services, int partition) {
         if (services.recovery().isAfterLoss() && services.recovery().isIncomplete(partition)) {
             throw new UnavailableException("it is recovering partition " + partition);
@@ -38,7 +39,7 @@ final class SizeRequestHandler {
 
     private static List<StoreSize> sizes(StorageEngine engine, int partition) {
         List<String> stores = new ArrayList<>();
-        String next = firstStore(engine, StoredKey.digestsOf(partition), partition);
+        String next = firstStore(engine, StoredKey.firstDigestKey(partition), partition);
         while (next != null) {
             stores.add(next);
             next = firstStore(engine, StoredKey.endOf(StoredKey.storeRange(next, partition)), partition);
@@ -55,7 +56,7 @@ final class SizeRequestHandler {
         }
     }
 
-    /** Measures a store using the given fraction of the limits. */
+    /** Measures a store, using at most {@code 1 / parts} of each limit. */
     private static StoreSize size(StorageEngine engine, String store, int partition, int parts) {
         byte[] range = StoredKey.storeRange(store, partition);
         long keys = 0;
@@ -70,7 +71,7 @@ final class SizeRequestHandler {
                     bytes += record == null ? 0 : key.bytes().length + record.length;
                 }
                 if (++keys == DIGESTS_MAX / parts) {
-                    // The position of the last digest shows what fraction was read.
+                    // Extrapolate: the position of the last digest shows what fraction of the hash range was read.
                     keys = Math.round(keys * (double) Long.MAX_VALUE / (key.treePosition() >>> 1));
                     break;
                 }

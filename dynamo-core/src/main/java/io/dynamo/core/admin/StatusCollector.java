@@ -29,19 +29,22 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
-/** Collects what the members report: their status, their free space, and the sizes of partitions. Thread-safe. */
+/**
+ * Collects what the members report: their status, their free space, and the sizes of partitions. A member is
+ * <em>linked</em> while it is connected and answers heartbeats. Thread-safe.
+ */
 final class StatusCollector {
 
-    /** Any client may ask, and each survey costs a request to every member. */
+    /** Limits concurrent status calls (surveys): any client may make one, and each costs a request to every member. */
     private static final int SURVEYS_MAX = 64;
 
     private static final AdminRequest STATUS =
             AdminRequest.newBuilder().setStatus(true).build();
-    private static final Duration STATUS_LIMIT = Duration.ofSeconds(3);
-    /** A link stays up for a few seconds after its node dies. A member still linked after this time is up, but busy. */
-    private static final Duration LINK_LIMIT = Duration.ofSeconds(6);
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(3);
+    /** A dead member still counts as linked for a few seconds. One that is linked after this wait is really up. */
+    private static final Duration LINK_TIMEOUT = Duration.ofSeconds(6);
 
-    private static final Duration SIZES_LIMIT = Duration.ofSeconds(10);
+    private static final Duration SIZES_TIMEOUT = Duration.ofSeconds(10);
 
     private final NodeCore core;
     private final AdminRequests requests;
@@ -67,7 +70,7 @@ final class StatusCollector {
                     "node " + core.id() + " is collecting " + SURVEYS_MAX + " reports already: try again in a second",
                     Duration.ofSeconds(1)));
         }
-        return requests.askAll(STATUS, STATUS_LIMIT)
+        return requests.askAll(STATUS, STATUS_TIMEOUT)
                 .whenComplete((nodes, failure) -> surveys.decrementAndGet())
                 .applyToEitherAsync(closed, this::status, core.runtime().callbacks());
     }
@@ -76,15 +79,15 @@ final class StatusCollector {
         List<NodeStatus> nodes =
                 answers.values().stream().map(AdminResponse::getStatus).toList();
         Membership membership = members.get();
-        ClusterStatus.Builder status = Diagnosis.of(membership, nodes, shortfalls(nodes, membership.quorums()))
+        ClusterStatus.Builder status = Diagnosis.diagnose(membership, nodes, shortfalls(nodes, membership.quorums()))
                 .setNode(core.id())
-                .setMembership(MembershipMapper.message(membership, core.ringDigest()));
-        // During a membership change, such a member cannot adopt the new state, and so rejects the request for its
-        // report.
+                .setMembership(MembershipMapper.toProto(membership, core.ringDigest()));
+        // A member with failed storage cannot store a new cluster state, so it rejects requests that are sent under
+        // that state. It then has no report for Diagnosis to check, so its problem is added here, as the first one.
         Arrays.stream(core.routing().members())
                 .filter(peer -> peer.isLinked() && core.hasFailedStorage(peer) && !answers.containsKey(peer.id()))
                 .forEach(peer -> status.addProblemsBuilder(0)
-                        .setWhat(peer.id() + " refuses writes: its disk hangs or has failed.")
+                        .setDescription(peer.id() + " refuses writes: its disk hangs or has failed.")
                         .setAdvice("Repair its disk, or remove it: dynamo remove " + peer.id() + "."));
         RestoreLimits limits = core.restoreLimits();
         status.getRestoreLimitsBuilder()
@@ -95,24 +98,25 @@ final class StatusCollector {
         return status.build();
     }
 
+    /** Finds the partitions with fewer than N complete copies on live primaries, grouped by N and by copies. */
     private List<Shortfall> shortfalls(List<NodeStatus> nodes, List<StoreQuorum> quorums) {
-        Map<String, Set<Integer>> recovering = new TreeMap<>();
+        Map<String, Set<Integer>> recoveringByLiveNode = new TreeMap<>();
         nodes.stream()
                 .filter(node -> node.getLive())
-                .forEach(node -> recovering.put(node.getId(), new TreeSet<>(node.getRecoveringList())));
+                .forEach(node -> recoveringByLiveNode.put(node.getId(), new TreeSet<>(node.getRecoveringList())));
         RoutingTable routing = core.routing();
-        int owners = routing.preferenceList(0).length;
+        int memberCount = routing.preferenceList(0).length;
         List<Shortfall> shortfalls = new ArrayList<>();
         for (int n : quorums.stream()
-                .mapToInt(quorum -> Math.min(quorum.n(), owners))
+                .mapToInt(quorum -> Math.min(quorum.n(), memberCount))
                 .distinct()
                 .sorted()
                 .toArray()) {
             SortedMap<Integer, List<Integer>> byCopies = new TreeMap<>();
             for (int partition = 0; partition < core.partitions(); partition++) {
                 int copies = 0;
-                for (Peer owner : Arrays.copyOf(routing.preferenceList(partition), n)) {
-                    Set<Integer> lacking = recovering.get(owner.id());
+                for (Peer primary : Arrays.copyOf(routing.preferenceList(partition), n)) {
+                    Set<Integer> lacking = recoveringByLiveNode.get(primary.id()); // null if it is not live
                     copies += lacking == null || lacking.contains(partition) ? 0 : 1;
                 }
                 byCopies.computeIfAbsent(copies, unused -> new ArrayList<>()).add(partition);
@@ -132,7 +136,7 @@ final class StatusCollector {
      * storage has failed counts as down, because it can neither vote nor leave.
      */
     CompletableFuture<Map<String, Long>> freeBytes() {
-        return requests.askAll(STATUS, LINK_LIMIT).thenApply(answers -> {
+        return requests.askAll(STATUS, LINK_TIMEOUT).thenApply(answers -> {
             Map<String, Long> free = new TreeMap<>();
             Arrays.stream(core.routing().members())
                     .filter(Peer::isLinked)
@@ -145,9 +149,9 @@ final class StatusCollector {
         });
     }
 
-    /** Returns the sizes that owners report in time. Measuring is costly, so one owner measures one partition at a time. */
+    /** Returns the partition sizes that arrive in time. Measuring is costly, so only one request runs at a time. */
     CompletableFuture<Map<Integer, PartitionSize>> sizes(List<Integer> partitions) {
-        long endNanos = core.runtime().nanoTime() + SIZES_LIMIT.toNanos();
+        long endNanos = core.runtime().nanoTime() + SIZES_TIMEOUT.toNanos();
         Map<Integer, PartitionSize> sizes = new TreeMap<>();
         List<Peer> failed = new ArrayList<>();
         CompletableFuture<?> done = CompletableFuture.completedFuture(null);
@@ -159,23 +163,24 @@ final class StatusCollector {
         return done.thenApply(last -> sizes);
     }
 
-    /** An owner that has failed is not asked again, as each request would wait for its timeout. */
+    /** Asks one primary for a size. Skips primaries that failed earlier, as each request would wait for its timeout. */
     private CompletableFuture<Void> measure(
             int partition, long endNanos, List<Peer> failed, Map<Integer, PartitionSize> sizes) {
-        // Only these have all stores, whatever their N.
-        Peer owner = Arrays.stream(core.routing().preferenceList(partition))
+        // Only the first primaries, up to the smallest N of any store, hold the data of all stores.
+        Peer primary = Arrays.stream(core.routing().preferenceList(partition))
                 .limit(core.routing().replicasMin())
                 .filter(peer -> peer.isLinked() && !failed.contains(peer))
                 .findFirst()
                 .orElse(null);
-        if (owner == null || core.runtime().nanoTime() - endNanos > 0) {
+        if (primary == null || core.runtime().nanoTime() - endNanos > 0) {
             return CompletableFuture.completedFuture(null);
         }
         return requests.ask(
-                        owner.id(), AdminRequest.newBuilder().setSize(partition).build())
+                        primary.id(),
+                        AdminRequest.newBuilder().setSize(partition).build())
                 .thenAccept(answer -> sizes.put(partition, answer.getSize()))
                 .exceptionallyCompose(failure -> {
-                    failed.add(owner);
+                    failed.add(primary);
                     return measure(partition, endNanos, failed, sizes);
                 });
     }

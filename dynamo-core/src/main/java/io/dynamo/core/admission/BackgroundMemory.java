@@ -5,19 +5,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the memory of all records that hinted handoff, anti-entropy and recovery hold while they wait for a peer or
- * the disk (Dynamo §4.6, §4.7). Work reserves room for each record before it reads or requests it.
+ * the disk (Dynamo §4.6, §4.7). They reserve memory for each record before reading or requesting it.
  *
  * <p>The size is not yet known at that point, so it is estimated from recent records and corrected afterwards. The
  * limit may therefore be exceeded by a few records when their size changes. A record larger than the limit is handled
  * alone.
  *
- * <p>Thread-safe; a {@link Room} is confined to a lane.
+ * <p>Thread-safe; a single {@link Room} is not.
  */
 public final class BackgroundMemory {
 
     private static final long ESTIMATE_MIN = 2_048;
-    /** The weight of one smaller record in the estimate, as a divisor. */
-    private static final int LEARNT = 8;
+    /** The estimate jumps up to the size of a larger record, but moves only 1/8 of the way down to a smaller one. */
+    private static final int DECAY_DIVISOR = 8;
 
     private final long bytesMax;
     private final AtomicLong used = new AtomicLong();
@@ -26,7 +26,7 @@ public final class BackgroundMemory {
     public BackgroundMemory(long bytesMax) {
         this.bytesMax = bytesMax;
         // Start with a large estimate, as the records may be large.
-        this.estimate = Math.max(ESTIMATE_MIN, bytesMax / LEARNT);
+        this.estimate = Math.max(ESTIMATE_MIN, bytesMax / DECAY_DIVISOR);
     }
 
     /** Reserves room for one record of unknown size; returns null if the work has to wait. */
@@ -48,9 +48,9 @@ public final class BackgroundMemory {
         return used.get();
     }
 
-    private void learn(long bytes) {
+    private void updateEstimate(long bytes) {
         long before = estimate;
-        estimate = Math.max(ESTIMATE_MIN, bytes >= before ? bytes : before - (before - bytes) / LEARNT);
+        estimate = Math.max(ESTIMATE_MIN, bytes >= before ? bytes : before - (before - bytes) / DECAY_DIVISOR);
     }
 
     /** The memory reserved for one record and all its copies. */
@@ -64,7 +64,7 @@ public final class BackgroundMemory {
             this.reserved = reserved;
         }
 
-        /** Adds a copy of the record, now that its size is known. */
+        /** Accounts for one more copy of the record in memory, and grows the reservation if it is too small. */
         public void add(long bytes) {
             needed += bytes;
             if (!isReleased && needed > reserved) {
@@ -79,7 +79,7 @@ public final class BackgroundMemory {
                 isReleased = true;
                 used.addAndGet(-reserved);
                 if (needed > 0) {
-                    learn(needed);
+                    updateEstimate(needed);
                 }
             }
         }

@@ -7,14 +7,18 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Limits the rate of one kind of background work (Dynamo §6.5): a number of bytes per second, times the share that
- * {@link BackgroundThrottle} allows. Work asks for permission before each slice. Thread-safe.
+ * Limits the rate of one kind of background work (Dynamo §6.5). The rate is a configured number of bytes per second,
+ * times the <em>share</em>, a fraction that {@link BackgroundThrottle} lowers while requests are slow. Thread-safe.
+ *
+ * <p>It is a token bucket that may go into debt. A task asks for permission before each <em>slice</em>, or unit of
+ * work. A slice of any size is granted while there is no debt. Its bytes are then added to the debt, which shrinks at
+ * the rate.
  */
 public final class BackgroundRateLimiter {
 
-    /** The shortest wait before work asks again. */
+    /** The shortest wait before a refused task asks again. */
     public static final long WAIT_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
-    /** The longest wait, because the share may have grown meanwhile. */
+    /** The longest wait. It is capped because the share may grow while a task waits. */
     static final long WAIT_MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final double SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -36,14 +40,12 @@ public final class BackgroundRateLimiter {
      * @param atNanos the time of this balance
      */
     private record Overdraft(double bytes, long atNanos) {
-        Overdraft and(long more) {
+        Overdraft plus(long more) {
             return new Overdraft(bytes + more, atNanos);
         }
     }
 
-    /**
-     * @param bytesPerSecond the rate at share 1
-     */
+    /** Creates a limiter whose rate is {@code bytesPerSecond} while the share is 1. */
     public BackgroundRateLimiter(
             NodeRuntime runtime, long bytesPerSecond, BackgroundThrottle throttle, BackgroundMemory memory) {
         this.runtime = runtime;
@@ -54,67 +56,56 @@ public final class BackgroundRateLimiter {
         this.turnsEndNanos = new AtomicLong(runtime.nanoTime());
     }
 
-    /** Returns the memory limit for waiting records. */
     public BackgroundMemory memory() {
         return memory;
     }
 
-    /**
-     * Asks for a slice. A slice larger than the rate is allowed as well; later ones wait for it.
-     *
-     * @param bytes the approximate size
-     * @return false if the work has to wait and ask again later
-     */
-    public boolean take(long bytes) {
+    /** Requests permission for a slice of about this size. Returns false if the work has to ask again later. */
+    public boolean tryAcquire(long bytes) {
         while (true) {
-            Overdraft before = before();
-            Overdraft now = paid(before);
-            boolean isGiven = now.bytes() < 0;
-            if (overdraft.compareAndSet(before, isGiven ? now.and(bytes) : now)) {
-                return isGiven;
+            Overdraft before = lastBalance();
+            Overdraft now = balanceNow(before);
+            boolean isGranted = now.bytes() < 0;
+            if (overdraft.compareAndSet(before, isGranted ? now.plus(bytes) : now)) {
+                return isGranted;
             }
         }
     }
 
     /**
-     * Returns how long refused work should wait before it asks again. Waiting work takes turns: otherwise the polling
-     * would cost more than the work.
-     *
-     * @param bytes the approximate size
-     * @return nanoseconds from now
+     * Reserves a turn for a refused slice of about this size, and returns the nanoseconds until the task should ask
+     * again. Each turn follows the earlier ones: if all waiting tasks polled at once, that would cost more than the
+     * work.
      */
-    public long turnNanos(long bytes) {
+    public long reserveTurn(long bytes) {
         long now = runtime.nanoTime();
         double rate = rate();
-        long paid = nanos(paid(before()).bytes(), rate);
-        long own = nanos((double) bytes, rate);
-        // A slice is paid for after it is taken: a turn begins when the slices before it are paid for.
-        long end = turnsEndNanos.updateAndGet(last -> now + Math.min(WAIT_MAX_NANOS, Math.max(last - now, paid) + own));
-        return Math.max(WAIT_MIN_NANOS, Math.max(paid, end - own - now));
+        long debtNanos = payOffNanos(balanceNow(lastBalance()).bytes(), rate);
+        long sliceNanos = payOffNanos((double) bytes, rate);
+        // This turn begins when the debt and all earlier turns are paid off, and lasts until its own bytes are.
+        long end = turnsEndNanos.updateAndGet(last ->
+                now + Math.min(WAIT_MAX_NANOS, Math.max(last - now, debtNanos) + sliceNanos));
+        return Math.max(WAIT_MIN_NANOS, Math.max(debtNanos, end - sliceNanos - now));
     }
 
-    private static long nanos(double bytes, double rate) {
+    private static long payOffNanos(double bytes, double rate) {
         return Math.min(WAIT_MAX_NANOS, Math.max(0, (long) (bytes / rate)));
     }
 
-    /**
-     * Adds bytes to a slice that turned out larger than asked for.
-     *
-     * @param bytes the difference
-     */
-    public void pay(long bytes) {
-        overdraft.updateAndGet(before -> before.and(bytes));
+    /** Charges the extra bytes of a slice that turned out larger than requested. */
+    public void charge(long bytes) {
+        overdraft.updateAndGet(before -> before.plus(bytes));
     }
 
-    private Overdraft before() {
+    private Overdraft lastBalance() {
         return Objects.requireNonNull(overdraft.get());
     }
 
     /**
-     * Returns the balance now. It is paid at the current rate, so a large slice does not wait for a rate that was low
-     * earlier.
+     * Returns the balance after paying off debt for the time that has passed. The current rate applies to all of that
+     * time, so a large slice is not held back by a rate that was low earlier.
      */
-    private Overdraft paid(Overdraft before) {
+    private Overdraft balanceNow(Overdraft before) {
         long now = runtime.nanoTime();
         double rate = rate();
         return new Overdraft(Math.max(before.bytes() - rate * (now - before.atNanos()), -rate * BURST_NANOS), now);

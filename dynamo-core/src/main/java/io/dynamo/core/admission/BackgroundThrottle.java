@@ -11,8 +11,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /**
- * The admission controller for background work (Dynamo §6.5): adapts its share of the configured rate to the latency of
- * requests. The rules are in the package's description. The share is never 0, so repairs finish even under load.
+ * Throttles background work by the latency of client requests (the admission controller of Dynamo §6.5). It computes
+ * the <em>share</em>, the fraction of its configured rate that background work may use. After each step of one second,
+ * the share halves if the p99 latency was above its target, and otherwise grows by 1/8. It is never 0, so repairs
+ * finish even under load. Nodes exchange their shares in heartbeats, and each applies the smallest.
  *
  * <p>Recomputes the share on demand, and needs no timer. Thread-safe.
  */
@@ -22,12 +24,12 @@ public final class BackgroundThrottle {
     public static final double SHARE_MIN = 1.0 / 16;
 
     /** The share of a node that has just started. */
-    public static final double BEGIN = 1.0 / 4;
+    public static final double SHARE_INITIAL = 1.0 / 4;
 
     private static final double GROWTH = 1.0 / 8;
     private static final long STEP_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** A step with no more requests than this never counts as slow. */
-    private static final int FEW = 10;
+    private static final int FEW_REQUESTS = 10;
 
     private final NodeRuntime runtime;
     private final LatencyHistogram latencyHistogram;
@@ -49,7 +51,7 @@ public final class BackgroundThrottle {
         this.latencyHistogram = stats.loadHistogram();
         this.latencyMaxNanos = latencyMaxNanos;
         this.routing = routing;
-        this.last = new AtomicReference<>(new Step(runtime.nanoTime(), latencyHistogram.counted(), 0, BEGIN));
+        this.last = new AtomicReference<>(new Step(runtime.nanoTime(), latencyHistogram.snapshot(), 0, SHARE_INITIAL));
     }
 
     /** Returns the share for work that is about to be done, from {@link #SHARE_MIN} to 1. */
@@ -62,8 +64,8 @@ public final class BackgroundThrottle {
         Step before = last();
         long now = runtime.nanoTime();
         if (now - before.atNanos() >= STEP_NANOS) {
-            long[] counted = latencyHistogram.counted();
-            long p99Nanos = LatencyHistogram.p99(before.counted(), counted, FEW);
+            long[] counted = latencyHistogram.snapshot();
+            long p99Nanos = LatencyHistogram.p99(before.counted(), counted, FEW_REQUESTS);
             double share = p99Nanos > latencyMaxNanos
                     ? Math.max(SHARE_MIN, before.share() / 2)
                     : Math.min(1, before.share() + GROWTH);

@@ -12,7 +12,7 @@ import io.dynamo.core.replica.Replica;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.tombstone.Tombstones;
-import io.dynamo.core.wire.MerkleProtocol.CompareOwnersRequest;
+import io.dynamo.core.wire.MerkleProtocol.ComparePrimariesRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
@@ -21,14 +21,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * Runs anti-entropy for the partitions of one lane (Dynamo §4.7): starts exchanges with other owners and answers
- * theirs.
+ * Runs anti-entropy (Dynamo §4.7) for one lane (a serial executor that owns some partitions). It starts
+ * <em>exchanges</em> and answers those of other nodes. In an exchange, two <em>primaries</em> (the first N nodes of a
+ * preference list) compare their Merkle trees of a partition. The classes that do the work use this class's fields.
  */
 public final class AntiEntropy implements PartitionListener {
 
     final LaneServices services;
     final BackgroundRateLimiter limiter;
-    final AtomicInteger exchanges;
+    final AtomicInteger runningExchanges;
     final PendingRequests requests;
     final Lane lane;
     final Replica replica;
@@ -51,21 +52,21 @@ public final class AntiEntropy implements PartitionListener {
             AtomicInteger exchanges) {
         this.services = services;
         this.limiter = limiter;
-        this.exchanges = exchanges;
+        this.runningExchanges = exchanges;
         this.requests = services.requests();
         this.lane = services.lane();
         this.replica = services.replica();
         this.tombstones = tombstones;
         this.trees = trees;
         this.treeScheduler = new MerkleTreeScheduler(lane, trees, limiter);
-        this.scheduler = new ExchangeScheduler(this, requests.number());
+        this.scheduler = new ExchangeScheduler(this, requests.laneNumber());
         this.recovery = new PartitionRecovery(this, scheduler);
     }
 
     @Override
     public void gained(int partition) {
         partitions.add(partition);
-        // The digests may have been deleted since this node lost the partition.
+        // If this node has owned the partition before, its old trees may count records that were deleted since.
         trees.forget(partition);
     }
 
@@ -75,27 +76,23 @@ public final class AntiEntropy implements PartitionListener {
         trees.forget(partition);
     }
 
-    /** Aborts all running exchanges. Call it just before the owners change. */
-    public void ownersChange() {
+    /** Aborts all running exchanges. Call it just before the primaries change. */
+    public void beforePrimariesChange() {
         scheduler.giveUpAll();
     }
 
-    /** Exchanges partitions with their new owners, and recovers the partitions that this node has gained. */
-    public void ownersChanged() {
+    /** Schedules exchanges with the new primaries, and recovers the partitions that this node has gained. */
+    public void primariesChanged() {
         scheduler.schedule(partitions);
         recovery.begin(partitions);
     }
 
-    /** Starts the exchanges of the partitions that this node owns. */
+    /** Schedules the periodic exchanges of the partitions of which this node is a primary. */
     public void start() {
         scheduler.schedule(partitions);
     }
 
-    /**
-     * Compares a partition with all its other owners at once, whether or not an exchange is due.
-     *
-     * @param done called on this lane with the result for each owner
-     */
+    /** Compares a partition with all its other primaries now. Calls {@code done} on this lane once per primary. */
     public void compareNow(int partition, Consumer<ExchangeResult> done) {
         scheduler.compareNow(partition, done);
     }
@@ -110,70 +107,66 @@ public final class AntiEntropy implements PartitionListener {
         recovery.begin(partitions);
     }
 
-    /**
-     * Returns the members with which partitions must still be compared before they are recovered. Thread-safe.
-     *
-     * @return node ids, as of the last round
-     */
+    /** Returns the ids of the members with which the recovery must still compare a partition. Thread-safe. */
     public List<String> waitingFor() {
         return recovery.waitingFor();
     }
 
-    /** Registers the handlers for the requests of other owners. */
+    /** Registers the handlers for the requests of other primaries. */
     public void register(RequestHandlers handlers) {
         new TreeRequestHandler(this).register(handlers);
-        handlers.on(CompareOwnersRequest.class, new CompareOwnersHandler(scheduler)::serve);
+        handlers.on(ComparePrimariesRequest.class, new ComparePrimariesHandler(scheduler)::serve);
     }
 
     /**
-     * Returns whether a running exchange of a partition started before the given time, and so may still send records
-     * from that time.
-     *
-     * @return true for the exchanges of a recovery too
+     * Returns whether an exchange of a partition that started by the given time is still running, including those of a
+     * recovery. Such an exchange may still send records as they were at that time.
      */
     public boolean isComparing(int partition, long beforeNanos) {
         return scheduler.isComparing(partition, beforeNanos);
     }
 
-    /** Cancels all exchanges; they are repeated after the next start. */
+    /** Cancels all exchanges; they run again after the next start. */
     public void close() {
         recovery.close();
         scheduler.close();
         treeScheduler.close();
     }
 
-    /** Returns whether this node copies a partition in ranges, or is about to: no peer should send it record by record. */
-    boolean awaitsRanges(int partition) {
-        return recovery.source(partition) != null || scheduler.isCopying(partition);
+    /**
+     * Returns whether this node is copying a partition in bulk ({@link RangeCopy}), or is about to. Peers must not
+     * repair it record by record meanwhile.
+     */
+    boolean isRangeCopyPending(int partition) {
+        return recovery.copySource(partition) != null || scheduler.isCopying(partition);
     }
 
-    /** Returns the stored key for a key that another owner sent. */
-    StoredKey key(String store, byte[] key) {
+    StoredKey storedKey(String store, byte[] key) {
         return StoredKey.of(store, key, services.node().partitions());
     }
 
-    /** Returns the policy for records that another owner sent: they bypass the write buffer. */
+    /** Returns how to store records that another primary has sent: directly, bypassing the write buffer (§6.1). */
     RecordPolicy policy(String store) {
-        return services.policy(store).policy().written();
+        return services.policy(store).policy().unbuffered();
     }
 
     /**
-     * Returns whether this node and another are both owners of a store's partition. Fallbacks do not take part (traps
-     * T10, T21).
+     * Returns whether this node and another are both primaries of a store's partition; each store may have its own N.
+     * Fallback nodes, which only hold hints, do not take part in anti-entropy.
      */
-    boolean isOfBoth(String store, int partition, String other) {
+    boolean isSharedWith(String store, int partition, String other) {
         if (!StoredKey.isStoreName(store)) {
             return false;
         }
-        StoredKey any = StoredKey.parse(StoredKey.storeRange(store, partition));
-        return services.owners().owns(any) && services.owners().owner(any, other) != null;
+        StoredKey sampleKey = StoredKey.parse(StoredKey.storeRange(store, partition));
+        return services.primaries().owns(sampleKey) && services.primaries().primary(sampleKey, other) != null;
     }
 
-    /** Summarizes the trees of a partition whose stores this node and another both own. */
+    /** Summarizes a partition's trees for the stores of which both this node and the other are primaries. */
     PartitionSummary summary(Map<String, MerkleTree> trees, int partition, String other) {
         PartitionSummary summary = PartitionSummary.EMPTY;
         for (Map.Entry<String, MerkleTree> tree : trees.entrySet()) {
-            if (isOfBoth(tree.getKey(), partition, other)) {
+            if (isSharedWith(tree.getKey(), partition, other)) {
                 summary = summary.plus(tree.getValue());
             }
         }

@@ -29,52 +29,62 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares a partition with another owner and repairs both replicas (Dynamo §4.7). Descends the Merkle trees from the
- * roots to the keys that differ, waits for writes in flight, then compares these records. The steps are listed in the
- * package's description.
+ * Compares a partition with another primary replica, the peer, and repairs both replicas (Dynamo §4.7). A partition has
+ * one Merkle tree per store (table), and the two nodes' trees may differ in depth. The steps are:
+ *
+ * <ol>
+ *   <li>Send the root digest of each tree. The peer returns the roots that differ, with their children.
+ *   <li>Descend into the children that differ, until one of the two trees has no deeper level.
+ *   <li>List the keys below these leaves, page by page. A key whose digests differ is a <em>candidate</em> for repair.
+ *   <li>Wait for writes in flight, then let {@link RecordSync} compare and repair the candidates.
+ * </ol>
+ *
+ * <p>A node that lacks most records may replace steps 2 to 4 by a {@link RangeCopy}, a bulk transfer of key ranges.
  */
 final class Exchange {
 
-    /** The number of records that one exchange repairs; the next one does the rest. */
+    /** An exchange stops looking for differences once it has found this many; the next exchange finds the rest. */
     static final int CANDIDATES_MAX = 10_000;
 
-    /** A write that has reached only one of the replicas looks like a difference: wait for it. */
+    /** The usual wait of step 4: a write that has reached only one replica so far looks like a difference. */
     static final long IN_FLIGHT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    private static final int LEAF_QUESTIONS_MAX = 8;
-    private static final int PAGE = 256;
+    private static final int LEAF_REQUESTS_MAX = 8;
+    private static final int PAGE_ENTRIES = 256;
 
     /** The maximum number of tree nodes reported to listeners. */
-    private static final int PATH_MAX = 256;
+    private static final int REPORTED_NODES_MAX = 256;
 
     private final AntiEntropy antiEntropy;
     private final int partition;
     private final Peer peer;
     private final Consumer<ExchangeResult> done;
     private final ExchangeCalls calls;
-    private final Deque<Place> inner = new ArrayDeque<>();
+    private final Deque<Place> innerNodes = new ArrayDeque<>();
     private final Deque<Place> leaves = new ArrayDeque<>();
     private final Deque<Candidate> candidates = new ArrayDeque<>();
-    // Only filled while the node has listeners.
-    private final List<String> path = new ArrayList<>(0);
-    private int questions;
-    private long hashes;
+    // The first tree nodes whose digests differed, for the event that reports this exchange.
+    private final List<String> differingTreeNodes = new ArrayList<>(0);
+    private int pendingRequests;
+    private long digestsSent;
+    // How long step 4 waits.
     private final long delayNanos;
     private final long startNanos;
-    private PartitionSummary here = PartitionSummary.EMPTY;
-    private PartitionSummary there = PartitionSummary.EMPTY;
+    private PartitionSummary localSummary = PartitionSummary.EMPTY;
+    private PartitionSummary peerSummary = PartitionSummary.EMPTY;
     private boolean isPeerRecovering;
     private boolean isPartial;
     private boolean hasEnded;
+    // Null unless this exchange copies ranges instead of comparing records.
     private @Nullable RangeCopy copy;
 
     /** What an exchange does besides comparing. */
     enum Mode {
-        /** Nothing. */
+        /** Only compares and repairs. */
         COMPARE,
-        /** Ends after the roots if a recovering owner lacks most of the partition, as it will copy ranges. */
+        /** Ends as BUSY after step 1 if either side is recovering lost data and should copy it in ranges first. */
         YIELD_TO_COPY,
-        /** The other owner rebuilds its trees before it compares them. */
+        /** The peer rebuilds its trees before it compares them. */
         REBUILD,
         /** If this node lacks most of a store, it copies the store in ranges instead. */
         COPY
@@ -83,7 +93,7 @@ final class Exchange {
     /** A tree node whose digests differ. */
     private record Place(String store, TreeNodeId treeNodeId) {}
 
-    /** A key whose records differed when their digests were compared. */
+    /** A key whose digests differed, and the peer's digest, which is {@link Digest#NONE} if the peer lacks the key. */
     record Candidate(StoredKey key, Digest theirs) {}
 
     Exchange(AntiEntropy antiEntropy, int partition, Peer peer, long delayNanos, Consumer<ExchangeResult> done) {
@@ -96,21 +106,21 @@ final class Exchange {
         this.calls = new ExchangeCalls(antiEntropy.requests, peer, this::giveUp);
     }
 
-    /** Returns whether this exchange may still send records of a partition from the given time. */
-    boolean mayUse(int other, long beforeNanos) {
-        return partition == other && startNanos - beforeNanos <= 0;
+    /** Returns whether this exchange is for the given partition and started at or before the given time. */
+    boolean hasStartedBy(int otherPartition, long beforeNanos) {
+        return partition == otherPartition && startNanos - beforeNanos <= 0;
     }
 
-    boolean isCopying(int other) {
-        return partition == other && copy != null;
+    boolean isCopying(int otherPartition) {
+        return partition == otherPartition && copy != null;
     }
 
-    /** Sends the roots. */
     void start(Mode mode) {
-        Map<String, MerkleTree> own = antiEntropy.treeScheduler.ready(partition);
-        // A record of a store that is being dropped could arrive when the store is open again.
+        Map<String, MerkleTree> own = antiEntropy.treeScheduler.getOrStartBuild(partition);
+        // Retry later if the trees are not built yet, or while a store is being dropped (deleted): a record of that
+        // store could otherwise arrive after the drop, and reappear.
         if (own == null || !antiEntropy.services.node().stores().dropping().isEmpty()) {
-            end(State.BUSY, 0);
+            end(State.BUSY, /* repaired= */ 0);
             return;
         }
         List<CompareTreesRequest.Root> roots = new ArrayList<>();
@@ -119,60 +129,64 @@ final class Exchange {
                 roots.add(new CompareTreesRequest.Root(store, tree.root()));
             }
         });
-        here = antiEntropy.summary(own, partition, peer.id());
-        hashes += roots.size();
+        localSummary = antiEntropy.summary(own, partition, peer.id());
+        digestsSent += roots.size();
         calls.ask(
                 new CompareTreesRequest(partition, Digest.FORMAT, roots, mode == Mode.REBUILD),
                 CompareTreesResponse.class,
-                response -> compared(response, mode));
+                response -> onRootsCompared(response, mode));
     }
 
     private boolean isShared(String store) {
-        return antiEntropy.isOfBoth(store, partition, peer.id());
+        return antiEntropy.isSharedWith(store, partition, peer.id());
     }
 
-    private void compared(CompareTreesResponse response, Mode mode) {
+    private void onRootsCompared(CompareTreesResponse response, Mode mode) {
         isPeerRecovering = response.recovering();
-        there = response.summary();
-        List<String> lacking = mode == Mode.COPY ? mostlyLacking(response.differing()) : List.of();
+        peerSummary = response.summary();
+        List<String> lacking = mode == Mode.COPY ? storesToCopy(response.differing()) : List.of();
         if (response.state() != CompareTreesResponse.State.READY) {
             end(response.state() == CompareTreesResponse.State.BUILDING ? State.BUSY : State.GIVEN_UP, 0);
         } else if (response.differing().isEmpty()) {
-            end(State.EQUAL, 0);
+            end(State.EQUAL, /* repaired= */ 0);
         } else if (mode == Mode.YIELD_TO_COPY && isCopyDue()) {
-            end(State.BUSY, 0);
+            end(State.BUSY, /* repaired= */ 0);
         } else if (!lacking.isEmpty()) {
             copy = new RangeCopy(antiEntropy, calls, partition, lacking, this::endCopy);
-            copy.resume();
+            copy.requestNextRange();
         } else {
-            response.differing().forEach(this::take);
-            next();
+            response.differing().forEach(this::compareChildren);
+            advance();
         }
     }
 
-    /** A recovering node yields only to its own copy, so that it never waits for the recovery of another node. */
+    /**
+     * Returns whether a recovering side lacks so many records that a range copy should come first. If this node is
+     * recovering, only its own need counts, so that it never waits for the recovery of another node.
+     */
     private boolean isCopyDue() {
         return antiEntropy.services.recovery().isIncomplete(partition)
-                ? RangeCopy.isWorthwhile(here, there)
-                : isPeerRecovering && RangeCopy.isWorthwhile(there, here);
+                ? RangeCopy.isWorthwhile(localSummary, peerSummary)
+                : isPeerRecovering && RangeCopy.isWorthwhile(peerSummary, localSummary);
     }
 
-    /** Returns the stores for which this node lacks most of the partition's records. */
-    private List<String> mostlyLacking(List<TreeNode> roots) {
+    /** Returns the stores to copy: those in which this node has fewer records than it lacks in the whole partition. */
+    private List<String> storesToCopy(List<TreeNode> roots) {
         return roots.stream()
                 .map(TreeNode::store)
-                .filter(store -> isShared(store) && count(store) < there.records() - here.records())
+                .filter(store ->
+                        isShared(store) && localRecordCount(store) < peerSummary.records() - localSummary.records())
                 .toList();
     }
 
-    private long count(String store) {
+    private long localRecordCount(String store) {
         MerkleTree own = tree(store);
         return own == null ? 0 : own.count();
     }
 
-    /** Adds the children that differ; if one of the trees ends here, compares the keys below. */
-    private void take(TreeNode node) {
-        hashes += node.children().size();
+    /** Queues the children of a peer's node that differ. If either tree ends here, queues the node as a leaf. */
+    private void compareChildren(TreeNode node) {
+        digestsSent += node.children().size();
         TreeNodeId treeNodeId = node.treeNodeId();
         MerkleTree own = tree(node.store());
         if (!isShared(node.store())) {
@@ -180,32 +194,32 @@ final class Exchange {
         }
         if (node.children().isEmpty() || own == null || own.level() <= treeNodeId.depth()) {
             leaves.add(new Place(node.store(), treeNodeId));
-            pass(node.store(), treeNodeId);
+            recordDifferingNode(node.store(), treeNodeId);
             return;
         }
         Digest[] mine = own.children(treeNodeId);
         for (int number = 0; number < TreeNodeId.FAN_OUT; number++) {
             if (!mine[number].equals(node.children().get(number))) {
                 Place place = new Place(node.store(), treeNodeId.child(number));
-                (own.level() > place.treeNodeId().depth() ? inner : leaves).add(place);
-                pass(node.store(), place.treeNodeId());
+                (own.level() > place.treeNodeId().depth() ? innerNodes : leaves).add(place);
+                recordDifferingNode(node.store(), place.treeNodeId());
             }
         }
     }
 
-    private void pass(String store, TreeNodeId treeNodeId) {
-        if (path.size() < PATH_MAX) {
-            path.add(store + "/" + treeNodeId);
+    private void recordDifferingNode(String store, TreeNodeId treeNodeId) {
+        if (differingTreeNodes.size() < REPORTED_NODES_MAX) {
+            differingTreeNodes.add(store + "/" + treeNodeId);
         }
     }
 
     /**
-     * Ends without a result, because the owners change or the peer fails. A range copy is not repeated: its progress
-     * counts.
+     * Aborts the exchange, because the primaries change or the peer fails. An interrupted range copy ends as PARTIAL
+     * and not as GIVEN_UP, so that the recovery does not start the copy again.
      */
     void giveUp() {
         if (copy == null) {
-            end(State.GIVEN_UP, 0);
+            end(State.GIVEN_UP, /* repaired= */ 0);
         } else {
             endCopy();
         }
@@ -215,111 +229,115 @@ final class Exchange {
         end(State.PARTIAL, Objects.requireNonNull(copy).copied());
     }
 
-    /** Returns the first tree nodes whose hashes differed. */
-    List<String> path() {
-        return path;
+    List<String> differingTreeNodes() {
+        return differingTreeNodes;
     }
 
     private @Nullable MerkleTree tree(String store) {
-        Map<String, MerkleTree> own = antiEntropy.treeScheduler.ready(partition);
+        Map<String, MerkleTree> own = antiEntropy.treeScheduler.getOrStartBuild(partition);
         return own == null ? null : own.get(store);
     }
 
-    private void next() {
+    /** Sends the next requests of steps 2 and 3, leaves first. Starts step 4 when nothing is left to request. */
+    private void advance() {
         if (hasEnded) {
             return;
         }
         if (candidates.size() >= CANDIDATES_MAX) {
-            isPartial |= !inner.isEmpty() || !leaves.isEmpty();
-            inner.clear();
+            isPartial |= !innerNodes.isEmpty() || !leaves.isEmpty();
+            innerNodes.clear();
             leaves.clear();
         }
-        while (!leaves.isEmpty() && questions < LEAF_QUESTIONS_MAX) {
-            askLeaves(leaves.remove(), new byte[0]);
+        while (!leaves.isEmpty() && pendingRequests < LEAF_REQUESTS_MAX) {
+            askLeaves(leaves.remove(), /* after= */ new byte[0]);
         }
-        if (questions == 0 && !inner.isEmpty()) {
+        if (pendingRequests == 0 && !innerNodes.isEmpty()) {
             askSubtrees();
-        } else if (questions == 0) {
+        } else if (pendingRequests == 0) {
             syncRecords();
         }
     }
 
     private void askSubtrees() {
-        String store = inner.element().store();
+        String store = innerNodes.element().store();
         List<TreeNodeId> treeNodeIds = new ArrayList<>();
-        while (!inner.isEmpty()
-                && inner.element().store().equals(store)
-                && treeNodeIds.size() < SubtreesRequest.PREFIXES_MAX) {
-            treeNodeIds.add(inner.remove().treeNodeId());
+        while (!innerNodes.isEmpty()
+                && innerNodes.element().store().equals(store)
+                && treeNodeIds.size() < SubtreesRequest.NODES_MAX) {
+            treeNodeIds.add(innerNodes.remove().treeNodeId());
         }
         ask(new SubtreesRequest(store, partition, treeNodeIds), SubtreesResponse.class, response -> {
-            if (response.nodes().isEmpty()) {
-                end(State.BUSY, 0);
+            if (response.nodes().isEmpty()) { // The peer is rebuilding its trees.
+                end(State.BUSY, /* repaired= */ 0);
             } else {
-                response.nodes().forEach(this::take);
-                next();
+                response.nodes().forEach(this::compareChildren);
+                advance();
             }
         });
     }
 
     private void askLeaves(Place place, byte[] after) {
         ask(
-                new LeafRequest(place.store(), partition, place.treeNodeId(), after, PAGE),
+                new LeafRequest(place.store(), partition, place.treeNodeId(), after, PAGE_ENTRIES),
                 LeafResponse.class,
                 response -> compareLeaves(place, after, response));
     }
 
-    private <T extends Message.Response> void ask(Message.Request request, Class<T> type, Consumer<T> taken) {
-        questions++;
+    private <T extends Message.Response> void ask(Message.Request request, Class<T> type, Consumer<T> onResponse) {
+        pendingRequests++;
         calls.ask(request, type, response -> {
-            questions--;
-            taken.accept(response);
+            pendingRequests--;
+            onResponse.accept(response);
         });
     }
 
+    /** Compares a page of the peer's keys with the same page of this node, and requests the next page if needed. */
     private void compareLeaves(Place place, byte[] after, LeafResponse response) {
-        hashes += response.entries().size();
+        digestsSent += response.entries().size();
         PartitionTrees.Page mine;
         try {
-            mine = antiEntropy.trees.page(place.store(), partition, place.treeNodeId(), after, PAGE);
+            mine = antiEntropy.trees.page(place.store(), partition, place.treeNodeId(), after, PAGE_ENTRIES);
         } catch (StorageException e) {
-            end(State.GIVEN_UP, 0);
+            end(State.GIVEN_UP, /* repaired= */ 0);
             return;
         }
         List<PartitionTrees.Leaf> theirs = new ArrayList<>(response.entries().size());
         for (LeafResponse.Entry entry : response.entries()) {
-            theirs.add(new PartitionTrees.Leaf(antiEntropy.key(place.store(), entry.key()), entry.digest()));
+            theirs.add(new PartitionTrees.Leaf(antiEntropy.storedKey(place.store(), entry.key()), entry.digest()));
         }
-        byte[] horizon = horizon(mine, new PartitionTrees.Page(theirs, response.more()));
-        Map<byte[], PartitionTrees.Leaf> rest = new TreeMap<>(Arrays::compareUnsigned);
-        mine.leaves().forEach(leaf -> rest.put(leaf.place(), leaf));
+        byte[] commonEnd = commonPageEnd(mine, new PartitionTrees.Page(theirs, response.more()));
+        Map<byte[], PartitionTrees.Leaf> unmatched = new TreeMap<>(Arrays::compareUnsigned);
+        mine.leaves().forEach(leaf -> unmatched.put(leaf.position(), leaf));
         for (PartitionTrees.Leaf leaf : theirs) {
-            if (isWithin(leaf, horizon)) {
-                PartitionTrees.Leaf own = rest.remove(leaf.place());
+            if (isWithin(leaf, commonEnd)) {
+                PartitionTrees.Leaf own = unmatched.remove(leaf.position());
                 if (own == null || !own.digest().equals(leaf.digest())) {
-                    candidate(leaf.key(), leaf.digest());
+                    addCandidate(leaf.key(), leaf.digest());
                 }
             }
         }
-        rest.values().stream()
-                .filter(leaf -> isWithin(leaf, horizon))
-                .forEach(leaf -> candidate(leaf.key(), Digest.NONE));
-        if (horizon != null && candidates.size() < CANDIDATES_MAX) {
-            askLeaves(place, horizon);
+        unmatched.values().stream()
+                .filter(leaf -> isWithin(leaf, commonEnd))
+                .forEach(leaf -> addCandidate(leaf.key(), Digest.NONE));
+        if (commonEnd != null && candidates.size() < CANDIDATES_MAX) {
+            askLeaves(place, commonEnd);
         } else {
-            isPartial |= horizon != null;
-            next();
+            isPartial |= commonEnd != null;
+            advance();
         }
     }
 
-    private void candidate(StoredKey key, Digest theirs) {
+    private void addCandidate(StoredKey key, Digest theirs) {
         if (key.partition() == partition) {
             candidates.add(new Candidate(key, theirs));
         }
     }
 
-    /** Returns the last key that both pages cover; null if they cover all keys. */
-    private static byte @Nullable [] horizon(PartitionTrees.Page one, PartitionTrees.Page other) {
+    /**
+     * Returns the sort key up to which both pages are complete, or null if neither has a next page. A key beyond it
+     * cannot be compared yet, because the other side may list it in its next page.
+     */
+    private static byte @Nullable [] commonPageEnd(PartitionTrees.Page one, PartitionTrees.Page other) {
         byte[] first = end(one);
         byte[] second = end(other);
         if (first == null || second == null) {
@@ -329,31 +347,31 @@ final class Exchange {
     }
 
     private static byte @Nullable [] end(PartitionTrees.Page page) {
-        return page.more() ? page.leaves().get(page.leaves().size() - 1).place() : null;
+        return page.more() ? page.leaves().get(page.leaves().size() - 1).position() : null;
     }
 
-    private static boolean isWithin(PartitionTrees.Leaf leaf, byte @Nullable [] horizon) {
-        return horizon == null || Arrays.compareUnsigned(leaf.place(), horizon) <= 0;
+    private static boolean isWithin(PartitionTrees.Leaf leaf, byte @Nullable [] commonEnd) {
+        return commonEnd == null || Arrays.compareUnsigned(leaf.position(), commonEnd) <= 0;
     }
 
     private void syncRecords() {
         if (candidates.isEmpty()) {
-            end(isPartial ? State.PARTIAL : State.COMPLETE, 0);
+            end(isPartial ? State.PARTIAL : State.COMPLETE, /* repaired= */ 0);
             return;
         }
         antiEntropy.lane.schedule(delayNanos, () -> {
             if (!hasEnded) {
-                new RecordSync(antiEntropy, calls, candidates, this::synced).resume();
+                new RecordSync(antiEntropy, calls, candidates, this::onRecordsSynced).resume();
             }
         });
     }
 
-    private void synced(boolean isAllHere, boolean isAllThere, long repaired) {
-        boolean isPart = isPartial || !isAllHere;
-        end(isPart ? State.PARTIAL : isAllThere ? State.COMPLETE : State.TAKEN, repaired);
+    private void onRecordsSynced(boolean selfHasAll, boolean peerHasAll, long repaired) {
+        boolean isIncomplete = isPartial || !selfHasAll;
+        end(isIncomplete ? State.PARTIAL : peerHasAll ? State.COMPLETE : State.TAKEN, repaired);
     }
 
-    /** Cancels the exchange because the lane is closed. */
+    /** Cancels all requests without reporting a result. */
     void stop() {
         hasEnded = true;
         calls.stop();
@@ -362,7 +380,7 @@ final class Exchange {
     private void end(State state, long repaired) {
         if (!hasEnded) {
             stop();
-            done.accept(new ExchangeResult(state, hashes, repaired, isPeerRecovering, here, there));
+            done.accept(new ExchangeResult(state, digestsSent, repaired, isPeerRecovering, localSummary, peerSummary));
         }
     }
 }

@@ -11,7 +11,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the requests of one exchange and repeats them until they are answered. Gives up after three timeouts in a row.
+ * Sends the requests of one exchange (a Merkle tree comparison) to its peer, and retries them. Gives up after three
+ * timeouts in a row. It also tracks the memory that the exchange has reserved, so that {@link #stop} can release it.
  */
 final class ExchangeCalls {
 
@@ -19,64 +20,64 @@ final class ExchangeCalls {
 
     private final PendingRequests pending;
     private final Peer peer;
-    private final Runnable givenUp;
-    private final List<PeerRequest> open = new ArrayList<>();
-    private final List<BackgroundMemory.Room> rooms = new ArrayList<>();
-    private int timeouts;
+    private final Runnable onGiveUp;
+    private final List<PeerRequest> inFlight = new ArrayList<>();
+    private final List<BackgroundMemory.Room> reservations = new ArrayList<>();
+    private int consecutiveTimeouts;
     private boolean hasEnded;
 
-    ExchangeCalls(PendingRequests pending, Peer peer, Runnable givenUp) {
+    ExchangeCalls(PendingRequests pending, Peer peer, Runnable onGiveUp) {
         this.pending = pending;
         this.peer = peer;
-        this.givenUp = givenUp;
+        this.onGiveUp = onGiveUp;
     }
 
     /** Sends a request until it is answered; any response of another type ends the exchange. */
-    <T extends Message.Response> void ask(Message.Request request, Class<T> type, Consumer<T> taken) {
-        once(request, response -> {
+    <T extends Message.Response> void ask(Message.Request request, Class<T> type, Consumer<T> onResponse) {
+        askOnce(request, response -> {
             if (type.isInstance(response)) {
-                taken.accept(type.cast(response));
+                onResponse.accept(type.cast(response));
             } else if (response == null) {
-                ask(request, type, taken);
+                ask(request, type, onResponse);
             } else {
-                givenUp.run();
+                onGiveUp.run();
             }
         });
     }
 
     /** Sends a request once. The response is null after a timeout; nothing is called once the exchange has ended. */
-    void once(Message.Request request, Consumer<Message.@Nullable Response> answer) {
+    void askOnce(Message.Request request, Consumer<Message.@Nullable Response> answer) {
         if (hasEnded) {
             return;
         }
-        PeerRequest[] requests = new PeerRequest[1];
+        PeerRequest[] requests = new PeerRequest[1]; // Lets the callback refer to its own request.
         requests[0] = PeerRequest.ask(pending, peer, request, response -> {
-            open.remove(requests[0]);
+            inFlight.remove(requests[0]);
             if (hasEnded) {
                 return;
             }
-            timeouts = response == null ? timeouts + 1 : 0;
-            if (timeouts >= TIMEOUTS_MAX) {
-                givenUp.run();
+            consecutiveTimeouts = response == null ? consecutiveTimeouts + 1 : 0;
+            if (consecutiveTimeouts >= TIMEOUTS_MAX) {
+                onGiveUp.run();
             } else {
                 answer.accept(response);
             }
         });
-        open.add(requests[0]);
+        inFlight.add(requests[0]);
     }
 
-    /** Reserves memory for a record, until it is released or the exchange ends; returns null if there is none. */
+    /** Reserves memory for a record, until it is released or the exchange ends; returns null if none is free. */
     BackgroundMemory.@Nullable Room reserve(BackgroundMemory memory) {
         BackgroundMemory.Room room = memory.reserve();
         if (room != null) {
-            rooms.add(room);
+            reservations.add(room);
         }
         return room;
     }
 
     void release(BackgroundMemory.Room room) {
         room.release();
-        rooms.remove(room);
+        reservations.remove(room);
     }
 
     boolean hasEnded() {
@@ -85,9 +86,9 @@ final class ExchangeCalls {
 
     void stop() {
         hasEnded = true;
-        open.forEach(PeerRequest::forget);
-        open.clear();
-        rooms.forEach(BackgroundMemory.Room::release);
-        rooms.clear();
+        inFlight.forEach(PeerRequest::cancel);
+        inFlight.clear();
+        reservations.forEach(BackgroundMemory.Room::release);
+        reservations.clear();
     }
 }

@@ -4,13 +4,13 @@ import io.dynamo.core.merkle.PartitionSummary;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of comparing a partition with another owner.
+ * The result of an exchange: one Merkle tree comparison of a partition with another primary replica, the peer.
  *
  * @param hashes the number of digests sent
  * @param repaired the number of records repaired on one replica or both
- * @param isPeerRecovering whether the other owner has lost data and is recovering itself
+ * @param isPeerRecovering whether the other primary has lost data and is recovering itself
  * @param here the summary of this node's trees at the start
- * @param there the summary of the other owner's trees at the start
+ * @param there the summary of the other primary's trees at the start
  */
 public record ExchangeResult(
         State state,
@@ -20,27 +20,25 @@ public record ExchangeResult(
         PartitionSummary here,
         PartitionSummary there) {
 
-    /**
-     * Returns whether this node now has all versions that the other owner had.
-     *
-     * @return false if some may be missing
-     */
-    public boolean hasAll() {
+    /** Returns whether this node now has all versions that the other primary had. */
+    public boolean hasAllPeerVersions() {
         return state == State.EQUAL || state == State.COMPLETE || state == State.TAKEN;
     }
 
-    /** Returns whether each owner now has all versions that the other one had. */
+    /** Returns whether each primary now has all versions that the other one had. */
     boolean isComplete() {
         return state == State.EQUAL || state == State.COMPLETE;
     }
 
     /**
-     * Returns whether the other owner has confirmed the partition: its count and Merkle root match this node's.
+     * Returns whether this exchange confirms that the other primary holds all of this node's records. Normally, that
+     * requires equal record counts and Merkle roots.
      *
-     * <p>Under writes, the roots may never be equal at the same moment. The owner's count must then cover the records
-     * of the earlier exchange, and it must have acknowledged each record that differs now.
+     * <p>While clients are writing, the roots may never be equal at the same moment. So a complete exchange is also
+     * enough if this node's records have changed since an earlier exchange, and the other primary has at least as many
+     * records as this node had then.
      *
-     * @param earlier the last exchange in which that owner accepted all records; null if there was none
+     * @param earlier the previous exchange with that primary that ended as EQUAL or COMPLETE; null if there was none
      */
     boolean isConfirmed(@Nullable ExchangeResult earlier) {
         if (state == State.EQUAL) {
@@ -60,9 +58,9 @@ public record ExchangeResult(
         COMPLETE,
         /** This node has all of the peer's versions, but the peer has not accepted all of this node's. */
         TAKEN,
-        /** There were too many differences for one exchange, some records could not be compared, or ranges were copied. */
+        /** Differences may remain: there were too many, some could not be repaired, or a bulk copy ran instead. */
         PARTIAL,
-        /** One of the two nodes must build its Merkle tree first, or copy ranges. */
+        /** Nothing was compared: one of the nodes must first build its Merkle tree, or copy the records in bulk. */
         BUSY,
         /** The other node did not answer, or refused. */
         GIVEN_UP

@@ -3,7 +3,7 @@ package io.dynamo.core.antientropy;
 import io.dynamo.api.inspect.NodeEvent.ReplicasCompared;
 import io.dynamo.core.antientropy.Exchange.Mode;
 import io.dynamo.core.antientropy.ExchangeResult.State;
-import io.dynamo.core.antientropy.Timetable.Pair;
+import io.dynamo.core.antientropy.ExchangeSchedule.Pair;
 import io.dynamo.core.peer.LaneServices;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.internal.runtime.NodeRuntime;
@@ -24,59 +24,67 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Schedules the exchanges of one lane's partitions. Of two owners, the first one in the preference list starts the
- * exchange. Each pair has its own random time, so that exchanges spread out.
+ * Schedules the <em>exchanges</em> of one lane (a serial executor that owns some partitions). In an exchange, two
+ * <em>primaries</em> (the first N nodes of a preference list) compare their Merkle trees of a partition.
+ *
+ * <p>Each pair of primaries has a periodic exchange, at a random time to spread the load. The one that comes first in
+ * the preference list starts it. Explicitly requested exchanges take priority. Each running exchange takes one of a
+ * limited number of <em>slots</em>, which all lanes share.
  */
 final class ExchangeScheduler {
 
-    private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long FULL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long SLOT_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final double JITTER = 0.1;
 
     private final AntiEntropy antiEntropy;
     private final LaneServices services;
-    // The pause between two exchanges of the same owners; 0 to start none.
-    private final long everyNanos;
+    // The pause between two periodic exchanges of the same primaries; 0 if they are disabled.
+    private final long intervalNanos;
     private final NodeRuntime runtime;
     private final RandomGenerator random;
     private final Deque<Request> requested = new ArrayDeque<>();
     private final List<Exchange> running = new ArrayList<>();
     private final Map<Integer, Long> postponedUntilNanos = new TreeMap<>();
-    private Timetable timetable = new Timetable();
-    private long armedNanos = Long.MAX_VALUE;
+    private ExchangeSchedule exchangeSchedule = new ExchangeSchedule();
+    // When the earliest pending timer fires; Long.MAX_VALUE if none is set.
+    private long timerNanos = Long.MAX_VALUE;
     private boolean isClosed;
 
+    /** An exchange to run. It waits {@code inFlightNanos} for writes in flight before it repairs differences. */
     private record Request(int partition, Peer peer, long inFlightNanos, Mode mode, Consumer<ExchangeResult> done) {}
 
-    ExchangeScheduler(AntiEntropy antiEntropy, int number) {
+    ExchangeScheduler(AntiEntropy antiEntropy, int laneNumber) {
         this.antiEntropy = antiEntropy;
         this.services = antiEntropy.services;
-        this.everyNanos =
+        this.intervalNanos =
                 services.settings().antiEntropy().every().map(Duration::toNanos).orElse(0L);
         this.runtime = services.runtime();
-        this.random = runtime.random("repair-" + number);
+        this.random = runtime.random("repair-" + laneNumber);
     }
 
-    private Peer[] list(int partition) {
+    private Peer[] preferenceList(int partition) {
         return services.routing().preferenceList(partition);
     }
 
-    private int owners(Peer[] list) {
+    private int primaries(Peer[] list) {
         return Math.min(list.length, services.routing().replicasMax());
     }
 
-    private void add(int partition, Timetable before) {
-        if (everyNanos == 0) {
+    /** Schedules an exchange with each primary that follows this node in the preference list. */
+    private void schedulePartition(int partition, ExchangeSchedule before) {
+        if (intervalNanos == 0) {
             return;
         }
-        Peer[] list = list(partition);
-        boolean isMine = false;
-        for (int rank = 0; rank < owners(list); rank++) {
-            if (isMine) {
+        Peer[] list = preferenceList(partition);
+        boolean isAfterSelf = false;
+        for (int rank = 0; rank < primaries(list); rank++) {
+            if (isAfterSelf) {
                 Pair pair = new Pair(partition, list[rank].id());
-                timetable.put(pair, before.nanosOr(pair, runtime.nanoTime() + random.nextLong(everyNanos)));
+                exchangeSchedule.put(
+                        pair, before.nanosOrDefault(pair, runtime.nanoTime() + random.nextLong(intervalNanos)));
             }
-            isMine |= list[rank].isSelf();
+            isAfterSelf |= list[rank].isSelf();
         }
     }
 
@@ -85,63 +93,61 @@ final class ExchangeScheduler {
     }
 
     void compareNow(int partition, Consumer<ExchangeResult> done) {
-        others(partition)
+        otherPrimaries(partition)
                 .forEach(peer ->
                         requested.add(new Request(partition, peer, Exchange.IN_FLIGHT_NANOS, Mode.COMPARE, done)));
         startNext();
     }
 
     /**
-     * Returns the other owners of a partition, current and next. Leaves out members that were removed. None if this
-     * node is not an owner.
+     * Returns the other primaries of a partition: the current ones, and the next ones during a membership change.
+     * Removed members are left out. The list is empty if this node is not a primary.
      */
-    List<Peer> others(int partition) {
-        return isOwner(partition)
-                ? allOwners(partition).stream()
-                        .filter(owner -> !owner.isSelf() && !owner.isRemoved())
+    List<Peer> otherPrimaries(int partition) {
+        return isPrimary(partition)
+                ? allPrimaries(partition).stream()
+                        .filter(primary -> !primary.isSelf() && !primary.isRemoved())
                         .toList()
                 : List.of();
     }
 
-    /** Returns whether this node is a current or next owner of a partition. */
-    boolean isOwner(int partition) {
-        return allOwners(partition).stream().anyMatch(Peer::isSelf);
+    /** Returns whether this node is a primary of a partition, now or after the running membership change. */
+    boolean isPrimary(int partition) {
+        return allPrimaries(partition).stream().anyMatch(Peer::isSelf);
     }
 
-    private Set<Peer> allOwners(int partition) {
-        Peer[] list = list(partition);
-        Set<Peer> owners = new LinkedHashSet<>(Arrays.asList(list).subList(0, owners(list)));
-        Peer[] moving = services.routing().movingList(partition);
-        if (moving != null) {
-            owners.addAll(Arrays.asList(moving).subList(0, owners(moving)));
+    private Set<Peer> allPrimaries(int partition) {
+        Peer[] list = preferenceList(partition);
+        Set<Peer> primaries = new LinkedHashSet<>(Arrays.asList(list).subList(0, primaries(list)));
+        Peer[] nextList = services.routing().movingList(partition);
+        if (nextList != null) {
+            primaries.addAll(Arrays.asList(nextList).subList(0, primaries(nextList)));
         }
-        return owners;
+        return primaries;
     }
 
-    /** Aborts all running exchanges, as the owners are about to change. */
+    /** Aborts all running exchanges, as the primaries are about to change. */
     void giveUpAll() {
         List.copyOf(running).forEach(Exchange::giveUp);
     }
 
-    /** Exchanges these partitions from now on, and no others. An unchanged pair of owners keeps its schedule. */
+    /** Replaces the schedule with one for these partitions. An unchanged pair of primaries keeps its time. */
     void schedule(Collection<Integer> partitions) {
-        Timetable before = timetable;
-        timetable = new Timetable();
-        partitions.forEach(partition -> add(partition, before));
+        ExchangeSchedule before = exchangeSchedule;
+        exchangeSchedule = new ExchangeSchedule();
+        partitions.forEach(partition -> schedulePartition(partition, before));
         startNext();
     }
 
-    /**
-     * Compares a partition with one owner without waiting for writes in flight, as the partition is known to differ.
-     */
-    void compareAtOnce(int partition, Peer peer, Mode mode, Consumer<ExchangeResult> done) {
-        requested.add(new Request(partition, peer, 0, mode, done));
+    /** Compares a partition that is known to differ with one primary, without waiting for writes in flight. */
+    void compareWithoutDelay(int partition, Peer peer, Mode mode, Consumer<ExchangeResult> done) {
+        requested.add(new Request(partition, peer, /* inFlightNanos= */ 0, mode, done));
         startNext();
     }
 
     /** Returns whether a running exchange of a partition started before the given time. */
     boolean isComparing(int partition, long beforeNanos) {
-        return running.stream().anyMatch(exchange -> exchange.mayUse(partition, beforeNanos));
+        return running.stream().anyMatch(exchange -> exchange.hasStartedBy(partition, beforeNanos));
     }
 
     boolean isCopying(int partition) {
@@ -153,13 +159,13 @@ final class ExchangeScheduler {
         requested.clear();
         List.copyOf(running).forEach(exchange -> {
             exchange.stop();
-            ended(exchange);
+            releaseSlot(exchange);
         });
     }
 
-    private void ended(Exchange exchange) {
+    private void releaseSlot(Exchange exchange) {
         running.remove(exchange);
-        antiEntropy.exchanges.decrementAndGet();
+        antiEntropy.runningExchanges.decrementAndGet();
     }
 
     /** Starts at most one exchange, so that the lane's other tasks run in between. */
@@ -167,26 +173,27 @@ final class ExchangeScheduler {
         if (isClosed) {
             return;
         }
-        Pair pair = timetable.due(runtime.nanoTime(), this::mayStart, Math.min(everyNanos, AGAIN_NANOS));
+        Pair pair = exchangeSchedule.findDueOrPostpone(
+                runtime.nanoTime(), this::mayStart, Math.min(intervalNanos, RETRY_NANOS));
         Peer peer = pair == null ? null : peer(pair);
         if (requested.isEmpty() && peer == null) {
-            armForTheNext();
-        } else if (antiEntropy.exchanges.incrementAndGet()
+            setTimerForNextDue();
+        } else if (antiEntropy.runningExchanges.incrementAndGet()
                 > services.settings().antiEntropy().exchangesMax()) {
-            antiEntropy.exchanges.decrementAndGet();
-            arm(runtime.nanoTime() + FULL_NANOS);
+            antiEntropy.runningExchanges.decrementAndGet();
+            setTimer(runtime.nanoTime() + SLOT_WAIT_NANOS);
         } else {
             if (!requested.isEmpty()) {
                 Request first = requested.remove();
-                begin(first);
+                startExchange(first);
             } else if (pair != null && peer != null) {
-                timetable.remove(pair);
-                begin(new Request(
+                exchangeSchedule.remove(pair);
+                startExchange(new Request(
                         pair.partition(),
                         peer,
                         Exchange.IN_FLIGHT_NANOS,
                         Mode.YIELD_TO_COPY,
-                        result -> timetable.put(pair, runtime.nanoTime() + pause(result.state()))));
+                        result -> exchangeSchedule.put(pair, runtime.nanoTime() + pauseNanos(result.state()))));
             }
             startNextLater();
         }
@@ -196,27 +203,28 @@ final class ExchangeScheduler {
         antiEntropy.lane.executeLater(this::startNext);
     }
 
-    private void begin(Request what) {
-        Exchange[] exchange = new Exchange[1];
-        exchange[0] = new Exchange(antiEntropy, what.partition(), what.peer(), what.inFlightNanos(), result -> {
-            ended(exchange[0]);
-            emit(what, exchange[0], result);
-            what.done().accept(result);
+    private void startExchange(Request queued) {
+        Exchange[] exchange = new Exchange[1]; // Lets the callback refer to its own exchange.
+        exchange[0] = new Exchange(antiEntropy, queued.partition(), queued.peer(), queued.inFlightNanos(), result -> {
+            releaseSlot(exchange[0]);
+            reportResult(queued, exchange[0], result);
+            queued.done().accept(result);
             startNextLater();
         });
         running.add(exchange[0]);
-        if (allOwners(what.partition()).stream()
-                .anyMatch(owner -> owner.id().equals(what.peer().id()))) {
-            exchange[0].start(what.mode());
+        if (allPrimaries(queued.partition()).stream()
+                .anyMatch(primary -> primary.id().equals(queued.peer().id()))) {
+            exchange[0].start(queued.mode());
         } else {
-            // The request was queued before a membership change. A former member would hold the slot until a timeout.
+            // The peer is no longer a primary. If it has left the cluster, asking it would block a slot until a
+            // timeout.
             exchange[0].giveUp();
         }
     }
 
-    private void emit(Request what, Exchange exchange, ExchangeResult result) {
+    private void reportResult(Request request, Exchange exchange, ExchangeResult result) {
         if (result.state() == State.BUSY || result.state() == State.GIVEN_UP) {
-            services.stats().notCompared(result.hashes(), result.state() == State.GIVEN_UP);
+            services.stats().recordIncompleteExchange(result.hashes(), result.state() == State.GIVEN_UP);
             return;
         }
         services.events()
@@ -225,18 +233,18 @@ final class ExchangeScheduler {
                         (node, at) -> new ReplicasCompared(
                                 node,
                                 at,
-                                what.partition(),
-                                what.peer().id(),
+                                request.partition(),
+                                request.peer().id(),
                                 result.hashes(),
-                                exchange.path(),
+                                exchange.differingTreeNodes(),
                                 result.repaired()));
     }
 
-    /** Returns the pause until the same two owners compare again. */
-    private long pause(State state) {
+    /** Returns the pause until the same pair compares again: short if work remains, else the interval with jitter. */
+    private long pauseNanos(State state) {
         return switch (state) {
-            case PARTIAL, TAKEN, BUSY -> Math.min(everyNanos, AGAIN_NANOS);
-            case EQUAL, COMPLETE, GIVEN_UP -> (long) (everyNanos * (1 - JITTER + 2 * JITTER * random.nextDouble()));
+            case PARTIAL, TAKEN, BUSY -> Math.min(intervalNanos, RETRY_NANOS);
+            case EQUAL, COMPLETE, GIVEN_UP -> (long) (intervalNanos * (1 - JITTER + 2 * JITTER * random.nextDouble()));
         };
     }
 
@@ -247,7 +255,7 @@ final class ExchangeScheduler {
     }
 
     private @Nullable Peer peer(Pair pair) {
-        for (Peer peer : list(pair.partition())) {
+        for (Peer peer : preferenceList(pair.partition())) {
             if (peer.id().equals(pair.peer())) {
                 return peer;
             }
@@ -255,20 +263,20 @@ final class ExchangeScheduler {
         return null;
     }
 
-    private void armForTheNext() {
-        if (!timetable.isEmpty()) {
+    private void setTimerForNextDue() {
+        if (!exchangeSchedule.isEmpty()) {
             long now = runtime.nanoTime();
-            arm(now + Math.max(1, timetable.firstNanos() - now));
+            setTimer(now + Math.max(1, exchangeSchedule.firstNanos() - now));
         }
     }
 
-    /** Sets the one timer that serves all pairs; if it fires too early nothing is due. */
-    private void arm(long nanos) {
-        if (armedNanos == Long.MAX_VALUE || nanos - armedNanos < 0) {
-            armedNanos = nanos;
+    /** Sets the timer that all pairs share, unless it fires earlier already. An early wake-up is harmless. */
+    private void setTimer(long nanos) {
+        if (timerNanos == Long.MAX_VALUE || nanos - timerNanos < 0) {
+            timerNanos = nanos;
             antiEntropy.lane.schedule(nanos - runtime.nanoTime(), () -> {
-                if (armedNanos == nanos) {
-                    armedNanos = Long.MAX_VALUE;
+                if (timerNanos == nanos) {
+                    timerNanos = Long.MAX_VALUE;
                 }
                 startNext();
             });

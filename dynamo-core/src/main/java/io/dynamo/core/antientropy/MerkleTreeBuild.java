@@ -14,11 +14,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the Merkle trees of a partition from the digests on disk, in slices, while writes continue. The first pass
- * counts the records of each store, to choose the level of its tree. The second pass adds them.
+ * Builds the Merkle trees of a partition, one per store (table), from the record digests on disk. It works in small
+ * slices while writes continue. The first pass counts the records of each store, to choose the depth of its tree. The
+ * second pass adds their digests. After the build, {@link #applyChange} keeps the trees up to date.
  *
- * <p>If a record is staged when the second pass reaches its place, the engine may show the old digest, the new one,
- * or none. Such a record is skipped and added when its commit has finished.
+ * <p>A record is <em>staged</em> while a write to it is not yet committed. The storage engine may then show its old
+ * digest, its new one, or none. So the second pass skips such a record, and {@link #applyChange} adds it after the commit.
  */
 final class MerkleTreeBuild {
 
@@ -31,11 +32,12 @@ final class MerkleTreeBuild {
     private final Map<String, MerkleTree> trees = new TreeMap<>();
     // Skipped because they were staged; their commits may finish after the build.
     private final Set<StoredKey> skipped = new LinkedHashSet<>();
-    // The tree that changed last: most partitions contain one store only.
+    // Caches the last look-up in trees, because most partitions contain only one store.
     private String latestStore = "";
-    private @Nullable MerkleTree latest;
-    private byte[] next;
-    private boolean isCounted;
+    private @Nullable MerkleTree latestTree;
+    // The storage key at which the current pass continues.
+    private byte[] cursor;
+    private boolean isFirstPassDone;
     private boolean isDone;
     private boolean isOutgrown;
 
@@ -43,54 +45,55 @@ final class MerkleTreeBuild {
         this.engine = engine;
         this.partition = partition;
         this.staged = staged;
-        this.start = StoredKey.digestsOf(partition);
+        this.start = StoredKey.firstDigestKey(partition);
         this.end = StoredKey.endOfPartition(partition);
-        this.next = start;
+        this.cursor = start;
     }
 
-    /** Processes the next digests. */
-    boolean slice(int entriesMax) {
-        byte[] from = next;
+    /** Processes at most {@code entriesMax} more digests; returns whether the build is complete. */
+    boolean runSlice(int entriesMax) {
+        byte[] from = cursor;
         try {
-            return read(entriesMax);
+            return scanDigests(entriesMax);
         } finally {
+            // Note the staged keys that this slice has passed. The scan cannot: a new key has no digest on disk yet.
             staged.stream()
-                    .filter(key -> key.partition() == partition && hasPassed(key))
+                    .filter(key -> key.partition() == partition && hasSecondPassReached(key))
                     .filter(key -> Arrays.compareUnsigned(key.treeKey(), from) >= 0)
                     .forEach(skipped::add);
         }
     }
 
-    private boolean hasPassed(StoredKey key) {
-        return isDone || (isCounted && Arrays.compareUnsigned(key.treeKey(), next) < 0);
+    private boolean hasSecondPassReached(StoredKey key) {
+        return isDone || (isFirstPassDone && Arrays.compareUnsigned(key.treeKey(), cursor) < 0);
     }
 
-    private boolean read(int entriesMax) {
-        int looked = 0;
-        try (StorageEngine.Scan scan = engine.scan(KeySpace.MERKLE, next, end)) {
+    private boolean scanDigests(int entriesMax) {
+        int scanned = 0;
+        try (StorageEngine.Scan scan = engine.scan(KeySpace.MERKLE, cursor, end)) {
             while (scan.hasNext()) {
-                if (looked++ == entriesMax) {
+                if (scanned++ == entriesMax) {
                     return false;
                 }
                 Map.Entry<byte[], byte[]> entry = scan.next();
-                take(entry.getKey(), entry.getValue());
-                next = StoredKey.after(entry.getKey());
+                processDigest(entry.getKey(), entry.getValue());
+                cursor = StoredKey.after(entry.getKey());
             }
         }
-        if (isCounted) {
+        if (isFirstPassDone) {
             isDone = true;
             return true;
         }
-        isCounted = true;
-        next = start;
+        isFirstPassDone = true;
+        cursor = start;
         counts.forEach((store, count) -> trees.put(store, new MerkleTree(MerkleTree.levelFor(count))));
         isDone = counts.isEmpty();
         return isDone;
     }
 
-    private void take(byte[] treeKey, byte[] digest) {
+    private void processDigest(byte[] treeKey, byte[] digest) {
         StoredKey key = StoredKey.ofTreeKey(treeKey);
-        if (!isCounted) {
+        if (!isFirstPassDone) {
             counts.merge(key.store(), 1L, Long::sum);
         } else if (!staged.contains(key)) {
             tree(key.store()).change(key.treePosition(), Digest.NONE, StoredDigest.digest(digest));
@@ -98,10 +101,11 @@ final class MerkleTreeBuild {
     }
 
     /** Applies a successful commit. Ignores keys that the build has not reached yet: it will read their new digests. */
-    void change(StoredKey key, Digest before, Digest after) {
-        if (!hasPassed(key)) {
+    void applyChange(StoredKey key, Digest before, Digest after) {
+        if (!hasSecondPassReached(key)) {
             return;
         }
+        // The old digest of a skipped key was never added to the tree, so it must not be removed.
         boolean wasSkipped = !skipped.isEmpty() && skipped.remove(key);
         MerkleTree tree = tree(key.store());
         tree.change(key.treePosition(), wasSkipped ? Digest.NONE : before, after);
@@ -109,16 +113,16 @@ final class MerkleTreeBuild {
     }
 
     private MerkleTree tree(String store) {
-        MerkleTree tree = latest;
+        MerkleTree tree = latestTree;
         if (tree == null || !store.equals(latestStore)) {
-            tree = trees.computeIfAbsent(store, ignored -> new MerkleTree(0));
+            tree = trees.computeIfAbsent(store, ignored -> new MerkleTree(/* level= */ 0));
             latestStore = store;
-            latest = tree;
+            latestTree = tree;
         }
         return tree;
     }
 
-    /** Returns whether one of the trees should be rebuilt at another level. */
+    /** Returns whether a tree has become too shallow or too deep for its number of records. */
     boolean isOutgrown() {
         return isOutgrown;
     }

@@ -12,15 +12,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Builds the Merkle trees of a lane's partitions: small ones at once, others in slices between the lane's other tasks.
- * A membership change asks for all trees at once, so they are built one after the other, in the order of the requests.
+ * Schedules the Merkle tree builds of one lane (a serial executor that owns some partitions). A small tree is built
+ * immediately; a larger one in rate-limited slices between the lane's other tasks. A membership change needs many trees
+ * at once, so the partitions are built one after the other, in the order in which they were requested.
  */
 final class MerkleTreeScheduler {
 
     private static final Logger LOG = LoggerFactory.getLogger(MerkleTreeScheduler.class);
-    private static final int SLICE = 512;
+    private static final int SLICE_ENTRIES = 512;
     /** The size of the slices that run at once, outside the rate limit. */
-    private static final int FIRST_SLICE = 64;
+    private static final int FIRST_SLICE_ENTRIES = 64;
     /** The approximate size of an entry on disk. */
     private static final int ENTRY_BYTES = 64;
 
@@ -36,27 +37,27 @@ final class MerkleTreeScheduler {
         this.limiter = limiter;
     }
 
-    /** Returns the trees of a partition by store; null while they are being built. */
+    /** Returns the trees of a partition by store, or null if none are built yet. Starts a build if one is due. */
     @Nullable
-    Map<String, MerkleTree> ready(int partition) {
-        if (trees.isToBeBuilt(partition) && building.add(partition)) {
-            // The first slice counts, the second one fills: that is enough for a small tree.
-            slice(partition, FIRST_SLICE);
-            slice(partition, FIRST_SLICE);
+    Map<String, MerkleTree> getOrStartBuild(int partition) {
+        if (trees.needsBuild(partition) && building.add(partition)) {
+            // The first slice counts the records and the second adds them, which completes a small tree.
+            buildSlice(partition, FIRST_SLICE_ENTRIES);
+            buildSlice(partition, FIRST_SLICE_ENTRIES);
             if (building.size() == 1 && building.contains(partition)) {
-                resume();
+                scheduleNextSlice();
             }
         }
-        return trees.ready(partition);
+        return trees.treesIfBuilt(partition);
     }
 
     void close() {
         isClosed = true;
     }
 
-    private void slice(int partition, int entries) {
+    private void buildSlice(int partition, int entries) {
         try {
-            if (building.contains(partition) && (isClosed || trees.build(partition, entries))) {
+            if (building.contains(partition) && (isClosed || trees.buildSlice(partition, entries))) {
                 building.remove(partition);
             }
         } catch (StorageException e) {
@@ -65,14 +66,14 @@ final class MerkleTreeScheduler {
         }
     }
 
-    private void resume() {
-        boolean isAllowed = limiter.take(SLICE * ENTRY_BYTES);
-        lane.schedule(isAllowed ? 0 : limiter.turnNanos(SLICE * ENTRY_BYTES), () -> {
+    private void scheduleNextSlice() {
+        boolean isAllowed = limiter.tryAcquire(SLICE_ENTRIES * ENTRY_BYTES);
+        lane.schedule(isAllowed ? 0 : limiter.reserveTurn(SLICE_ENTRIES * ENTRY_BYTES), () -> {
             if (isAllowed) {
-                slice(building.iterator().next(), SLICE);
+                buildSlice(building.iterator().next(), SLICE_ENTRIES);
             }
             if (!building.isEmpty() && !isClosed) {
-                resume();
+                scheduleNextSlice();
             }
         });
     }

@@ -21,21 +21,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Recovers the partitions of one lane after the node has lost data: compares each with all its other owners until every
- * exchange has succeeded. An owner that cannot be reached delays only its own partitions. If an owner turns out to
- * have far more records, the partition is first copied from it in ranges.
+ * Recovers the partitions whose data may be incomplete on this node: it has lost data, or the partition is
+ * <em>moving</em> to other primaries (its first N nodes) in a membership change (Dynamo §4.9). For each partition:
  *
- * <p>A partition that moves is first copied in ranges from one current owner. Then it is compared in the same way, and
- * every owner must confirm it to every other (Dynamo §4.9). The change waits for that, so no former owner deletes data
- * that a next owner lacks.
+ * <ol>
+ *   <li>Copy its records in bulk from one primary, if this node is a new primary or has far fewer records.
+ *   <li>Run an <em>exchange</em> (a Merkle tree comparison with repair) with every other primary. Failed ones are
+ *       retried in the next <em>round</em> over all unfinished partitions, so an unreachable primary delays only its
+ *       own.
+ *   <li>If the partition is moving, repeat the exchanges until each primary has <em>confirmed</em> it, that is, has
+ *       shown that it holds all of this node's records. Only then may the membership change go on and delete the old
+ *       copies.
+ *   <li>Mark it as recovered. After data loss, report it as lost if all other primaries were recovering too.
+ * </ol>
  *
- * <p>Confined to the lane, except {@link #waitingFor}.
+ * <p>Confined to one lane (a serial executor that owns some partitions), except {@link #waitingFor}.
  */
 final class PartitionRecovery {
 
     private static final Logger LOG = LoggerFactory.getLogger(PartitionRecovery.class);
     private static final long ROUND_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /** After this many exchanges without a confirmation, a tree of either owner may be built from damaged digests. */
+    /** After this many exchanges without a confirmation, both sides rebuild their trees, which may be wrong. */
     private static final int ATTEMPTS_BEFORE_REBUILD = 3;
 
     private static final int ATTEMPTS_BEFORE_WARNING = 3;
@@ -43,52 +49,57 @@ final class PartitionRecovery {
     private final AntiEntropy antiEntropy;
     private final ExchangeScheduler scheduler;
     private final RecoveryState recovery;
-    // The owners with which each partition must still be compared.
-    private final Map<Integer, List<Peer>> open = new TreeMap<>();
-    // The number of partitions that wait for each owner, by id.
-    private final Map<String, Integer> openByOwner = new TreeMap<>();
-    // The owners with which each partition was compared, and their data directories at that time.
-    private final Map<Integer, List<Compared>> done = new TreeMap<>();
-    // The owners that still have to confirm a partition, by id.
+    // The primaries with which each partition must still be compared.
+    private final Map<Integer, List<Peer>> awaitedPeers = new TreeMap<>();
+    // The number of partitions that wait for each primary, by id.
+    private final Map<String, Integer> awaitedCountByPrimary = new TreeMap<>();
+    // The successful exchanges of each partition that is not yet recovered.
+    private final Map<Integer, List<Compared>> completedExchanges = new TreeMap<>();
+    // The primaries that still have to confirm a partition, by id.
     private final Map<Integer, Map<String, Unconfirmed>> unconfirmed = new TreeMap<>();
-    // Moving partitions of which this node may lack whole stores, until it has asked a current owner for them.
-    private final SortedSet<Integer> uncopied = new TreeSet<>();
-    // Partitions that do not move, and for which the one attempt to copy ranges has been planned.
-    private final SortedSet<Integer> copied = new TreeSet<>();
-    // The owners from which these partitions are about to be copied.
-    private final Map<Integer, Peer> sources = new TreeMap<>();
-    // Counts restarts of the recovery. Earlier exchanges do not count then: records may have been deleted since.
+    // Moving partitions of which this node may be a new primary, until it has tried a bulk copy.
+    private final SortedSet<Integer> awaitingCopy = new TreeSet<>();
+    // Partitions that are not moving and have used their one attempt at a bulk copy.
+    private final SortedSet<Integer> copyPlanned = new TreeSet<>();
+    // The primaries from which these partitions are about to be copied.
+    private final Map<Integer, Peer> copySources = new TreeMap<>();
+    // Counts restarts of the recovery. Exchanges from before a restart are ignored: records may have been deleted.
     private int restarts;
-    // Partitions for which another owner still had its data.
-    private final SortedSet<Integer> kept = new TreeSet<>();
-    // Partitions that are compared a second time, because all other owners were recovering too.
-    private final SortedSet<Integer> doubted = new TreeSet<>();
-    private final List<Integer> lost = new ArrayList<>();
-    private final Deque<Integer> round = new ArrayDeque<>();
-    private int running;
+    // Partitions for which another primary still had its data.
+    private final SortedSet<Integer> survivedElsewhere = new TreeSet<>();
+    // Partitions that are compared a second time, because all other primaries were recovering too.
+    private final SortedSet<Integer> comparedTwice = new TreeSet<>();
+    private final List<Integer> lostPartitions = new ArrayList<>();
+    private final Deque<Integer> remainingInRound = new ArrayDeque<>();
+    private int runningExchanges;
+    // Prevents recursion into compareNext() when an exchange ends immediately.
     private boolean isStarting;
     private boolean isClosed;
     private boolean hasWarned;
     private volatile List<String> waitingFor = List.of();
 
+    /**
+     * An exchange with a peer, with two counters as they were at its start: the peer's data generation, which changes
+     * when the peer comes back on another data directory, and the number of restarts of this recovery.
+     */
     private record Compared(Peer peer, int dataGeneration, int restart) {
 
-        boolean isLost() {
+        boolean hasPeerLostData() {
             return dataGeneration != peer.dataGeneration();
         }
     }
 
-    /** The exchanges with one owner that have not confirmed a partition. */
+    /** The exchanges with one primary that have not confirmed a partition. */
     private static final class Unconfirmed {
         @Nullable
-        ExchangeResult last;
+        ExchangeResult lastResult;
 
         int count;
         // Incomplete exchanges that have repaired nothing.
         int failedAttempts;
 
-        /** Returns whether both owners should rebuild their trees, and if so resets the count. */
-        boolean takeRebuild() {
+        /** Returns whether both primaries should rebuild their trees, and if so resets the count. */
+        boolean checkAndResetRebuildDue() {
             boolean isDue = count >= ATTEMPTS_BEFORE_REBUILD;
             if (isDue) {
                 count = 0;
@@ -105,35 +116,35 @@ final class PartitionRecovery {
 
     /** Starts or restarts the recovery of this node's incomplete partitions. */
     void begin(Collection<Integer> partitions) {
-        boolean isIdle = open.isEmpty();
+        boolean isIdle = awaitedPeers.isEmpty();
         restarts++;
-        open.clear();
-        openByOwner.clear();
+        awaitedPeers.clear();
+        awaitedCountByPrimary.clear();
         unconfirmed.clear();
-        uncopied.clear();
-        copied.clear();
-        sources.clear();
-        doubted.clear();
+        awaitingCopy.clear();
+        copyPlanned.clear();
+        copySources.clear();
+        comparedTwice.clear();
         hasWarned = false;
         for (int partition : partitions) {
             if (recovery.isIncomplete(partition)) {
-                // Rebuild the trees from what is on disk.
                 antiEntropy.trees.forget(partition);
-                open.put(partition, new ArrayList<>());
-                scheduler.others(partition).forEach(peer -> await(partition, peer));
-                done.remove(partition);
-                kept.remove(partition);
+                awaitedPeers.put(partition, new ArrayList<>());
+                scheduler.otherPrimaries(partition).forEach(peer -> startAwaiting(partition, peer));
+                completedExchanges.remove(partition);
+                survivedElsewhere.remove(partition);
+                // The partition is moving, and this node is not among the first N of its current list for every store.
                 if (routing().movingList(partition) != null
                         && routing().ownRank(partition) >= routing().replicasMin()) {
-                    uncopied.add(partition);
+                    awaitingCopy.add(partition);
                 }
             }
         }
-        if (!open.isEmpty()) {
+        if (!awaitedPeers.isEmpty()) {
             updateWaitingFor();
         }
-        // A running round is followed by another one, which includes them.
-        if (isIdle && !open.isEmpty()) {
+        // If a round is running or scheduled, the next round includes these partitions.
+        if (isIdle && !awaitedPeers.isEmpty()) {
             beginRound();
         }
     }
@@ -142,28 +153,30 @@ final class PartitionRecovery {
         isClosed = true;
     }
 
-    /** Returns the ids of the members with which some partition must still be compared. Thread-safe. */
     List<String> waitingFor() {
         return waitingFor;
     }
 
     private void beginRound() {
-        round.addAll(open.keySet());
+        remainingInRound.addAll(awaitedPeers.keySet());
         compareNext();
     }
 
-    /** Compares one partition at a time, or several if members are distant, with all remaining owners at once. */
+    /** Starts the round's next partitions once no exchange is running: one on a LAN, more if round trips are long. */
     private void compareNext() {
         if (isStarting) {
             return;
         }
         isStarting = true;
-        while (running == 0 && !round.isEmpty() && !isClosed) {
-            int count = Math.min(round.size(), routing().windowFactor());
-            // A restart may queue a partition twice, but it must have only one exchange with each owner at a time.
-            for (int partition :
-                    Stream.generate(round::remove).limit(count).distinct().toList()) {
-                Peer source = sources.containsKey(partition) ? sources.remove(partition) : source(partition);
+        while (runningExchanges == 0 && !remainingInRound.isEmpty() && !isClosed) {
+            int count = Math.min(remainingInRound.size(), routing().windowFactor());
+            // A restart may queue a partition twice, but it must have only one exchange with each primary at a time.
+            for (int partition : Stream.generate(remainingInRound::remove)
+                    .limit(count)
+                    .distinct()
+                    .toList()) {
+                Peer source =
+                        copySources.containsKey(partition) ? copySources.remove(partition) : copySource(partition);
                 if (source == null) {
                     compare(partition);
                 } else {
@@ -172,23 +185,23 @@ final class PartitionRecovery {
             }
         }
         isStarting = false;
-        if (running == 0 && !isClosed) {
+        if (runningExchanges == 0 && !isClosed) {
             endRound();
         }
     }
 
     /**
-     * Returns the nearest owner from which a partition is to be copied in ranges; null if there is none now. It is ahead of this
-     * node in the preference list, so no two owners wait for each other.
+     * Returns the nearest primary from which to copy a partition in ranges; null if no copy is needed or no source is
+     * connected. The source precedes this node in the preference list, so no two primaries wait for each other.
      */
     @Nullable
-    Peer source(int partition) {
-        if (!uncopied.contains(partition)) {
+    Peer copySource(int partition) {
+        if (!awaitingCopy.contains(partition)) {
             return null;
         }
         return Stream.of(routing().preferenceList(partition))
                 .takeWhile(peer -> !peer.isSelf())
-                .filter(peer -> peer.isLinked() && others(partition).contains(peer))
+                .filter(peer -> peer.isLinked() && awaitedPeersOf(partition).contains(peer))
                 .min(Comparator.comparingLong(Peer::distanceNanos))
                 .orElse(null);
     }
@@ -197,82 +210,88 @@ final class PartitionRecovery {
         return antiEntropy.services.routing();
     }
 
+    /** Runs step 1. If the source was busy or did not answer, the next round tries again. */
     private void copy(int partition, Peer source) {
         int restart = restarts;
-        running++;
-        scheduler.compareAtOnce(partition, source, Mode.COPY, result -> {
-            running--;
-            boolean hasBegun =
+        runningExchanges++;
+        scheduler.compareWithoutDelay(partition, source, Mode.COPY, result -> {
+            runningExchanges--;
+            boolean wasAttempted =
                     result.state() != ExchangeResult.State.BUSY && result.state() != ExchangeResult.State.GIVEN_UP;
-            if (hasBegun && restart == restarts) {
-                uncopied.remove(partition);
-                round.addFirst(partition);
+            if (wasAttempted && restart == restarts) {
+                awaitingCopy.remove(partition);
+                remainingInRound.addFirst(partition);
             }
             compareNext();
         });
     }
 
+    /** Runs step 2 with each awaited primary that is connected. */
     private void compare(int partition) {
-        List<Peer> reachable = others(partition).stream().filter(Peer::isLinked).toList();
-        running += reachable.size();
+        List<Peer> reachable =
+                awaitedPeersOf(partition).stream().filter(Peer::isLinked).toList();
+        runningExchanges += reachable.size();
         Mode mode = mayCopy(partition) ? Mode.YIELD_TO_COPY : Mode.COMPARE;
         reachable.forEach(peer -> {
-            Compared with = new Compared(peer, peer.dataGeneration(), restarts);
-            boolean rebuild = unconfirmed(partition, peer).takeRebuild();
-            scheduler.compareAtOnce(partition, peer, rebuild ? Mode.REBUILD : mode, result -> {
-                running--;
+            Compared attempt = new Compared(peer, peer.dataGeneration(), restarts);
+            boolean rebuild = unconfirmed(partition, peer).checkAndResetRebuildDue();
+            scheduler.compareWithoutDelay(partition, peer, rebuild ? Mode.REBUILD : mode, result -> {
+                runningExchanges--;
                 if (rebuild) {
-                    // Not earlier: without trees of its own, this node sends no request.
+                    // Discard the local trees only now: the request that made the peer rebuild its own needed them.
                     antiEntropy.trees.forget(partition);
                 }
-                compared(partition, with, result);
+                onExchangeEnded(partition, attempt, result);
                 compareNext();
             });
         });
-        endIfCompared(partition);
+        finishIfAllCompared(partition);
     }
 
     private boolean mayCopy(int partition) {
-        return routing().movingList(partition) == null && !copied.contains(partition);
+        return routing().movingList(partition) == null && !copyPlanned.contains(partition);
     }
 
-    private List<Peer> others(int partition) {
-        return open.getOrDefault(partition, List.of());
+    private List<Peer> awaitedPeersOf(int partition) {
+        return awaitedPeers.getOrDefault(partition, List.of());
     }
 
-    private void await(int partition, Peer peer) {
-        others(partition).add(peer);
-        openByOwner.merge(peer.id(), 1, Integer::sum);
+    private void startAwaiting(int partition, Peer peer) {
+        awaitedPeersOf(partition).add(peer);
+        awaitedCountByPrimary.merge(peer.id(), 1, Integer::sum);
     }
 
     private void stopAwaiting(int partition, Peer peer) {
-        if (others(partition).remove(peer)) {
-            openByOwner.computeIfPresent(peer.id(), (id, count) -> count == 1 ? null : count - 1);
+        if (awaitedPeersOf(partition).remove(peer)) {
+            awaitedCountByPrimary.computeIfPresent(peer.id(), (id, count) -> count == 1 ? null : count - 1);
         }
     }
 
-    private void compared(int partition, Compared with, ExchangeResult result) {
-        if (with.isLost() || with.restart() != restarts) {
+    private void onExchangeEnded(int partition, Compared attempt, ExchangeResult result) {
+        if (attempt.hasPeerLostData() || attempt.restart() != restarts) {
             return;
         }
         if (result.state() == ExchangeResult.State.BUSY
                 && mayCopy(partition)
                 && RangeCopy.isWorthwhile(result.here(), result.there())) {
-            copied.add(partition);
-            sources.put(partition, with.peer());
-            round.addFirst(partition);
-        } else if (!result.hasAll()) {
-            warnIfStuck(partition, with.peer(), result);
+            // The peer has far more records: copy them in bulk before comparing again.
+            copyPlanned.add(partition);
+            copySources.put(partition, attempt.peer());
+            remainingInRound.addFirst(partition);
+        } else if (!result.hasAllPeerVersions()) {
+            warnIfStuck(partition, attempt.peer(), result);
         } else if (needsConfirmation(partition, result)
-                && !result.isConfirmed(unconfirmed(partition, with.peer()).last)) {
-            awaitConfirmation(partition, with.peer(), result);
+                && !result.isConfirmed(unconfirmed(partition, attempt.peer()).lastResult)) {
+            awaitConfirmation(partition, attempt.peer(), result);
         } else {
-            stopAwaiting(partition, with.peer());
-            done.computeIfAbsent(partition, ignored -> new ArrayList<>()).add(with);
+            stopAwaiting(partition, attempt.peer());
+            completedExchanges
+                    .computeIfAbsent(partition, ignored -> new ArrayList<>())
+                    .add(attempt);
             if (!result.isPeerRecovering()) {
-                kept.add(partition);
+                survivedElsewhere.add(partition);
             }
-            endIfCompared(partition);
+            finishIfAllCompared(partition);
             updateWaitingFor();
         }
     }
@@ -293,7 +312,10 @@ final class PartitionRecovery {
         }
     }
 
-    /** After data loss, a node must not keep rejecting reads just because another owner accepts no writes. */
+    /**
+     * Returns whether step 3 applies. It is waived if this node has lost data and now has all of the peer's versions,
+     * but the peer accepts no writes (TAKEN). Otherwise that peer would keep this node from serving reads.
+     */
     private boolean needsConfirmation(int partition, ExchangeResult result) {
         return routing().movingList(partition) != null
                 && !(recovery.isAfterLoss() && result.state() == ExchangeResult.State.TAKEN);
@@ -305,16 +327,16 @@ final class PartitionRecovery {
                 .computeIfAbsent(peer.id(), ignored -> new Unconfirmed());
     }
 
-    /** Asks again right after the records were copied; if that fails, asks in the next round. */
+    /** Records an exchange that did not confirm the partition. The first retry is immediate; others wait a round. */
     private void awaitConfirmation(int partition, Peer peer, ExchangeResult result) {
         if (result.state() == ExchangeResult.State.TAKEN) {
             return;
         }
         Unconfirmed attempts = unconfirmed(partition, peer);
-        if (attempts.last == null && !round.contains(partition)) {
-            round.addFirst(partition);
+        if (attempts.lastResult == null && !remainingInRound.contains(partition)) {
+            remainingInRound.addFirst(partition);
         }
-        attempts.last = result;
+        attempts.lastResult = result;
         if (++attempts.count == ATTEMPTS_BEFORE_REBUILD && !hasWarned) {
             hasWarned = true;
             LOG.warn(
@@ -328,40 +350,42 @@ final class PartitionRecovery {
         }
     }
 
-    private void endIfCompared(int partition) {
-        if (!open.containsKey(partition)) {
+    /** Runs step 4 if no primary is awaited any more. */
+    private void finishIfAllCompared(int partition) {
+        if (!awaitedPeers.containsKey(partition)) {
             return;
         }
-        // An owner that lost its data after the exchange must be compared again.
-        List<Compared> all = done.computeIfAbsent(partition, ignored -> new ArrayList<>());
-        all.stream().filter(Compared::isLost).forEach(lost -> await(partition, lost.peer()));
-        all.removeIf(Compared::isLost);
-        boolean seemsLost = !kept.contains(partition) && recovery.isAfterLoss();
-        if (others(partition).isEmpty() && seemsLost && doubted.add(partition)) {
-            // The owner that was asked first may have copied the data since, from one that then lost it.
-            all.forEach(compared -> await(partition, compared.peer()));
+        // A primary that lost its data after the exchange must be compared again.
+        List<Compared> all = completedExchanges.computeIfAbsent(partition, ignored -> new ArrayList<>());
+        all.stream().filter(Compared::hasPeerLostData).forEach(lost -> startAwaiting(partition, lost.peer()));
+        all.removeIf(Compared::hasPeerLostData);
+        boolean seemsLost = !survivedElsewhere.contains(partition) && recovery.isAfterLoss();
+        if (awaitedPeersOf(partition).isEmpty() && seemsLost && comparedTwice.add(partition)) {
+            // Before reporting a loss, compare with all primaries once more: one that had nothing at first may since
+            // have copied the data from another one, which then lost it.
+            all.forEach(compared -> startAwaiting(partition, compared.peer()));
             all.clear();
         }
-        if (others(partition).isEmpty()) {
-            open.remove(partition);
+        if (awaitedPeersOf(partition).isEmpty()) {
+            awaitedPeers.remove(partition);
             unconfirmed.remove(partition);
-            uncopied.remove(partition);
-            done.remove(partition);
-            kept.remove(partition);
-            // An old disk may list a partition that has moved since. It was compared with nobody, and is not lost.
-            if (seemsLost && scheduler.isOwner(partition)) {
-                lost.add(partition);
+            awaitingCopy.remove(partition);
+            completedExchanges.remove(partition);
+            survivedElsewhere.remove(partition);
+            // A restored disk may list a partition that has moved to other nodes since. Such a partition is not lost.
+            if (seemsLost && scheduler.isPrimary(partition)) {
+                lostPartitions.add(partition);
             }
-            recovery.recovered(partition);
+            recovery.markRecovered(partition);
         }
     }
 
     private void updateWaitingFor() {
-        waitingFor = List.copyOf(openByOwner.keySet());
+        waitingFor = List.copyOf(awaitedCountByPrimary.keySet());
     }
 
     private void endRound() {
-        if (open.isEmpty()) {
+        if (awaitedPeers.isEmpty()) {
             reportDataLoss();
         } else {
             antiEntropy.lane.schedule(ROUND_NANOS, () -> {
@@ -373,9 +397,12 @@ final class PartitionRecovery {
     }
 
     private void reportDataLoss() {
-        if (!lost.isEmpty()) {
-            antiEntropy.services.stats().lost(antiEntropy.services.self().id(), lost);
-            lost.clear();
+        if (!lostPartitions.isEmpty()) {
+            antiEntropy
+                    .services
+                    .stats()
+                    .recordLostPartitions(antiEntropy.services.self().id(), lostPartitions);
+            lostPartitions.clear();
         }
     }
 }

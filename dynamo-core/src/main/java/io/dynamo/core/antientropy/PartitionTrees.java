@@ -28,8 +28,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the Merkle trees of a lane's partitions (Dynamo §4.7). They show finished commits only, never staged records.
- * After a failed commit the trees of its partitions are rebuilt before the next comparison. Confined to the lane.
+ * Keeps the Merkle trees (Dynamo §4.7) of one lane (a serial executor that owns some partitions), one tree per
+ * partition and store (table). Each record's digest is stored in the same commit as the record, and the trees in memory
+ * are updated when that commit has finished. After a failed commit, the trees of its partitions are rebuilt from the
+ * stored digests before the next comparison. Confined to the lane.
+ *
+ * <p>The digests are stored in the order of their keys' <em>tree positions</em>. These are 64-bit hashes whose leading
+ * bits are the path from the root, so the records below a tree node are one range on disk.
  */
 public final class PartitionTrees implements CommitParticipant {
 
@@ -40,27 +45,24 @@ public final class PartitionTrees implements CommitParticipant {
     private final PerPartition<Partition> partitions = new PerPartition<>();
     private final MessageDigest sha = Hashes.sha256();
 
+    /** The finished build whose trees are in use, and the build in progress. Each is null if there is none. */
     private static final class Partition {
         @Nullable
-        MerkleTreeBuild ready;
+        MerkleTreeBuild current;
 
         @Nullable
-        MerkleTreeBuild build;
+        MerkleTreeBuild inProgress;
     }
 
-    /**
-     * Creates the trees of a lane; each is built when it is needed.
-     *
-     * @param staged a live view of the keys whose changes are not in the engine yet
-     */
+    /** Creates no trees yet. {@code staged} is a live view of the keys whose writes are not yet committed. */
     public PartitionTrees(StorageEngine engine, Set<StoredKey> staged) {
         this.engine = engine;
         this.staged = staged;
     }
 
-    /** Adds the new digest of a record to the same batch. */
+    /** Adds a changed record's digest to the batch that commits it. Hints ({@code isOwned} is false) have none. */
     @Override
-    public void staged(StoredKey key, StoredRecord before, StoredRecord after, boolean isOwned, CommitBatch batch) {
+    public void onStaged(StoredKey key, StoredRecord before, StoredRecord after, boolean isOwned, CommitBatch batch) {
         if (!isOwned) {
             return;
         }
@@ -71,74 +73,68 @@ public final class PartitionTrees implements CommitParticipant {
             batch.writes().put(KeySpace.MERKLE, key.treeKey(), StoredDigest.encode(digest, after.set()));
         }
         Digest old = before.digest(key, sha);
-        batch.follow(hasFailed -> {
+        batch.addFollower(hasFailed -> {
             if (hasFailed) {
                 // The engine may contain the old or the new record.
                 partitions.remove(key.partition());
             } else {
-                change(key, old, digest);
+                applyChange(key, old, digest);
             }
         });
     }
 
-    private void change(StoredKey key, Digest before, Digest after) {
+    private void applyChange(StoredKey key, Digest before, Digest after) {
         Partition partition = partitions.get(key.partition());
         if (partition == null) {
             return;
         }
-        if (partition.ready != null) {
-            partition.ready.change(key, before, after);
+        if (partition.current != null) {
+            partition.current.applyChange(key, before, after);
         }
-        if (partition.build != null) {
-            partition.build.change(key, before, after);
+        if (partition.inProgress != null) {
+            partition.inProgress.applyChange(key, before, after);
         }
     }
 
-    /**
-     * Returns the trees of a partition, by store. An empty store has none. Returns null if the trees have to be built
-     * first.
-     */
-    public @Nullable Map<String, MerkleTree> ready(int partition) {
+    /** Returns the trees of a partition by store (an empty store has none), or null if they are not built yet. */
+    public @Nullable Map<String, MerkleTree> treesIfBuilt(int partition) {
         Partition known = partitions.get(partition);
-        return known == null || known.ready == null ? null : known.ready.trees();
+        return known == null || known.current == null ? null : known.current.trees();
+    }
+
+    /** Returns whether a partition has no trees, or trees whose depth no longer suits the number of records. */
+    public boolean needsBuild(int partition) {
+        Partition known = partitions.get(partition);
+        return known == null || known.current == null || known.current.isOutgrown();
     }
 
     /**
-     * Returns whether {@link #build} has work to do. Trees that are ready need rebuilding if they are too coarse or too
-     * fine.
-     */
-    public boolean isToBeBuilt(int partition) {
-        Partition known = partitions.get(partition);
-        return known == null || known.ready == null || known.ready.isOutgrown();
-    }
-
-    /**
-     * Builds the trees of a partition in slices. Trees that are ready stay in use until the new ones are done.
+     * Runs one slice of a partition's build, and returns whether the build is complete. Existing trees stay in use
+     * until then.
      *
      * @throws StorageException if the storage cannot be read
      */
-    public boolean build(int number, int entriesMax) {
-
+    public boolean buildSlice(int number, int entriesMax) {
         Partition partition = partitions.get(number);
         if (partition == null) {
             partition = new Partition();
             partitions.put(number, partition);
         }
-        if (partition.build == null) {
-            if (partition.ready != null && !partition.ready.isOutgrown()) {
+        if (partition.inProgress == null) {
+            if (partition.current != null && !partition.current.isOutgrown()) {
                 return true;
             }
-            partition.build = new MerkleTreeBuild(engine, number, staged);
+            partition.inProgress = new MerkleTreeBuild(engine, number, staged);
         }
-        if (!partition.build.slice(entriesMax)) {
+        if (!partition.inProgress.runSlice(entriesMax)) {
             return false;
         }
-        partition.ready = partition.build;
-        partition.build = null;
+        partition.current = partition.inProgress;
+        partition.inProgress = null;
         return true;
     }
 
-    /** Drops the trees of a partition, as its digests were deleted. */
+    /** Drops the trees of a partition, so that they are rebuilt from the stored digests. */
     public void forget(int partition) {
         partitions.remove(partition);
     }
@@ -146,44 +142,41 @@ public final class PartitionTrees implements CommitParticipant {
     /** The digest of one record. */
     public record Leaf(StoredKey key, Digest digest) {
 
-        /** Returns the position after this record, for reading the next page. */
-        public byte[] place() {
+        /** Returns the sort key of this record within its store's tree. The next page starts after it. */
+        public byte[] position() {
             byte[] tree = key.treeKey();
             return Arrays.copyOfRange(tree, StoredKey.storeRange(key.store(), key.partition()).length, tree.length);
         }
     }
 
-    /**
-     * Some of the records below a node of a tree.
-     *
-     * @param leaves the records, in the order of their tree positions
-     * @param more whether others follow
-     */
+    /** Some of the records below a tree node, ordered by tree position. {@code more} is true if others follow. */
     public record Page(List<Leaf> leaves, boolean more) {}
 
     /**
      * Lists the records below a node of a tree, in the order of their tree positions.
      *
-     * @param after {@link Leaf#place} of the last record seen; empty to begin
+     * @param after {@link Leaf#position} of the last record seen; empty to begin
      * @throws StorageException if the storage cannot be read
      */
     public Page page(String store, int partition, TreeNodeId treeNodeId, byte[] after, int limit) {
         byte[] range = StoredKey.storeRange(store, partition);
-        byte[] first =
-                after.length == 0 ? with(range, treePosition(treeNodeId.first())) : with(range, StoredKey.after(after));
+        byte[] first = after.length == 0
+                ? concat(range, treePosition(treeNodeId.first()))
+                : concat(range, StoredKey.after(after));
+        // A last position of -1 is the highest unsigned value, so the scan runs to the end of the store.
         byte[] end =
-                treeNodeId.last() == -1 ? StoredKey.endOf(range) : with(range, treePosition(treeNodeId.last() + 1));
+                treeNodeId.last() == -1 ? StoredKey.endOf(range) : concat(range, treePosition(treeNodeId.last() + 1));
         List<Leaf> leaves = new ArrayList<>();
         try (StorageEngine.Scan scan = engine.scan(KeySpace.MERKLE, first, end)) {
             while (scan.hasNext()) {
                 if (leaves.size() == limit) {
-                    return new Page(leaves, true);
+                    return new Page(leaves, /* more= */ true);
                 }
                 Map.Entry<byte[], byte[]> entry = scan.next();
                 leaves.add(new Leaf(StoredKey.ofTreeKey(entry.getKey()), StoredDigest.digest(entry.getValue())));
             }
         }
-        return new Page(leaves, false);
+        return new Page(leaves, /* more= */ false);
     }
 
     /**
@@ -193,21 +186,21 @@ public final class PartitionTrees implements CommitParticipant {
      * @param durable the record on disk
      * @throws StorageException if the digest cannot be read
      */
-    public void repair(StoredKey key, VersionSet durable) {
+    public void repairDigest(StoredKey key, VersionSet durable) {
         if (staged.contains(key)) {
             return;
         }
-        byte[] found = engine.get(KeySpace.MERKLE, key.treeKey());
-        Digest real = durable.isEmpty() ? Digest.NONE : Digest.of(key.bytes(), durable);
-        if (real.equals(found == null ? Digest.NONE : StoredDigest.digest(found))) {
+        byte[] stored = engine.get(KeySpace.MERKLE, key.treeKey());
+        Digest actual = durable.isEmpty() ? Digest.NONE : Digest.of(key.bytes(), durable);
+        if (actual.equals(stored == null ? Digest.NONE : StoredDigest.digest(stored))) {
             return;
         }
         LOG.warn("the stored digest of {} did not match its record; it was recomputed", key);
         WriteBatch batch = new WriteBatch();
         engine.write(
-                real.equals(Digest.NONE)
+                actual.equals(Digest.NONE)
                         ? batch.delete(KeySpace.MERKLE, key.treeKey())
-                        : batch.put(KeySpace.MERKLE, key.treeKey(), StoredDigest.encode(real, durable)),
+                        : batch.put(KeySpace.MERKLE, key.treeKey(), StoredDigest.encode(actual, durable)),
                 Durability.BUFFERED,
                 ignored -> {});
         partitions.remove(key.partition());
@@ -217,9 +210,9 @@ public final class PartitionTrees implements CommitParticipant {
         return ByteBuffer.allocate(Long.BYTES).putLong(0, treePosition).array();
     }
 
-    private static byte[] with(byte[] range, byte[] tail) {
-        byte[] place = Arrays.copyOf(range, range.length + tail.length);
-        System.arraycopy(tail, 0, place, range.length, tail.length);
-        return place;
+    private static byte[] concat(byte[] range, byte[] tail) {
+        byte[] joined = Arrays.copyOf(range, range.length + tail.length);
+        System.arraycopy(tail, 0, joined, range.length, tail.length);
+        return joined;
     }
 }

@@ -12,11 +12,11 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Copies stores of a partition from another owner, one range of records after the other (Dynamo §4.9, §6.2). Each range
- * is merged in one commit before the next one is requested.
+ * Copies a partition's records in the given stores (tables) from another primary replica, in consecutive key ranges
+ * (Dynamo §4.9, §6.2). Each range is merged into the local records in one commit before the next one is requested.
  *
- * <p>Guarantees nothing: the source may be behind, and a copy may be interrupted (traps T28). Exchanges with all owners
- * follow.
+ * <p>The copy may be incomplete, because the source may be stale or the copy may be interrupted. So the caller compares
+ * Merkle trees with all primaries afterwards.
  */
 final class RangeCopy {
 
@@ -29,8 +29,10 @@ final class RangeCopy {
     private final int partition;
     private final Deque<String> stores;
     private final Runnable done;
-    private byte[] from = new byte[0];
-    private int merging;
+    // The first key of the next range; empty at the start of a store.
+    private byte[] nextKey = new byte[0];
+    // The unfinished merges of the current range, plus one until all of them have been started.
+    private int pendingMerges;
     private boolean hasFailed;
     private long copied;
 
@@ -43,18 +45,17 @@ final class RangeCopy {
         this.done = done;
     }
 
-    /** Returns whether an owner lacks most of the records of another one, and more than one range. */
+    /** Returns whether the receiver lacks most of the source's records, and more than fit in one range. */
     static boolean isWorthwhile(PartitionSummary receiver, PartitionSummary source) {
         return source.records() - receiver.records() > Math.max(receiver.records(), RangeSender.RECORDS_MAX);
     }
 
-    /** Returns the number of records that were merged so far. */
     long copied() {
         return copied;
     }
 
     /** Requests the next range as soon as the limits of memory and rate allow it. */
-    void resume() {
+    void requestNextRange() {
         if (calls.hasEnded()) {
             return;
         }
@@ -65,52 +66,54 @@ final class RangeCopy {
         BackgroundMemory.Room room = calls.reserve(limiter.memory());
         if (room == null) {
             resumeIn(BackgroundRateLimiter.WAIT_MIN_NANOS);
-        } else if (limiter.take(REQUEST_BYTES)) {
+        } else if (limiter.tryAcquire(REQUEST_BYTES)) {
             String store = stores.element();
             calls.ask(
-                    new RangeRequest(store, partition, from), RangeResponse.class, range -> merge(store, range, room));
+                    new RangeRequest(store, partition, nextKey),
+                    RangeResponse.class,
+                    range -> merge(store, range, room));
         } else {
             calls.release(room);
-            resumeIn(limiter.turnNanos(REQUEST_BYTES));
+            resumeIn(limiter.reserveTurn(REQUEST_BYTES));
         }
     }
 
     private void merge(String store, RangeResponse range, BackgroundMemory.Room room) {
-        from = range.next();
-        if (from.length == 0) {
+        nextKey = range.next();
+        if (nextKey.length == 0) {
             stores.remove();
         }
         RecordPolicy policy = antiEntropy.policy(store);
-        merging = 1;
+        pendingMerges = 1;
         for (RangeResponse.Entry entry : range.entries()) {
-            StoredKey key = antiEntropy.key(store, entry.key());
+            StoredKey key = antiEntropy.storedKey(store, entry.key());
             int bytes = entry.key().length + entry.set().encodedBytes();
-            limiter.pay(bytes);
+            limiter.charge(bytes);
             room.add(bytes);
             if (key.partition() == partition) {
-                merging++;
+                pendingMerges++;
                 antiEntropy.replica.merge(key, entry.set(), policy, failure -> {
                     if (failure == null) {
                         copied++;
-                        antiEntropy.services.stats().repairedByExchange();
+                        antiEntropy.services.stats().recordExchangeRepair();
                     }
                     hasFailed |= failure != null;
-                    merged(room);
+                    onMergeDone(room);
                 });
             }
         }
-        merged(room);
+        onMergeDone(room);
     }
 
-    private void merged(BackgroundMemory.Room room) {
-        if (--merging == 0) {
+    private void onMergeDone(BackgroundMemory.Room room) {
+        if (--pendingMerges == 0) {
             calls.release(room);
-            // Let the lane's other tasks run first.
+            // Yield, so that other tasks on this executor run before the next range.
             resumeIn(0);
         }
     }
 
     private void resumeIn(long nanos) {
-        antiEntropy.lane.schedule(nanos, this::resume);
+        antiEntropy.lane.schedule(nanos, this::requestNextRange);
     }
 }

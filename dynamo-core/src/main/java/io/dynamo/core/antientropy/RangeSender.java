@@ -14,12 +14,12 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Answers one request for a range of records, when all of them are durable. A record that cannot be read is left out:
- * the exchange that follows finds the difference.
+ * Answers one request of a {@link RangeCopy} with the next consecutive records of a partition, once they are durable. A
+ * record that cannot be read is left out: the Merkle tree comparison after the copy finds the difference.
  */
 final class RangeSender {
 
-    /** The maximum number of records in a range: the lanes of both nodes do nothing else meanwhile. */
+    /** The maximum number of records in a range. Each node handles a range in one task, which delays requests. */
     static final int RECORDS_MAX = 256;
 
     /** The maximum number of bytes in a range. A larger record is sent alone. */
@@ -29,6 +29,7 @@ final class RangeSender {
     private final Caller caller;
     private final RangeRequest request;
     private final List<StoredKey> keys = new ArrayList<>();
+    // The first key of the following range; empty if this range is the last.
     private byte[] next = new byte[0];
     // Records that are still being read, plus one until all reads have begun.
     private int pending = 1;
@@ -49,10 +50,10 @@ final class RangeSender {
         RangeResponse.Entry[] entries = new RangeResponse.Entry[keys.size()];
         pending += entries.length;
         for (int i = 0; i < entries.length; i++) {
-            int place = i;
-            antiEntropy.replica.inspect(keys.get(place), (set, failure) -> {
+            int index = i;
+            antiEntropy.replica.readUncached(keys.get(index), (set, failure) -> {
                 if (set != null && !set.isEmpty()) {
-                    entries[place] = new RangeResponse.Entry(keys.get(place).key(), set);
+                    entries[index] = new RangeResponse.Entry(keys.get(index).key(), set);
                 }
                 countDown(entries);
             });
@@ -62,7 +63,7 @@ final class RangeSender {
 
     private void findKeys() {
         byte[] prefix = StoredKey.storeRange(request.store(), request.partition());
-        byte[] first = StoredKey.join(request.store(), request.partition(), request.from());
+        byte[] first = StoredKey.engineKey(request.store(), request.partition(), request.from());
         StorageEngine engine = antiEntropy.services.engine();
         long bytes = 0;
         try (StorageEngine.Scan scan = engine.scan(KeySpace.RECORDS, first, StoredKey.endOf(prefix))) {

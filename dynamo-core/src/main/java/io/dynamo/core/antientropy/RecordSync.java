@@ -20,71 +20,77 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares the records that differ between two owners, a few at a time: compares their causality first, then sends only
- * the versions that one side lacks. Each record is compared once per exchange, whatever the result.
+ * Repairs the records whose digests differ between this node and a peer, a few at a time. This is the last step of an
+ * exchange (a Merkle tree comparison), and each record is tried once. For each record, it:
+ *
+ * <ol>
+ *   <li>reads the record, and stops if its digest now equals the peer's;
+ *   <li>sends the version metadata without values, from which the peer determines what each side lacks;
+ *   <li>repeats a <em>removal</em> that all members have agreed on but one side has missed, and which a merge would
+ *       undo: a <em>purge</em> deletes a tombstone, and a <em>prune</em> deletes obsolete entries of a version vector;
+ *   <li>otherwise merges the versions that the peer has returned, and sends the record if the peer wants it.
+ * </ol>
  */
 final class RecordSync {
 
-    private static final int SLICE = 8;
-    /** The cost of comparing one record for the rate limit: the block that both read, without the record itself. */
+    private static final int SLICE_RECORDS = 8;
+    /** The rate-limit cost of one comparison: the disk block that both nodes read, excluding the record itself. */
     private static final int COMPARE_BYTES = 2_048;
 
     private final AntiEntropy antiEntropy;
     private final ExchangeCalls requests;
-    private final Deque<Candidate> rest;
+    private final Deque<Candidate> remaining;
     private final Done done;
-    private boolean isRunning;
-    private int pending;
+    // Prevents recursion into resume() when a comparison ends immediately.
+    private boolean isResuming;
+    private int runningComparisons;
     private long repaired;
-    private boolean isAllHere = true;
-    private boolean isAllThere = true;
+    private boolean selfHasAll = true;
+    private boolean peerHasAll = true;
 
     /** Called when all records were compared. */
     interface Done {
 
-        /**
-         * Ends the step.
-         *
-         * @param isAllHere whether this node has all versions that the other had
-         * @param isAllThere whether the other node has all versions that this one had
-         * @param repaired the number of records repaired on one of the two
-         */
-        void done(boolean isAllHere, boolean isAllThere, long repaired);
+        /** Receives whether each side now has all versions that the other had, and the number of repaired records. */
+        void done(boolean selfHasAll, boolean peerHasAll, long repaired);
     }
 
     RecordSync(AntiEntropy antiEntropy, ExchangeCalls requests, Deque<Candidate> candidates, Done done) {
         this.antiEntropy = antiEntropy;
         this.requests = requests;
-        this.rest = candidates;
+        this.remaining = candidates;
         this.done = done;
     }
 
+    /** Starts as many comparisons as the limits on concurrency, memory and rate allow, or reports the result. */
     void resume() {
-        if (isRunning) {
+        if (isResuming) {
             return;
         }
-        isRunning = true;
+        isResuming = true;
         long delayNanos = 0;
-        for (int compared = 0; compared < SLICE && !rest.isEmpty() && isRoom() && delayNanos == 0; compared++) {
+        for (int compared = 0;
+                compared < SLICE_RECORDS && !remaining.isEmpty() && canStartAnother() && delayNanos == 0;
+                compared++) {
             BackgroundMemory.Room room = requests.reserve(limiter().memory());
             if (room == null) {
                 delayNanos = BackgroundRateLimiter.WAIT_MIN_NANOS;
-            } else if (limiter().take(COMPARE_BYTES)) {
-                pending++;
-                new Comparison(rest.remove(), room).start();
+            } else if (limiter().tryAcquire(COMPARE_BYTES)) {
+                runningComparisons++;
+                new Comparison(remaining.remove(), room).start();
             } else {
                 requests.release(room);
-                delayNanos = limiter().turnNanos(COMPARE_BYTES);
+                delayNanos = limiter().reserveTurn(COMPARE_BYTES);
             }
         }
-        isRunning = false;
-        if (pending > 0 || requests.hasEnded()) {
+        isResuming = false;
+        if (runningComparisons > 0 || requests.hasEnded()) {
             return;
         }
-        if (rest.isEmpty()) {
-            done.done(isAllHere, isAllThere, repaired);
+        if (remaining.isEmpty()) {
+            done.done(selfHasAll, peerHasAll, repaired);
         } else {
-            // Let the lane's other tasks run first.
+            // Yield, so that other tasks on this executor run first.
             antiEntropy.lane.schedule(delayNanos, this::resume);
         }
     }
@@ -93,14 +99,15 @@ final class RecordSync {
         return antiEntropy.limiter;
     }
 
-    private boolean isRoom() {
-        return pending
+    /** Returns whether another comparison may be in flight. The limit grows with the round-trip time. */
+    private boolean canStartAnother() {
+        return runningComparisons
                         < antiEntropy.services.settings().antiEntropy().objectsMax()
                                 * antiEntropy.services.routing().windowFactor()
                 && !requests.hasEnded();
     }
 
-    /** Compares one record. The memory for its copies is reserved until the end. */
+    /** Compares and repairs one record. Its memory reservation, {@code room}, is held until it finishes. */
     private final class Comparison {
 
         private final Candidate candidate;
@@ -113,148 +120,149 @@ final class RecordSync {
 
         void start() {
             StoredKey key = candidate.key();
-            antiEntropy.replica.inspect(key, (set, failure) -> {
+            antiEntropy.replica.readUncached(key, (set, failure) -> {
                 if (requests.hasEnded()) {
                     return;
                 }
                 if (set != null) {
                     room.add(set.encodedBytes());
                 }
-                if (set == null || !isMended(key, set)) {
-                    failedHere();
+                if (set == null || !tryRepairDigest(key, set)) {
+                    finishIncompleteOnBoth();
                 } else if (Digest.of(key.bytes(), set).equals(candidate.theirs())) {
-                    next();
+                    finish();
                 } else {
                     VersionSet known = set.withoutValues();
-                    requests.once(
+                    requests.askOnce(
                             new CompareRecordRequest(key.store(), key.key(), known),
-                            response -> compared(key, set, response));
+                            response -> onPeerResponse(key, set, response));
                 }
             });
         }
 
-        private boolean isMended(StoredKey key, VersionSet set) {
+        private boolean tryRepairDigest(StoredKey key, VersionSet set) {
             try {
-                antiEntropy.trees.repair(key, set);
+                antiEntropy.trees.repairDigest(key, set);
                 return true;
             } catch (StorageException e) {
                 return false;
             }
         }
 
-        private void compared(StoredKey key, VersionSet known, Message.@Nullable Response response) {
+        private void onPeerResponse(StoredKey key, VersionSet known, Message.@Nullable Response response) {
             if (!(response instanceof CompareRecordResponse answer)) {
-                failedHere();
+                finishIncompleteOnBoth();
                 return;
             }
-            Tombstones.Candidate missed = antiEntropy.tombstones.missed(key, known, answer.set());
-            if (!answer.pruned().isEmpty() || (missed != null && !missed.isPurge())) {
-                // Only vector entries are removed now: the next exchange compares the versions.
-                isAllHere = false;
-                isAllThere = false;
+            Tombstones.Candidate missedByPeer = antiEntropy.tombstones.findMissedPurge(key, known, answer.set());
+            if (!answer.pruned().isEmpty() || (missedByPeer != null && !missedByPeer.isPurge())) {
+                // One side has missed a prune. Only that is repaired now; the next exchange compares the versions.
+                selfHasAll = false;
+                peerHasAll = false;
             }
             if (answer.purged()) {
-                remove(Tombstones.Candidate.toPurge(key, known));
+                applyRemoval(Tombstones.Candidate.toPurge(key, known));
             } else if (!answer.pruned().isEmpty()) {
-                remove(new Tombstones.Candidate(key, Digest.NONE, answer.pruned()));
-            } else if (missed != null) {
-                sendRemoval(missed);
+                // Without a digest, the candidate prunes the entries and keeps the record.
+                applyRemoval(new Tombstones.Candidate(key, Digest.NONE, answer.pruned()));
+            } else if (missedByPeer != null) {
+                sendRemoval(missedByPeer);
             } else if (!answer.set().isEmpty()) {
-                take(key, answer);
+                mergeFromPeer(key, answer);
             } else if (answer.wanted()) {
-                give(key);
+                sendToPeer(key);
             } else {
-                next();
+                finish();
             }
         }
 
-        /** This node has missed the removal of a tombstone or of vector entries: removes them. */
-        private void remove(Tombstones.Candidate missed) {
+        /** Applies a purge or prune that this node has missed. */
+        private void applyRemoval(Tombstones.Candidate missed) {
             boolean isRemoved = antiEntropy.tombstones.remove(missed);
             if (isRemoved && !missed.isPurge()) {
                 antiEntropy.services.stats().pruned();
             }
             if (isRemoved) {
-                isRepaired();
+                finishRepaired();
             } else {
-                // Another exchange was faster, or the record has changed, which the next exchange sees.
-                next();
+                // Another exchange has done the removal, or the record has changed and the next exchange compares it.
+                finish();
             }
         }
 
-        /** The other node has missed the removal: sends the purge request again. */
+        /** Sends the peer the final step of a purge or prune that it has missed. Epoch 0 belongs to no purge round. */
         private void sendRemoval(Tombstones.Candidate missed) {
             StoredKey key = missed.key();
             PurgeRequest.Item item = new PurgeRequest.Item(key.key(), missed.digest(), missed.entries());
-            requests.once(
+            requests.askOnce(
                     new PurgeRequest(PurgeRequest.Step.COMMIT, key.partition(), 0, key.store(), List.of(item)),
                     response -> {
                         if (response instanceof PurgeResponse) {
-                            isRepaired();
+                            finishRepaired();
                         } else {
-                            failedHere();
+                            finishIncompleteOnBoth();
                         }
                     });
         }
 
-        private void take(StoredKey key, CompareRecordResponse answer) {
-            limiter().pay(answer.set().encodedBytes());
+        private void mergeFromPeer(StoredKey key, CompareRecordResponse answer) {
+            limiter().charge(answer.set().encodedBytes());
             room.add(answer.set().encodedBytes());
             antiEntropy.replica.merge(key, answer.set(), antiEntropy.policy(key.store()), failure -> {
                 if (requests.hasEnded()) {
                     return;
                 }
                 if (failure != null) {
-                    failedHere();
+                    finishIncompleteOnBoth();
                 } else if (answer.wanted()) {
-                    give(key);
+                    sendToPeer(key);
                 } else {
-                    isRepaired();
+                    finishRepaired();
                 }
             });
         }
 
-        /** Sends the merged record, so that the other node need not be asked again. */
-        private void give(StoredKey key) {
-            antiEntropy.replica.inspect(key, (set, failure) -> {
+        /** Sends this node's current record, which includes any versions just merged from the peer. */
+        private void sendToPeer(StoredKey key) {
+            antiEntropy.replica.readUncached(key, (set, failure) -> {
                 if (requests.hasEnded()) {
                     return;
                 }
                 if (set == null) {
-                    failedThere();
+                    finishIncompleteOnPeer();
                     return;
                 }
-                limiter().pay(set.encodedBytes());
+                limiter().charge(set.encodedBytes());
                 room.add(set.encodedBytes());
-                requests.once(new PutReplicaRequest(key.store(), key.key(), set, false), response -> {
+                requests.askOnce(new PutReplicaRequest(key.store(), key.key(), set, /* sync= */ false), response -> {
                     if (response instanceof PutReplicaResponse) {
-                        isRepaired();
+                        finishRepaired();
                     } else {
-                        failedThere();
+                        finishIncompleteOnPeer();
                     }
                 });
             });
         }
 
-        private void isRepaired() {
+        private void finishRepaired() {
             repaired++;
-            antiEntropy.services.stats().repairedByExchange();
-            next();
+            antiEntropy.services.stats().recordExchangeRepair();
+            finish();
         }
 
-        private void failedHere() {
-            isAllHere = false;
-            failedThere();
+        private void finishIncompleteOnBoth() {
+            selfHasAll = false;
+            finishIncompleteOnPeer();
         }
 
-        private void failedThere() {
-            isAllThere = false;
-            next();
+        private void finishIncompleteOnPeer() {
+            peerHasAll = false;
+            finish();
         }
 
-        private void next() {
+        private void finish() {
             requests.release(room);
-            pending--;
+            runningComparisons--;
             resume();
         }
     }

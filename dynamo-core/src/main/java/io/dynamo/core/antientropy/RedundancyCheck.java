@@ -3,8 +3,8 @@ package io.dynamo.core.antientropy;
 import io.dynamo.core.datadir.RecoveryState;
 import io.dynamo.core.peer.LaneServices;
 import io.dynamo.core.peer.PeerRequest;
-import io.dynamo.core.wire.MerkleProtocol.CompareOwnersRequest;
-import io.dynamo.core.wire.MerkleProtocol.CompareOwnersResponse;
+import io.dynamo.core.wire.MerkleProtocol.ComparePrimariesRequest;
+import io.dynamo.core.wire.MerkleProtocol.ComparePrimariesResponse;
 import io.dynamo.core.wire.Message;
 import java.util.BitSet;
 import java.util.concurrent.TimeUnit;
@@ -12,13 +12,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Triggers anti-entropy for every partition after this node has lost data. Any write that this node had
- * acknowledged may have only one copy left, also in partitions for which it only had hints. So no node is ready until
+ * Triggers anti-entropy for every partition after this node has lost data. Any write that this node had acknowledged
+ * may have only one copy left, even in partitions for which it only held hints. So no node reports itself ready until
  * the check is done (ADR 0024).
  *
- * <p>The remaining copy may be a hint, which an exchange does not see. So the check waits for the handoffs of all members.
+ * <p>The remaining copy may be a hint, and Merkle trees do not include hints. So the check first waits until all
+ * members have <em>caught up</em>: they are connected, and have nothing to recover or hand off. Then it asks one
+ * primary of each partition to compare it with all the others. Partitions for which that fails are retried every
+ * second.
  *
- * <p>Confined to a lane, except {@link #begin} and {@link #close}.
+ * <p>Confined to a lane (a serial executor), except {@link #begin} and {@link #close}.
  */
 public final class RedundancyCheck {
 
@@ -27,12 +30,11 @@ public final class RedundancyCheck {
 
     private final LaneServices services;
     private final RecoveryState recovery;
-    private final BitSet open = new BitSet();
+    private final BitSet unchecked = new BitSet();
     // The number of losses that the running check covers; 0 if none is running.
-    private int losses;
-    // The unanswered requests, and the partition at which the check continues after them.
-    private int asked;
-    private int next;
+    private int coveredLosses;
+    private int pendingRequests;
+    private int nextPartition;
     private boolean isClosed;
 
     public RedundancyCheck(LaneServices services) {
@@ -45,37 +47,38 @@ public final class RedundancyCheck {
         services.lane().execute(this::beginIfDue);
     }
 
-    /** Sends no more requests, so that the node can drain. Thread-safe. */
+    /** Sends no more requests, so that the node can shut down. Thread-safe. */
     public void close() {
         services.lane().execute(() -> isClosed = true);
     }
 
     private void beginIfDue() {
-        if (losses == 0 && recovery.uncheckedLosses() > 0) {
-            losses = recovery.uncheckedLosses();
-            open.set(0, services.node().partitions());
+        if (coveredLosses == 0 && recovery.uncheckedLosses() > 0) {
+            coveredLosses = recovery.uncheckedLosses();
+            unchecked.set(0, services.node().partitions());
             askFrom(0);
         }
     }
 
+    /** Requests the next unchecked partitions from {@code first} on: one on a LAN, more if round trips are long. */
     private void askFrom(int first) {
         if (isClosed) {
             return;
         }
-        int partition = open.nextSetBit(first);
-        if (open.isEmpty()) {
-            recovery.checked(losses);
-            losses = 0;
+        int partition = unchecked.nextSetBit(first);
+        if (unchecked.isEmpty()) {
+            recovery.markLossesChecked(coveredLosses);
+            coveredLosses = 0;
             beginIfDue();
         } else if (partition < 0) {
             services.lane().schedule(ROUND_NANOS, () -> askFrom(0));
         } else if (haveAllCaughtUp()) {
-            for (int one = partition;
-                    one >= 0 && asked < services.routing().windowFactor();
-                    one = open.nextSetBit(next)) {
-                asked++;
-                next = one + 1;
-                ask(one);
+            for (int candidate = partition;
+                    candidate >= 0 && pendingRequests < services.routing().windowFactor();
+                    candidate = unchecked.nextSetBit(nextPartition)) {
+                pendingRequests++;
+                nextPartition = candidate + 1;
+                ask(candidate);
             }
         } else {
             services.lane().schedule(WAIT_NANOS, () -> askFrom(partition));
@@ -83,37 +86,40 @@ public final class RedundancyCheck {
     }
 
     private boolean haveAllCaughtUp() {
-        return recovery.count(services.node().partitions()) == 0
+        return recovery.incompleteCount(services.node().partitions()) == 0
                 && Stream.of(services.routing().members()).allMatch(peer -> peer.isLinked() && !peer.isCatchingUp());
     }
 
-    /** Asks the first other owner: it has all stores that have more than one copy. */
+    /**
+     * Asks the first primary other than this node. It is first or second in the preference list, so it holds every
+     * store that has more than one replica. If there is no other primary, there is nothing to compare.
+     */
     private void ask(int partition) {
         Stream.of(services.routing().preferenceList(partition))
                 .limit(services.routing().replicasMax())
-                .filter(owner -> !owner.isSelf())
+                .filter(primary -> !primary.isSelf())
                 .findFirst()
                 .ifPresentOrElse(
-                        owner -> PeerRequest.ask(
+                        primary -> PeerRequest.ask(
                                 services.requests(),
-                                owner,
-                                new CompareOwnersRequest(partition),
-                                response -> answered(partition, response)),
-                        () -> services.lane().executeLater(() -> ended(partition, true)));
+                                primary,
+                                new ComparePrimariesRequest(partition),
+                                response -> onResponse(partition, response)),
+                        () -> services.lane().executeLater(() -> recordResult(partition, /* isComplete= */ true)));
     }
 
-    private void answered(int partition, Message.@Nullable Response response) {
+    private void onResponse(int partition, Message.@Nullable Response response) {
         if (response == null) {
-            // The exchanges may still be running.
-            next = Math.min(next, partition);
+            // The request has timed out, but its exchanges may still be running: ask for this partition again.
+            nextPartition = Math.min(nextPartition, partition);
         }
-        ended(partition, response instanceof CompareOwnersResponse compared && compared.isComplete());
+        recordResult(partition, response instanceof ComparePrimariesResponse compared && compared.isComplete());
     }
 
-    private void ended(int partition, boolean isComplete) {
-        open.set(partition, !isComplete);
-        if (--asked == 0) {
-            askFrom(next);
+    private void recordResult(int partition, boolean isComplete) {
+        unchecked.set(partition, !isComplete);
+        if (--pendingRequests == 0) {
+            askFrom(nextPartition);
         }
     }
 }

@@ -28,7 +28,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Answers the anti-entropy requests of other owners (Dynamo §4.7). It only reads, so requests may arrive twice. */
+/**
+ * Answers the anti-entropy requests of other primary replicas (Dynamo §4.7). A peer compares a partition from the top
+ * down: the roots (one Merkle tree per store), inner nodes, the keys below the leaves, and single records. A peer that
+ * lacks most records requests whole key ranges instead. All requests are idempotent.
+ */
 final class TreeRequestHandler {
 
     private final AntiEntropy antiEntropy;
@@ -38,24 +42,25 @@ final class TreeRequestHandler {
     }
 
     void register(RequestHandlers handlers) {
-        handlers.on(CompareTreesRequest.class, (caller, request) -> caller.reply(compared(caller.peer(), request)));
-        handlers.on(SubtreesRequest.class, this::subtrees);
-        handlers.on(LeafRequest.class, this::leaves);
-        handlers.on(RangeRequest.class, this::range);
-        handlers.onKey(CompareRecordRequest.class, this::record);
+        handlers.on(CompareTreesRequest.class, (caller, request) -> caller.reply(compareRoots(caller.peer(), request)));
+        handlers.on(SubtreesRequest.class, this::handleSubtrees);
+        handlers.on(LeafRequest.class, this::handleLeaves);
+        handlers.on(RangeRequest.class, this::handleRange);
+        handlers.onKey(CompareRecordRequest.class, this::handleRecord);
     }
 
-    private CompareTreesResponse compared(Peer from, CompareTreesRequest request) {
+    private CompareTreesResponse compareRoots(Peer from, CompareTreesRequest request) {
         if (request.format() != Digest.FORMAT) {
             return response(request, State.OTHER_FORMAT, List.of(), PartitionSummary.EMPTY);
         }
         if (request.rebuild()) {
             antiEntropy.trees.forget(request.partition());
         }
-        Map<String, MerkleTree> own = antiEntropy.treeScheduler.ready(request.partition());
-        if (own == null || antiEntropy.awaitsRanges(request.partition())) {
+        Map<String, MerkleTree> own = antiEntropy.treeScheduler.getOrStartBuild(request.partition());
+        if (own == null || antiEntropy.isRangeCopyPending(request.partition())) {
             return response(request, State.BUILDING, List.of(), PartitionSummary.EMPTY);
         }
+        // A store for which the peer has sent no root is empty there.
         Map<String, Digest> theirs = new TreeMap<>();
         own.keySet().forEach(store -> theirs.put(store, Digest.NONE));
         request.roots().forEach(root -> theirs.put(root.store(), root.digest()));
@@ -63,7 +68,7 @@ final class TreeRequestHandler {
         theirs.forEach((store, digest) -> {
             MerkleTree tree = own.get(store);
             Digest root = tree == null ? Digest.NONE : tree.root();
-            if (!root.equals(digest) && antiEntropy.isOfBoth(store, request.partition(), from.id())) {
+            if (!root.equals(digest) && antiEntropy.isSharedWith(store, request.partition(), from.id())) {
                 differing.add(node(store, tree, TreeNodeId.ROOT));
             }
         });
@@ -72,13 +77,13 @@ final class TreeRequestHandler {
 
     private CompareTreesResponse response(
             CompareTreesRequest request, State state, List<TreeNode> differing, PartitionSummary summary) {
-        // The empty name stands for all stores with the default N.
+        // The store name "" asks about the stores that use the default N.
         boolean isRecovering = antiEntropy.services.isRecovering("", request.partition());
         return new CompareTreesResponse(state, differing, isRecovering, summary);
     }
 
-    private void subtrees(Caller caller, SubtreesRequest request) {
-        Map<String, MerkleTree> own = antiEntropy.treeScheduler.ready(request.partition());
+    private void handleSubtrees(Caller caller, SubtreesRequest request) {
+        Map<String, MerkleTree> own = antiEntropy.treeScheduler.getOrStartBuild(request.partition());
         List<TreeNode> nodes = new ArrayList<>(request.treeNodeIds().size());
         if (own != null) {
             MerkleTree tree = own.get(request.store());
@@ -94,7 +99,7 @@ final class TreeRequestHandler {
                 tree == null || tree.level() <= treeNodeId.depth() ? List.of() : List.of(tree.children(treeNodeId)));
     }
 
-    private void leaves(Caller caller, LeafRequest request) {
+    private void handleLeaves(Caller caller, LeafRequest request) {
         try {
             PartitionTrees.Page page = antiEntropy.trees.page(
                     request.store(), request.partition(), request.treeNodeId(), request.after(), request.limit());
@@ -108,7 +113,7 @@ final class TreeRequestHandler {
         }
     }
 
-    private void range(Caller caller, RangeRequest request) {
+    private void handleRange(Caller caller, RangeRequest request) {
         try {
             new RangeSender(antiEntropy, caller, request).send();
         } catch (StorageException e) {
@@ -116,31 +121,32 @@ final class TreeRequestHandler {
         }
     }
 
-    private void record(Caller caller, StoredKey key, CompareRecordRequest request) {
-        antiEntropy.replica.inspect(key, (set, failure) -> {
+    private void handleRecord(Caller caller, StoredKey key, CompareRecordRequest request) {
+        antiEntropy.replica.readUncached(key, (set, failure) -> {
             if (set == null) {
                 caller.reject(failure);
                 return;
             }
             try {
-                antiEntropy.trees.repair(key, set);
+                antiEntropy.trees.repairDigest(key, set);
             } catch (StorageException e) {
                 caller.reject(e);
                 return;
             }
-            Tombstones.Candidate missed = antiEntropy.tombstones.missed(key, set, request.known());
+            // If the peer still has a tombstone or vector entries that all members have agreed to remove, tell it so.
+            Tombstones.Candidate missed = antiEntropy.tombstones.findMissedPurge(key, set, request.known());
             if (missed != null) {
                 caller.reply(CompareRecordResponse.removed(missed.entries()));
                 return;
             }
-            boolean wanted = lacks(set, request.known());
-            VersionSet missing = lacks(request.known(), set) ? set : VersionSet.EMPTY;
-            caller.reply(new CompareRecordResponse(missing, wanted));
+            boolean wantsPeerVersions = lacks(set, request.known());
+            VersionSet missingOnPeer = lacks(request.known(), set) ? set : VersionSet.EMPTY;
+            caller.reply(new CompareRecordResponse(missingOnPeer, wantsPeerVersions));
         });
     }
 
-    /** Returns whether merging {@code more} into {@code less} would change {@code less}. */
-    static boolean lacks(VersionSet less, VersionSet more) {
-        return less.merge(more) != less;
+    /** Returns whether {@code set} lacks something that {@code other} has, so that a merge would change it. */
+    static boolean lacks(VersionSet set, VersionSet other) {
+        return set.merge(other) != set;
     }
 }

@@ -13,8 +13,8 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Proves that a joining node, and the member that answers, know the secret of the cluster. A trusted certificate is not
- * enough, as clients have one, too. Pure.
+ * Creates and checks HMACs that prove that a joining node, and the member that answers it, know the cluster's secret. A
+ * trusted TLS certificate is not enough, because clients have one too. Stateless.
  */
 final class JoinProof {
 
@@ -22,7 +22,7 @@ final class JoinProof {
 
     private JoinProof() {}
 
-    /** Returns whether proofs are worthless: with TLS but without a configured secret, any client could make them. */
+    /** Returns whether TLS is used without a configured secret, so that any client could forge a proof. */
     static boolean lacksSecret(Cluster cluster, Transport transport) {
         return transport.isAuthenticated() && !cluster.hasOwnSecret();
     }
@@ -33,34 +33,33 @@ final class JoinProof {
     }
 
     /** Returns the proof of a node, which no other node can use. */
-    static byte[] of(Cluster cluster, String node) {
-        return of(cluster, bytes("node " + node));
+    static byte[] compute(Cluster cluster, String node) {
+        return compute(cluster, bytes("node " + node));
     }
 
-    private static byte[] of(Cluster cluster, byte[] what) {
+    private static byte[] compute(Cluster cluster, byte[] content) {
         try {
             Mac mac = Mac.getInstance(ALGORITHM);
             mac.init(new SecretKeySpec(bytes("join\0" + cluster.name() + '\0' + cluster.secret()), ALGORITHM));
-            return mac.doFinal(what);
+            return mac.doFinal(content);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every JDK has " + ALGORITHM, e);
         }
     }
 
-    static boolean isOf(Cluster cluster, String node, byte[] proof) {
-        return MessageDigest.isEqual(of(cluster, node), proof);
+    static boolean isValid(Cluster cluster, String node, byte[] proof) {
+        return MessageDigest.isEqual(compute(cluster, node), proof);
     }
 
-    /**
-     * Returns the signed message that carries a cluster state. A joining node trusts only members that know the secret.
-     */
+    /** Returns a signed message with a cluster state. A joining node trusts only members that know the secret. */
     static ClusterStateMessage signed(Cluster cluster, ClusterState state, KnownAddresses sender) {
         byte[] bytes = ClusterStateCodec.encode(state);
-        return new ClusterStateMessage(cluster.name(), bytes, "", of(cluster, bytes), sender.hasMoved());
+        return new ClusterStateMessage(
+                cluster.name(), bytes, /* refusal= */ "", compute(cluster, bytes), sender.hasMoved());
     }
 
     private static boolean isSigned(Cluster cluster, ClusterStateMessage message) {
-        return MessageDigest.isEqual(of(cluster, message.state()), message.proof());
+        return MessageDigest.isEqual(compute(cluster, message.state()), message.proof());
     }
 
     private static byte[] bytes(String text) {

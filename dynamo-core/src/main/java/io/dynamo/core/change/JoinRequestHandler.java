@@ -14,7 +14,7 @@ import io.dynamo.core.storage.CloseShieldStorageEngine;
 import io.dynamo.core.wire.Envelope;
 import io.dynamo.core.wire.MembershipProtocol.ClusterStateMessage;
 import io.dynamo.core.wire.MembershipProtocol.Greeting;
-import io.dynamo.core.wire.MembershipProtocol.Handshake;
+import io.dynamo.core.wire.MembershipProtocol.Heartbeat;
 import io.dynamo.core.wire.MembershipProtocol.JoinRequest;
 import io.dynamo.core.wire.Message;
 import io.dynamo.spi.Address;
@@ -24,34 +24,41 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Admits nodes to the cluster. The request may be repeated: a node that is already a member gets the cluster state.
- * Confined to the control lane.
+ * Admits nodes to the cluster. The joining node repeats its request until it is refused or receives the cluster state.
+ *
+ * <p>The handler first checks the node's secret and settings. Then it asks every linked (connected) member to send the
+ * node a {@link Greeting}, which proves that the member can reach it; otherwise writes would wait for an unreachable
+ * node. The node lists the senders in its next request. Once all linked members are listed, the handler proposes the
+ * join. Confined to the control lane (the serial executor for node-wide state).
  */
 final class JoinRequestHandler {
 
     private static final Logger LOG = LoggerFactory.getLogger(JoinRequestHandler.class);
 
-    /** Unknown senders choose the reply address, and could fill the log or open connections without limit. */
-    private static final long REFUSAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+    /**
+     * The minimum interval between logged refusals, and between replies to senders that lack the secret. Such senders
+     * choose the reply address, and could otherwise open connections without limit.
+     */
+    private static final long REFUSAL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** The request id of a reply. It distinguishes a reply from the state that members send to a missing node. */
-    static final long ANSWER = 1;
+    /** Marks a message as a reply to a join request. Members also send their state unasked, with request id 0. */
+    static final long REPLY_REQUEST_ID = 1;
 
     static final String NEEDS_SECRET = "a trusted certificate alone does not allow a node to join: with TLS,"
             + " set the same cluster.secret on all nodes first";
 
     private final NodeServices services;
-    private final List<Handshake.Setting> agreed;
+    private final List<Heartbeat.Setting> sharedSettings;
     private final Links links;
-    private final ClusterStates states;
-    private long refusedNanos;
+    private final ClusterStateService states;
+    private long lastRefusalNanos;
 
-    JoinRequestHandler(NodeServices services, Links links, ClusterStates states) {
+    JoinRequestHandler(NodeServices services, Links links, ClusterStateService states) {
         this.services = services;
-        this.agreed = SharedSettings.of(services.settings());
+        this.sharedSettings = SharedSettings.of(services.settings());
         this.links = links;
         this.states = states;
-        this.refusedNanos = services.runtime().nanoTime() - REFUSAL_NANOS;
+        this.lastRefusalNanos = services.runtime().nanoTime() - REFUSAL_INTERVAL_NANOS;
     }
 
     /** Creates the member entry for a node that asks to join. */
@@ -60,32 +67,32 @@ final class JoinRequestHandler {
                 id, request.address(), request.weight(), request.zone(), Standing.JOINED, request.directory());
     }
 
-    void answer(String from, JoinRequest request) {
+    void onJoinRequest(String from, JoinRequest request) {
         ClusterState current = states.current();
-        if (request.cluster().equals(states.cluster())) {
-            // An old copy of a member's directory, from when it was alone: it learns the state as any member does.
+        if (request.cluster().equals(states.clusterFullName())) {
+            // Only a node that believes it is the sole member names its cluster with the id. So the sender runs on an
+            // old copy of a member's data directory. It needs no join, and learns the current state as any member does.
             return;
         }
-        String obstacle = obstacle(from, request);
+        String obstacle = refusalReason(from, request);
         if (!obstacle.isEmpty()) {
             refuse(from, request, obstacle);
-        } else if (isIn(current, from)) {
+        } else if (hasJoined(current, from)) {
             readmit(from, request);
         } else {
-            List<PeerLink> unproven = links.all().stream()
+            List<PeerLink> yetToGreet = links.all().stream()
                     .filter(link -> link.isLinked()
                             && !link.isRemoved()
                             && !request.greetedBy().contains(link.id()))
                     .toList();
-            if (unproven.isEmpty()) {
+            if (yetToGreet.isEmpty()) {
                 admit(from, request);
             } else {
-                askToGreet(unproven, new Greeting(request.address()));
+                askToGreet(yetToGreet, new Greeting(request.address()));
             }
         }
     }
 
-    /** Writes would wait for a member that cannot be reached. So each member that is up greets a node before it joins. */
     private void askToGreet(List<PeerLink> members, Greeting greeting) {
         for (PeerLink member : members) {
             if (member.isSelf()) {
@@ -101,12 +108,14 @@ final class JoinRequestHandler {
     }
 
     /** Returns why a node cannot join; empty if it can. */
-    private String obstacle(String from, JoinRequest request) {
+    private String refusalReason(String from, JoinRequest request) {
         NodeSettings.Cluster cluster = services.settings().cluster();
         ClusterState current = states.current();
-        boolean isMember = isIn(current, from);
+        boolean isMember = hasJoined(current, from);
+        // A node that already belongs to a cluster sends "name/id"; a new node sends only the name.
         if (request.cluster().startsWith(cluster.name() + '/')) {
-            return "its data directory belongs to cluster " + request.cluster() + ", its seeds to " + states.cluster()
+            return "its data directory belongs to cluster " + request.cluster() + ", its seeds to "
+                    + states.clusterFullName()
                     + ". Data is never merged: join with an empty directory, or remove cluster.seeds";
         }
         if (!request.cluster().equals(cluster.name())) {
@@ -115,13 +124,13 @@ final class JoinRequestHandler {
         if (JoinProof.lacksSecret(cluster, links.transport())) {
             return NEEDS_SECRET;
         }
-        if (!JoinProof.isOf(cluster, from, request.proof())) {
+        if (!JoinProof.isValid(cluster, from, request.proof())) {
             return "its cluster.secret differs from the cluster's";
         }
-        if (request.protocol() != Handshake.PROTOCOL) {
-            return SharedSettings.otherProtocol(request.protocol());
+        if (request.protocol() != Heartbeat.PROTOCOL) {
+            return SharedSettings.protocolMismatch(request.protocol());
         }
-        List<String> differences = SharedSettings.differences(agreed, request.settings(), current);
+        List<String> differences = SharedSettings.differences(sharedSettings, request.settings(), current);
         if (!differences.isEmpty()) {
             return "different configuration: " + String.join("; ", differences);
         }
@@ -139,12 +148,12 @@ final class JoinRequestHandler {
         return "";
     }
 
-    static boolean isIn(ClusterState state, String id) {
+    static boolean hasJoined(ClusterState state, String id) {
         Member member = state.member(id);
-        return member != null && member.standing() != Standing.REMOVED && !member.isExpected();
+        return member != null && member.standing() != Standing.REMOVED && !member.awaitsFirstStart();
     }
 
-    /** Answers a member that has no data, unless a node with its id runs at another address. That needs no vote. */
+    /** Sends the state to a member that has lost its data, unless its id is in use at another address. */
     private void readmit(String member, JoinRequest request) {
         PeerLink link = links.byId().get(member);
         if (link == null
@@ -152,28 +161,29 @@ final class JoinRequestHandler {
                 || (!link.isSelf() && link.address().equals(request.address()))) {
             sendState(request.address(), states.current());
         } else if (link.isSelf()) {
-            refuse(member, request, taken(member));
+            refuse(member, request, idInUseReason(member));
         } else {
-            // The node at the known address may have died a moment ago. Then the new one asks again, and finds no link.
-            long heardNanos = link.heardNanos();
-            services.runtime().schedule(PeerLink.SILENCE_NANOS, () -> {
-                if (link.heardNanos() != heardNanos && !link.address().equals(request.address())) {
-                    refuse(member, request, taken(member));
+            // The node at the known address may have just died. Refuse only if it sends another heartbeat within the
+            // timeout. Otherwise its link ends, and the next join request succeeds.
+            long heardNanos = link.lastHeartbeatNanos();
+            services.runtime().schedule(PeerLink.HEARTBEAT_TIMEOUT_NANOS, () -> {
+                if (link.lastHeartbeatNanos() != heardNanos && !link.address().equals(request.address())) {
+                    refuse(member, request, idInUseReason(member));
                 }
             });
         }
     }
 
-    private static String taken(String member) {
+    private static String idInUseReason(String member) {
         return "node " + member + " is a member and runs at another address: give each node its own node.id";
     }
 
     private void admit(String id, JoinRequest request) {
         var unused = states.proposer()
-                .changeAtOnce(state -> isIn(state, id) ? state : state.join(member(id, request)))
+                .tryChangeOnce(state -> hasJoined(state, id) ? state : state.join(member(id, request)))
                 .whenComplete((state, failure) -> {
                     if (failure == null) {
-                        // At once: writes wait for it from now on.
+                        // Send the state immediately, because writes wait for the new member from now on.
                         sendState(request.address(), state);
                     } else if (failure instanceof IllegalArgumentException) {
                         refuse(id, request, String.valueOf(failure.getMessage()));
@@ -186,22 +196,23 @@ final class JoinRequestHandler {
         send(to, JoinProof.signed(services.settings().cluster(), state, links.addresses()));
     }
 
-    /** A node that knows the secret always gets the reason. */
-    private void refuse(String from, JoinRequest request, String why) {
+    /** Refuses a node by sending a reason and no state. The reply is rate-limited unless the node knows the secret. */
+    private void refuse(String from, JoinRequest request, String reason) {
         NodeSettings.Cluster cluster = services.settings().cluster();
         long now = services.runtime().nanoTime();
-        boolean isDue = now - refusedNanos >= REFUSAL_NANOS;
+        boolean isDue = now - lastRefusalNanos >= REFUSAL_INTERVAL_NANOS;
         if (isDue) {
-            refusedNanos = now;
-            String shown = ForeignText.sanitize("the node at " + request.address() + " cannot join: " + why);
+            lastRefusalNanos = now;
+            String shown = ForeignText.sanitize("the node at " + request.address() + " cannot join: " + reason);
             LOG.warn("node {}: {}", services.id(), shown);
         }
-        if (isDue || JoinProof.isOf(cluster, from, request.proof())) {
-            send(request.address(), new ClusterStateMessage(cluster.name(), new byte[0], why, new byte[0], false));
+        if (isDue || JoinProof.isValid(cluster, from, request.proof())) {
+            send(request.address(), new ClusterStateMessage(cluster.name(), new byte[0], reason, new byte[0], false));
         }
     }
 
     private void send(Address to, Message.Notice message) {
-        links.transport().send(to, new MessageFrame(new Envelope(services.id(), 0, 0, 0, ANSWER, 0, message)));
+        links.transport()
+                .send(to, new MessageFrame(new Envelope(services.id(), 0, 0, 0, REPLY_REQUEST_ID, 0, message)));
     }
 }

@@ -4,16 +4,16 @@ import io.dynamo.api.UnavailableException;
 import io.dynamo.core.codec.MessageFrame;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.link.SharedSettings;
+import io.dynamo.core.ring.ClusterIdentity;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.ClusterState.Member;
 import io.dynamo.core.ring.ClusterStateCodec;
-import io.dynamo.core.ring.Origin;
 import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.versioning.Incarnation;
 import io.dynamo.core.wire.Envelope;
 import io.dynamo.core.wire.MembershipProtocol.ClusterStateMessage;
 import io.dynamo.core.wire.MembershipProtocol.Greeting;
-import io.dynamo.core.wire.MembershipProtocol.Handshake;
+import io.dynamo.core.wire.MembershipProtocol.Heartbeat;
 import io.dynamo.core.wire.MembershipProtocol.JoinRequest;
 import io.dynamo.core.wire.MembershipProtocol.SeedProbe;
 import io.dynamo.core.wire.Message;
@@ -32,179 +32,190 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the cluster of a new node (ADR 0043): asks the seeds in turn to admit it, and founds the cluster if none of them
- * has one. Thread-safe; its state is confined to a lane.
+ * Finds the cluster of a new node, or bootstraps one. Every 250 ms (a <em>round</em>), the node probes all seeds. Only
+ * a seed that has no cluster answers a probe, so a seed that does not answer is either down or in a cluster.
+ *
+ * <ul>
+ *   <li>While some seeds do not answer, the node sends its join request to them in turn.
+ *   <li>If all seeds answer, but a running cluster has sent a state that lists this node, the node joins that cluster.
+ *   <li>Otherwise the seed that {@link SeedElection} chooses bootstraps the cluster, after a few rounds of waiting.
+ * </ul>
+ *
+ * <p>Thread-safe; its state is confined to a lane (a serial executor).
  */
 public final class Joining implements Transport.Receiver {
 
     private static final Logger LOG = LoggerFactory.getLogger(Joining.class);
-    private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-    // The number of consecutive requests to one seed. Two seeds that start a vote at the same time would conflict.
-    private static final int ASKED_IN_A_ROW = 8;
+    private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    // Ask the same seed for this many rounds: if two seeds proposed the join at once, their votes would conflict.
+    private static final int REQUESTS_PER_SEED = 8;
     /** The number of rounds within which any running member would have contacted or answered this node. */
     private static final int ROUNDS_TO_LISTEN = 10;
 
-    /** A member whose heartbeat has arrived sends its state only when its old link has ended. */
+    /**
+     * Replaces {@link #ROUNDS_TO_LISTEN} once a heartbeat arrives. Its sender knew an earlier process at this address,
+     * and sends the cluster state only after its connection to that process has timed out.
+     */
     private static final int ROUNDS_AFTER_A_HEARTBEAT = 28;
 
-    private static final int ROUNDS_UNTIL_LOGGED = 20;
+    private static final int ROUNDS_UNTIL_FIRST_LOG = 20;
     private static final int ROUNDS_BETWEEN_LOGS = 120;
-    /** As many as a cluster may have members. */
+    /** The maximum size of {@link #greetedBy}; no cluster has more members. */
     private static final int GREETINGS_MAX = 1_000;
 
-    private static final int FRAMES_MAX = 256;
-    /** The limit for waiting frames of one size. Frames of decreasing sizes can take about six times as much. */
+    private static final int QUEUED_FRAMES_MAX = 256;
+    /** Limits the queued frames (encoded messages) to roughly this many bytes; see {@link #offer}. */
     private static final int BYTES_MAX = 4 << 20;
 
     private final NodeRuntime runtime;
     private final NodeSettings settings;
     private final Transport transport;
-    private final int directory;
-    private final Founding founding;
+    private final int directoryTag;
+    private final SeedElection election;
+    // The members that have proved that they can reach this node. A seed admits the node only after all have.
     private final Set<String> greetedBy = new TreeSet<>();
     private final Lane lane;
     private final CompletableFuture<ClusterState> joined = new CompletableFuture<>();
-    // The state received from a cluster that lists this node as a member, although no seed does.
-    private @Nullable ClusterState called;
-    // The id of another member that a running cluster expects at the address of this node.
+    // The state that a running cluster has sent unasked because it lists this node as a member; null if none has.
+    private @Nullable ClusterState unsolicitedState;
+    // The id of another member that a running cluster expects at the address of this node; null if none.
     private @Nullable String expectedId;
     private volatile boolean hasCluster;
     private volatile boolean hasMetMovedNode;
-    private volatile boolean mayFound = true;
+    private volatile boolean mayBootstrap = true;
     private int roundsToListen = ROUNDS_TO_LISTEN;
 
-    /** The transport must pass its frames to this object. */
+    /** Creates a joiner for the data directory with the given id. The transport must pass its frames to this object. */
     public Joining(NodeRuntime runtime, NodeSettings settings, Transport transport, byte[] directory) {
         this.runtime = runtime;
         this.settings = settings;
         this.transport = transport;
-        this.directory = Incarnation.tagOf(directory);
-        this.founding = new Founding(settings);
+        this.directoryTag = Incarnation.tagOf(directory);
+        this.election = new SeedElection(settings);
         this.lane = new Lane(runtime, () -> {}, joined::completeExceptionally);
     }
 
-    /**
-     * Prevents this node from founding a cluster, because it has belonged to one before. A new cluster would hide the
-     * data loss.
-     */
-    public void neverFound() {
-        mayFound = false;
+    /** Forbids bootstrapping, for a node that has belonged to a cluster before: a new one would hide the data loss. */
+    public void forbidBootstrap() {
+        mayBootstrap = false;
     }
 
     /**
-     * Starts asking. A node without seeds founds a cluster at once.
+     * Starts looking for a cluster. A node without seeds bootstraps a cluster at once.
      *
      * @return the state in which this node is a member; fails with an {@link UnavailableException} if it is refused
      */
     public CompletableFuture<ClusterState> start() {
         if (settings.cluster().seeds().isEmpty()) {
-            joined.complete(first(List.of(JoinRequestHandler.member(settings.nodeId(), request()))));
+            joined.complete(initialState(List.of(JoinRequestHandler.member(settings.nodeId(), joinRequest()))));
         } else {
-            lane.execute(() -> ask(0));
+            lane.execute(() -> runRound(0));
         }
         return joined;
     }
 
     /**
-     * Makes sure that the seeds of a node that is alone in its cluster do not have another one.
+     * Checks that the seeds of a node that is alone in its cluster do not belong to another cluster.
      *
      * @return the given state, unless a seed refuses the node within a short time
      */
-    public CompletableFuture<ClusterState> confirm(ClusterState own) {
+    public CompletableFuture<ClusterState> confirmOwnCluster(ClusterState own) {
         hasCluster = true;
-        neverFound();
-        lane.execute(() -> confirm(own, 0));
+        forbidBootstrap();
+        lane.execute(() -> confirmOwnCluster(own, 0));
         return joined;
     }
 
-    /** Returns whether a member that has moved sent the cluster state. */
+    /** Returns whether the cluster state came from a member whose address has changed. */
     public boolean hasMetMovedNode() {
         return hasMetMovedNode;
     }
 
-    private void confirm(ClusterState own, int round) {
-        List<Address> others = settings.cluster().seeds(transport).stream()
+    private void confirmOwnCluster(ClusterState own, int round) {
+        List<Address> otherSeeds = settings.cluster().seeds(transport).stream()
                 .filter(seed -> !seed.equals(settings.self().address()))
                 .toList();
-        if (others.isEmpty() || round == ROUNDS_TO_LISTEN) {
+        if (otherSeeds.isEmpty() || round == ROUNDS_TO_LISTEN) {
             joined.complete(own);
         } else if (!joined.isDone()) {
-            others.forEach(
-                    seed -> send(seed, request(own.fullName(settings.cluster().name()))));
-            lane.schedule(AGAIN_NANOS, () -> confirm(own, round + 1));
+            otherSeeds.forEach(seed ->
+                    send(seed, joinRequest(own.fullName(settings.cluster().name()))));
+            lane.schedule(ROUND_NANOS, () -> confirmOwnCluster(own, round + 1));
         }
     }
 
-    private void ask(int round) {
+    private void runRound(int round) {
         List<Address> seeds = settings.cluster().seeds(transport);
-        List<Address> silent = founding.silent(seeds, runtime.nanoTime());
-        if (!silent.isEmpty() && silent.stream().allMatch(transport::isRefusedBy)) {
-            refused(transport.problem(silent.get(0)));
-        } else if (silent.isEmpty() && called != null) {
-            joined.complete(called);
-        } else if (silent.isEmpty() && round >= roundsToListen && founding.isFounder()) {
-            found();
+        List<Address> unresponsive = election.unresponsive(seeds, runtime.nanoTime());
+        if (!unresponsive.isEmpty() && unresponsive.stream().allMatch(transport::isRefusedBy)) {
+            failAsRefused(transport.problem(unresponsive.get(0)));
+        } else if (unresponsive.isEmpty() && unsolicitedState != null) {
+            joined.complete(unsolicitedState);
+        } else if (unresponsive.isEmpty() && round >= roundsToListen && election.isElected()) {
+            bootstrap();
         }
         if (joined.isDone()) {
             return;
         }
-        seeds.forEach(seed -> send(seed, new SeedProbe(request(), founding.seeds(), seed.toString(), false)));
-        if (!silent.isEmpty()) {
-            send(silent.get(round / ASKED_IN_A_ROW % silent.size()), request());
+        seeds.forEach(seed ->
+                send(seed, new SeedProbe(joinRequest(), election.seedsText(), seed.toString(), /* isAnswer= */ false)));
+        if (!unresponsive.isEmpty()) {
+            send(unresponsive.get(round / REQUESTS_PER_SEED % unresponsive.size()), joinRequest());
         }
-        if (round % ROUNDS_BETWEEN_LOGS == ROUNDS_UNTIL_LOGGED) {
+        if (round % ROUNDS_BETWEEN_LOGS == ROUNDS_UNTIL_FIRST_LOG) {
             LOG.info(
                     "node {}: waiting to join a cluster, or for all seeds to start and bootstrap one; missing seeds: {}",
                     settings.nodeId(),
-                    silent);
+                    unresponsive);
         }
-        lane.schedule(AGAIN_NANOS, () -> ask(round + 1));
+        lane.schedule(ROUND_NANOS, () -> runRound(round + 1));
     }
 
-    private void found() {
-        List<Member> founders = founding.founders();
-        boolean isUnproven = founders.size() > 1 && JoinProof.lacksSecret(settings.cluster(), transport);
-        String obstacle =
-                isUnproven ? JoinRequestHandler.NEEDS_SECRET : founding.obstacle(first(founders.subList(0, 1)));
-        if (expectedId != null && founders.size() == 1) {
-            refused("a running cluster expects its member " + expectedId + " at this address: set node.id = "
+    private void bootstrap() {
+        List<Member> initialMembers = election.initialMembers();
+        boolean lacksSecret = initialMembers.size() > 1 && JoinProof.lacksSecret(settings.cluster(), transport);
+        String obstacle = lacksSecret
+                ? JoinRequestHandler.NEEDS_SECRET
+                : election.refusalReason(initialState(initialMembers.subList(0, 1)));
+        if (expectedId != null && initialMembers.size() == 1) {
+            failAsRefused("a running cluster expects its member " + expectedId + " at this address: set node.id = "
                     + expectedId + ", or use another address");
         } else if (obstacle.isEmpty()) {
-            joined.complete(first(founders));
+            joined.complete(initialState(initialMembers));
         } else {
-            refused(obstacle);
+            failAsRefused(obstacle);
         }
     }
 
-    private ClusterState first(List<Member> members) {
-        return first(Origin.draw(runtime.random("cluster")), members, settings);
+    private ClusterState initialState(List<Member> members) {
+        return initialState(ClusterIdentity.generate(runtime.random("cluster")), members, settings);
     }
 
-    /** Returns the state with which a node founds a cluster. */
-    public static ClusterState first(Origin origin, List<Member> members, NodeSettings settings) {
-        return ClusterState.founded(
-                        origin,
+    /** Returns the state with which a node bootstraps a cluster. */
+    public static ClusterState initialState(ClusterIdentity identity, List<Member> members, NodeSettings settings) {
+        return ClusterState.bootstrapped(
+                        identity,
                         members,
                         settings.cluster().partitions(),
                         settings.store("").n())
                 .withStores(settings.replicasByStore());
     }
 
-    private JoinRequest request() {
-        return request(settings.cluster().name());
+    private JoinRequest joinRequest() {
+        return joinRequest(settings.cluster().name());
     }
 
-    private JoinRequest request(String cluster) {
+    private JoinRequest joinRequest(String cluster) {
         NodeSettings.Member self = settings.self();
         return new JoinRequest(
                 cluster,
-                Handshake.PROTOCOL,
+                Heartbeat.PROTOCOL,
                 self.address(),
                 self.weight(),
                 self.zone(),
                 SharedSettings.of(settings),
-                directory,
-                JoinProof.of(settings.cluster(), settings.nodeId()),
+                directoryTag,
+                JoinProof.compute(settings.cluster(), settings.nodeId()),
                 List.copyOf(greetedBy));
     }
 
@@ -222,24 +233,24 @@ public final class Joining implements Transport.Receiver {
         return frame -> offer(frame, node::equals);
     }
 
-    /** The larger a frame is, the fewer may wait before it. A dropped frame is sent again in the next round. */
-    private void offer(Frame frame, Predicate<String> isCaller) {
-        int pendingMax = Math.min(FRAMES_MAX, 1 + BYTES_MAX / Math.max(1, frame.size()));
-        var unused = lane.offer(() -> handle(frame, isCaller), pendingMax);
+    /** Queues a frame unless the queue is too long for a frame of its size. The sender repeats a dropped frame. */
+    private void offer(Frame frame, Predicate<String> isAllowedSender) {
+        int pendingMax = Math.min(QUEUED_FRAMES_MAX, 1 + BYTES_MAX / Math.max(1, frame.size()));
+        var unused = lane.offer(() -> handle(frame, isAllowedSender), pendingMax);
     }
 
-    private void handle(Frame frame, Predicate<String> isCaller) {
+    private void handle(Frame frame, Predicate<String> isAllowedSender) {
         try {
             Envelope envelope = MessageFrame.openUntrusted(frame);
-            if (!isCaller.test(envelope.from())) {
+            if (!isAllowedSender.test(envelope.from())) {
                 LOG.debug("node {}: dropped a frame that names another sender", settings.nodeId());
             } else if (envelope.message() instanceof ClusterStateMessage message) {
-                onState(message, envelope.request() == JoinRequestHandler.ANSWER);
+                onState(message, envelope.request() == JoinRequestHandler.REPLY_REQUEST_ID);
             } else if (envelope.message() instanceof SeedProbe probe) {
                 onProbe(envelope.from(), probe);
             } else if (envelope.message() instanceof Greeting && greetedBy.size() < GREETINGS_MAX) {
                 greetedBy.add(envelope.from());
-            } else if (envelope.message() instanceof Handshake) {
+            } else if (envelope.message() instanceof Heartbeat) {
                 roundsToListen = ROUNDS_AFTER_A_HEARTBEAT;
             }
         } catch (IllegalArgumentException e) {
@@ -249,16 +260,18 @@ public final class Joining implements Transport.Receiver {
 
     private void onState(ClusterStateMessage message, boolean isAnswer) {
         if (message.state().length == 0) {
-            refused(message.refusal());
+            failAsRefused(message.refusal());
             return;
         }
         if (hasCluster || !JoinProof.isProven(settings.cluster(), transport, message)) {
             return;
         }
         ClusterState state = ClusterStateCodec.decode(message.state());
-        if (!JoinRequestHandler.isIn(state, settings.nodeId())) {
+        if (!JoinRequestHandler.hasJoined(state, settings.nodeId())) {
+            // The state does not list this node. Note whether it lists another member at this node's address.
             for (Member member : state.members()) {
-                if (member.address().equals(settings.self().address()) && JoinRequestHandler.isIn(state, member.id())) {
+                if (member.address().equals(settings.self().address())
+                        && JoinRequestHandler.hasJoined(state, member.id())) {
                     expectedId = member.id();
                 }
             }
@@ -270,26 +283,27 @@ public final class Joining implements Transport.Receiver {
         if (isAnswer) {
             joined.complete(state);
         } else {
-            // The seeds take precedence: the sender may belong to another cluster, which once had a node at this
-            // address.
-            called = state;
+            // Prefer the seeds' answer: the sender may be in another cluster that once had a node at this address.
+            unsolicitedState = state;
         }
     }
 
     private void onProbe(String from, SeedProbe probe) {
-        if (!mayFound
+        if (!mayBootstrap
                 || joined.isDone()
-                || !JoinProof.isOf(settings.cluster(), from, probe.node().proof())) {
+                || !JoinProof.isValid(settings.cluster(), from, probe.node().proof())) {
             return;
         }
         if (probe.isAnswer()) {
-            founding.answered(from, probe, runtime.nanoTime());
+            election.recordAnswer(from, probe, runtime.nanoTime());
         } else {
-            send(probe.node().address(), new SeedProbe(request(), founding.seeds(), probe.asked(), true));
+            send(
+                    probe.node().address(),
+                    new SeedProbe(joinRequest(), election.seedsText(), probe.asked(), /* isAnswer= */ true));
         }
     }
 
-    private void refused(String why) {
-        joined.completeExceptionally(new UnavailableException("node " + settings.nodeId() + " was refused: " + why));
+    private void failAsRefused(String reason) {
+        joined.completeExceptionally(new UnavailableException("node " + settings.nodeId() + " was refused: " + reason));
     }
 }

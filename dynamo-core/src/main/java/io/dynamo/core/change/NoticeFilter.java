@@ -7,26 +7,26 @@ import io.dynamo.core.ring.ClusterStateCodec;
 import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.wire.Envelope;
 import io.dynamo.core.wire.MembershipProtocol.ClusterStateMessage;
-import io.dynamo.core.wire.MembershipProtocol.Handshake;
-import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse;
+import io.dynamo.core.wire.MembershipProtocol.Heartbeat;
+import io.dynamo.core.wire.MembershipProtocol.HeartbeatResponse;
 import io.dynamo.core.wire.MembershipProtocol.JoinRequest;
 import io.dynamo.core.wire.Message;
 
 /**
- * Decides which notices of current and former members are accepted. Votes and gossip need a link to this incarnation. A
- * removed member may only ask: it learns of its removal, or joins again as a new node.
+ * Decides which notices (one-way messages) from other nodes are handled. Votes and gossip are accepted only from a
+ * linked (connected) member, and only if they are addressed to this incarnation (this run of the node). A removed
+ * member may only send a heartbeat, to learn of its removal, or a message with which it joins again as a new node.
  *
- * <p>Confined to the control lane.
+ * <p>Confined to the control lane (the serial executor for node-wide state).
  */
 public final class NoticeFilter {
 
     private final NodeServices services;
     private final Links links;
-    private final ClusterStates states;
+    private final ClusterStateService states;
     private final long incarnationId;
 
-    /** {@code incarnationId} identifies this incarnation. */
-    public NoticeFilter(NodeServices services, Links links, ClusterStates states, long incarnationId) {
+    public NoticeFilter(NodeServices services, Links links, ClusterStateService states, long incarnationId) {
         this.services = services;
         this.links = links;
         this.states = states;
@@ -40,18 +40,21 @@ public final class NoticeFilter {
         if (link == null) {
             return message instanceof JoinRequest || message instanceof ClusterStateMessage;
         }
-        if (message instanceof JoinRequest || message instanceof Handshake) {
+        if (message instanceof JoinRequest || message instanceof Heartbeat) {
             return true;
         }
         if (link.isRemoved()) {
             return message instanceof ClusterStateMessage state && hasJoinedAgain(link.id(), state);
         }
-        return message instanceof HandshakeResponse
+        return message instanceof HeartbeatResponse
                 || message instanceof ClusterStateMessage
                 || (link.isLinked() && envelope.incarnationId() == incarnationId);
     }
 
-    /** This node may have missed that join. The proof is the same as for a join: the secret, and another directory. */
+    /**
+     * Returns whether a removed member has joined again without this node noticing. Its state must be signed with the
+     * secret, and must list the member with another data directory.
+     */
     private boolean hasJoinedAgain(String id, ClusterStateMessage message) {
         if (!JoinProof.isProven(services.settings().cluster(), links.transport(), message)) {
             return false;

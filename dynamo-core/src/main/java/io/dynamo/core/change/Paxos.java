@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Chooses the successor of a cluster state, so that there is one for each number (Paxos, once for each number). The
- * owners of partitions vote, and a majority decides.
+ * Chooses the successor of a cluster state by single-decree Paxos, with one instance per state number. The members that
+ * own partitions vote, and a majority decides.
  *
  * <pre>
  * proposer                                     voter
@@ -33,11 +33,12 @@ import org.slf4j.LoggerFactory;
  *   majority: it is chosen, whatever happens later
  * </pre>
  *
- * <p>Confined to the control lane.
+ * <p>Confined to the control lane (the serial executor for node-wide state).
  */
 final class Paxos {
 
     private static final Logger LOG = LoggerFactory.getLogger(Paxos.class);
+    // In place of an encoded state: a ballot of the first phase has none, nor has a voter that has accepted nothing.
     private static final byte[] NOTHING = {};
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -45,11 +46,14 @@ final class Paxos {
     private final Map<String, PeerLink> links;
     private Vote vote;
     private @Nullable Proposal running;
-    // The highest round seen, for this or an earlier number.
+    // The highest round seen in any vote; rounds do not restart with each state number.
     private long highestRound;
     private long lastBallotNanos;
 
-    /** What this node has promised and accepted for the successor with a number. */
+    /**
+     * The highest round that this node has promised for a state number, and the encoded state that it has accepted in
+     * {@code acceptedRound}. The round is 0 and the state is empty if it has accepted none.
+     */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Vote(long number, long promised, long acceptedRound, byte[] accepted) {
 
@@ -76,7 +80,7 @@ final class Paxos {
         }
     }
 
-    /** A successor that this node proposes. */
+    /** A vote that this node runs. {@code acceptedRound} is the highest round in which a voter has accepted a state. */
     private static final class Proposal {
         final long number;
         final long round;
@@ -101,11 +105,7 @@ final class Paxos {
         }
     }
 
-    /**
-     * Reads what this node has promised.
-     *
-     * @throws StorageException if it cannot be read
-     */
+    /** Reads the stored vote of this node; throws a {@link StorageException} if it cannot be read. */
     Paxos(NodeServices services, Map<String, PeerLink> links) {
         this.services = services;
         this.links = links;
@@ -114,13 +114,13 @@ final class Paxos {
         this.lastBallotNanos = services.runtime().nanoTime();
     }
 
-    boolean isRunning() {
+    boolean isProposing() {
         return running != null;
     }
 
     /** Returns the successor that this node has accepted, if its proposer has given up or died; else null. */
     @Nullable
-    ClusterState abandoned(ClusterState current) {
+    ClusterState abandonedSuccessor(ClusterState current) {
         boolean isOpen = vote.number() == current.number() + 1 && vote.accepted().length > 0;
         boolean isQuiet = services.runtime().nanoTime() - lastBallotNanos > 2 * TIMEOUT_NANOS;
         return isOpen && isQuiet ? ClusterStateCodec.decode(vote.accepted()) : null;
@@ -129,7 +129,7 @@ final class Paxos {
     /**
      * Proposes a successor.
      *
-     * @param current the current state, whose owners vote; this node is one of them
+     * @param current the current state, whose partition owners vote; this node is one of them
      * @param done receives the state that was chosen, which may be another one; null if there was no majority
      */
     void propose(ClusterState current, ClusterState successor, Consumer<@Nullable ClusterState> done) {
@@ -139,20 +139,20 @@ final class Paxos {
             done.accept(null);
             return;
         }
-        // No two voters ever use the same round.
+        // Choose a higher round whose remainder is this voter's index, so that no two voters use the same round.
         long round = (highestRound / voters.size() + 1) * voters.size() + self;
         highestRound = round;
         Proposal proposal = new Proposal(successor.number(), round, voters, ClusterStateCodec.encode(successor), done);
         running = proposal;
         services.control().schedule(TIMEOUT_NANOS, () -> {
             if (running == proposal) {
-                end(null);
+                finishProposal(/* chosen= */ null);
             }
         });
-        send(proposal, current);
+        sendBallot(proposal, current);
     }
 
-    private void send(Proposal proposal, ClusterState current) {
+    private void sendBallot(Proposal proposal, ClusterState current) {
         for (String voter : proposal.voters) {
             PeerLink link = proposal.agreed.contains(voter) ? null : links.get(voter);
             if (link != null && link.isSelf()) {
@@ -164,13 +164,13 @@ final class Paxos {
     }
 
     /** Sends the ballot again to voters that have not answered, as frames may be lost. */
-    void again(ClusterState current) {
+    void resendBallot(ClusterState current) {
         if (running != null) {
-            send(running, current);
+            sendBallot(running, current);
         }
     }
 
-    private void end(@Nullable ClusterState chosen) {
+    private void finishProposal(@Nullable ClusterState chosen) {
         Proposal ending = running;
         running = null;
         if (ending != null) {
@@ -178,19 +178,20 @@ final class Paxos {
         }
     }
 
-    /** Votes. The answer is sent after the vote was synced, as it must stay true after a crash. */
+    /** Votes on a ballot. The answer is sent only after the vote is synced, as it must stay true after a crash. */
     void onBallot(Ballot ballot, ClusterState current, Consumer<Message.Notice> answer) {
         if (ballot.number() != current.number() + 1) {
-            // One of the two nodes knows an earlier state, and soon learns the latest one.
+            // The proposer or this node has an outdated state, and will soon learn the latest one.
             return;
         }
-        if (isAbsurd(ballot.round()) || (ballot.hasState() && isDamaged(ballot.state(), ballot.number()))) {
+        if (isImplausible(ballot.round()) || (ballot.hasState() && isDamaged(ballot.state(), ballot.number()))) {
             return;
         }
         lastBallotNanos = services.runtime().nanoTime();
         Vote known = vote.number() == ballot.number() ? vote : new Vote(ballot.number(), 0, 0, NOTHING);
         highestRound = Math.max(highestRound, ballot.round());
         if (ballot.round() < known.promised()) {
+            // Refuse the ballot by reporting the higher round that this node has promised.
             answer.accept(new BallotResponse(
                     ballot.number(), ballot.round(), ballot.hasState(), known.promised(), 0, NOTHING));
             return;
@@ -210,14 +211,14 @@ final class Paxos {
     }
 
     /**
-     * Rounds grow far slower than the milliseconds of the wall clock. Unlike a fixed limit, this one always leaves room
-     * for a higher round.
+     * Returns whether a round is too high to be real. The limit is the wall clock in milliseconds, which grows far
+     * faster than rounds do. Unlike a fixed limit, it always leaves room for a higher round.
      */
-    private boolean isAbsurd(long round) {
+    private boolean isImplausible(long round) {
         return round > services.runtime().wallMillis();
     }
 
-    /** A vote for a state that cannot be read or is not a successor would block this node, also after each restart. */
+    /** Returns whether a state is unreadable or has the wrong number. A vote for it would block this node forever. */
     private boolean isDamaged(byte[] state, long number) {
         try {
             return ClusterStateCodec.decode(state).number() != number;
@@ -237,9 +238,9 @@ final class Paxos {
                 failure.getMessage());
     }
 
-    /** Counts the answer of a voter. */
+    /** Counts the answer of a voter. A majority starts the second phase or ends the vote; one refusal aborts it. */
     void onResponse(String voter, BallotResponse response, ClusterState current) {
-        if (isAbsurd(response.promised())) {
+        if (isImplausible(response.promised())) {
             return;
         }
         highestRound = Math.max(highestRound, response.promised());
@@ -253,7 +254,7 @@ final class Paxos {
             return;
         }
         if (!response.isGranted()) {
-            end(null);
+            finishProposal(/* chosen= */ null);
             return;
         }
         if (!proposal.isSecondPhase && response.acceptedRound() > proposal.acceptedRound) {
@@ -265,11 +266,11 @@ final class Paxos {
             return;
         }
         if (proposal.isSecondPhase) {
-            end(ClusterStateCodec.decode(proposal.successor));
+            finishProposal(ClusterStateCodec.decode(proposal.successor));
         } else {
             proposal.isSecondPhase = true;
             proposal.agreed.clear();
-            send(proposal, current);
+            sendBallot(proposal, current);
         }
     }
 }

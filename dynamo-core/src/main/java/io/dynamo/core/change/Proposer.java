@@ -12,28 +12,30 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the successor of the cluster state and proposes it, until it is chosen or the time is up. Choosing the next
- * owners of a large ring takes seconds, so it computes outside the lanes, one successor at a time.
+ * Computes the successor of the cluster state and proposes it to {@link Paxos}, until it is chosen or the time is up.
+ * Assigning the partitions of a large ring takes seconds, so successors are computed one at a time on a callback
+ * thread.
  *
- * <p>Confined to the control lane, except the methods that start a change.
+ * <p>Confined to the control lane (the serial executor for node-wide state), except the methods that start a change.
  */
 public final class Proposer {
 
     private static final long CHANGE_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(20);
-    private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final NodeServices services;
-    private final ClusterStates states;
+    private final ClusterStateService states;
     private final RandomGenerator random;
     private boolean isComputing;
 
+    /** A requested change. {@code onChosen} receives the outcome of each vote: the chosen state, or null if none. */
     private record Change(
-            UnaryOperator<ClusterState> how,
+            UnaryOperator<ClusterState> computeSuccessor,
             long deadlineNanos,
-            Consumer<@Nullable ClusterState> chosen,
+            Consumer<@Nullable ClusterState> onChosen,
             CompletableFuture<ClusterState> result) {}
 
-    Proposer(NodeServices services, ClusterStates states) {
+    Proposer(NodeServices services, ClusterStateService states) {
         this.services = services;
         this.states = states;
         this.random = services.runtime().random("members");
@@ -42,42 +44,43 @@ public final class Proposer {
     /**
      * Changes the cluster state.
      *
-     * @param how computes the successor of a state, on any thread; throws an {@link IllegalArgumentException} to refuse, and an
-     *     {@link IllegalStateException} to be asked again later
+     * @param how computes the successor of a state, on any thread; throws an {@link IllegalArgumentException} to
+     *     refuse, and an {@link IllegalStateException} to be called again later
      * @return the successor, once a majority has chosen it; fails if there is none within 20 s
      */
     public CompletableFuture<ClusterState> change(UnaryOperator<ClusterState> how) {
-        return change(how, CHANGE_LIMIT_NANOS, states::chosen);
+        return change(how, CHANGE_LIMIT_NANOS, states::adoptAndBroadcast);
     }
 
-    /** Like {@link #change}, but sends the successor to no other member. */
+    /** Like {@link #change}, but does not broadcast the successor: the other members learn it by gossip. */
     public CompletableFuture<ClusterState> changeByGossip(UnaryOperator<ClusterState> how) {
         return change(how, CHANGE_LIMIT_NANOS, states::adopt);
     }
 
     /**
-     * Changes the state without a vote, because a majority is gone for good. All remaining members must know the current
-     * state, so that none of them has acted on a later one.
+     * Changes the state without a vote, because a majority is permanently lost. All remaining members must use the
+     * current state, so that none of them has acted on a later one.
      */
     public CompletableFuture<ClusterState> overrule(UnaryOperator<ClusterState> how) {
         ClusterState before = states.current();
         return CompletableFuture.supplyAsync(
-                        () -> how.apply(before).overruling(), services.runtime().callbacks())
+                        () -> how.apply(before).withForcedNumber(),
+                        services.runtime().callbacks())
                 .thenApplyAsync(
                         successor -> {
-                            if (!states.isCommon(before, successor.currentIds())) {
+                            if (!states.isUsedByAll(before, successor.currentIds())) {
                                 throw new IllegalStateException("the remaining members " + successor.currentIds()
                                         + " do not all know " + before + " yet: try again in a few seconds");
                             }
-                            states.chosen(successor);
+                            states.adoptAndBroadcast(successor);
                             return successor;
                         },
                         services.control()::execute);
     }
 
-    /** Proposes once; the caller retries. A node that has died is therefore not proposed again. */
-    CompletableFuture<ClusterState> changeAtOnce(UnaryOperator<ClusterState> how) {
-        return change(how, 0, states::chosen);
+    /** Makes a single attempt. A joining node retries by asking again, so one that has died is not proposed again. */
+    CompletableFuture<ClusterState> tryChangeOnce(UnaryOperator<ClusterState> how) {
+        return change(how, /* limitNanos= */ 0, states::adoptAndBroadcast);
     }
 
     private CompletableFuture<ClusterState> change(
@@ -97,17 +100,18 @@ public final class Proposer {
                                     + ". If all of them are gone permanently, start an empty node with one of their ids,"
                                     + " and ask it to remove the others with one forced command"));
         } else if (isComputing || !states.mayPropose(before)) {
-            again(change);
+            retryOrFail(change);
         } else {
             isComputing = true;
             var unused = CompletableFuture.supplyAsync(
-                            () -> change.how().apply(before), services.runtime().callbacks())
+                            () -> change.computeSuccessor().apply(before),
+                            services.runtime().callbacks())
                     .whenComplete((successor, failure) -> services.control().execute(() -> {
                         isComputing = false;
                         if (failure == null) {
                             propose(change, before, successor);
                         } else if (failure.getCause() instanceof IllegalStateException) {
-                            again(change);
+                            retryOrFail(change);
                         } else {
                             change.result().completeExceptionally(failure.getCause());
                         }
@@ -117,23 +121,23 @@ public final class Proposer {
 
     private void propose(Change change, ClusterState before, ClusterState successor) {
         if (!states.mayPropose(before)) {
-            again(change);
+            retryOrFail(change);
         } else if (successor == before) {
             change.result().complete(before);
         } else {
             byte[] wanted = ClusterStateCodec.encode(successor);
             states.paxos().propose(before, successor, chosen -> {
-                change.chosen().accept(chosen);
+                change.onChosen().accept(chosen);
                 if (chosen != null && Arrays.equals(ClusterStateCodec.encode(chosen), wanted)) {
                     change.result().complete(chosen);
                 } else {
-                    again(change);
+                    retryOrFail(change);
                 }
             });
         }
     }
 
-    private void again(Change change) {
+    private void retryOrFail(Change change) {
         if (services.runtime().nanoTime() >= change.deadlineNanos()) {
             change.result()
                     .completeExceptionally(new IllegalStateException(
@@ -145,7 +149,7 @@ public final class Proposer {
                                     + " with one forced command"));
             return;
         }
-        // Two nodes that propose at the same time must not keep colliding.
-        services.control().schedule(AGAIN_NANOS + random.nextLong(AGAIN_NANOS), () -> attempt(change));
+        // The delay is random, so that two nodes that propose at the same time do not keep colliding.
+        services.control().schedule(RETRY_NANOS + random.nextLong(RETRY_NANOS), () -> attempt(change));
     }
 }

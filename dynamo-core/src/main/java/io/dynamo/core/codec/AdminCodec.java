@@ -6,7 +6,7 @@ import io.dynamo.core.wire.AdminProtocol.AskRequest;
 import io.dynamo.core.wire.AdminProtocol.AskResponse;
 import java.util.List;
 
-/** Wraps admin messages in envelopes. */
+/** Encodes admin requests and responses. They already are protobuf messages, so it only puts them in envelopes. */
 final class AdminCodec {
 
     static final List<Row> ROWS = List.of(

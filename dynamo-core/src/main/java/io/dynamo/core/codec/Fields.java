@@ -12,7 +12,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.Function;
 
-/** Converts the fields that several messages have. Version sets and contexts keep their canonical bytes; empty ones have none. */
+/**
+ * Converts the field types that several messages share to and from protobuf, without copying bytes where possible.
+ * Version sets and contexts use their canonical encoding, except that an empty one is encoded as no bytes.
+ */
 final class Fields {
 
     private Fields() {}
@@ -29,7 +32,7 @@ final class Fields {
         return set.isEmpty() ? ByteString.EMPTY : wrap(set.encoding());
     }
 
-    static VersionSet set(ByteString bytes) {
+    static VersionSet decodeSet(ByteString bytes) {
         return bytes.isEmpty() ? VersionSet.EMPTY : VersionSetCodec.decode(ZeroCopyBytes.of(bytes));
     }
 
@@ -37,7 +40,7 @@ final class Fields {
         return context.isEmpty() ? ByteString.EMPTY : wrap(VersionSetCodec.encode(context));
     }
 
-    static CausalContext context(ByteString bytes) {
+    static CausalContext decodeContext(ByteString bytes) {
         return bytes.isEmpty() ? CausalContext.EMPTY : VersionSetCodec.decodeContext(bytes.toByteArray());
     }
 
@@ -45,10 +48,11 @@ final class Fields {
         return wrap(digest.bytes());
     }
 
-    static Digest digest(ByteString bytes) {
+    static Digest decodeDigest(ByteString bytes) {
         return Digest.parse(bytes.toByteArray());
     }
 
+    /** Returns the enum constant at an index, or {@code unknown} for a constant that only a newer version has. */
     static <E> E byNumber(List<E> values, int number, E unknown) {
         return number >= 0 && number < values.size() ? values.get(number) : unknown;
     }

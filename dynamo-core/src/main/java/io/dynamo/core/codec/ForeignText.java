@@ -20,11 +20,11 @@ public final class ForeignText {
     }
 
     /**
-     * Returns a text that is safe as it is, and may therefore be kept.
+     * Returns the text unchanged if it is already safe. Used for names and other values that must not be altered.
      *
      * @throws IllegalArgumentException if it is not safe
      */
-    static String checked(String field, String text) {
+    static String requireSafe(String field, String text) {
         if (text.length() > CHARS_MAX || INVISIBLE.matcher(text).find()) {
             throw new IllegalArgumentException(
                     field + " '" + sanitize(text) + "'; allowed: at most " + CHARS_MAX + " visible characters");

@@ -2,7 +2,7 @@ package io.dynamo.core.codec;
 
 import static io.dynamo.core.codec.Fields.map;
 import static io.dynamo.core.codec.Fields.wrap;
-import static io.dynamo.core.codec.ForeignText.checked;
+import static io.dynamo.core.codec.ForeignText.requireSafe;
 
 import com.google.protobuf.MessageLite;
 import io.dynamo.api.admin.StoreMode;
@@ -18,8 +18,8 @@ import io.dynamo.core.wire.MembershipProtocol.ClusterStateMessage;
 import io.dynamo.core.wire.MembershipProtocol.DirectoryTableMessage;
 import io.dynamo.core.wire.MembershipProtocol.GossipMessage;
 import io.dynamo.core.wire.MembershipProtocol.Greeting;
-import io.dynamo.core.wire.MembershipProtocol.Handshake;
-import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse;
+import io.dynamo.core.wire.MembershipProtocol.Heartbeat;
+import io.dynamo.core.wire.MembershipProtocol.HeartbeatResponse;
 import io.dynamo.core.wire.MembershipProtocol.JoinRequest;
 import io.dynamo.core.wire.MembershipProtocol.ProbeRequest;
 import io.dynamo.core.wire.MembershipProtocol.ProbeResponse;
@@ -30,46 +30,49 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Encodes the messages about members: heartbeats, probes, gossip and changes of the cluster state. */
+/**
+ * Converts membership messages to and from protobuf: heartbeats, probes, gossip, joins and Paxos ballots. Each entry of
+ * {@code ROWS} has a message's envelope field, its class, its encoder, the getter of that field, and its decoder.
+ */
 final class MembershipCodec {
 
     private static final int JOIN_BYTES_MAX = 256 << 10;
 
-    // The index is the number on the wire.
+    // In these two lists, the index of a constant is its number in the protocol: append, never reorder.
     static final List<StoreMode> MODES = List.of(StoreMode.UNDECIDED, StoreMode.LWW, StoreMode.SIBLINGS);
     private static final List<StorageState> STORAGE_STATES = List.of(StorageState.values());
 
     static final List<Row> ROWS = List.of(
             Row.of(
-                    MessageCase.HANDSHAKE,
-                    Handshake.class,
-                    (out, handshake) -> out.setHandshake(encode(handshake)),
-                    Wire.Envelope::getHandshake,
+                    MessageCase.HEARTBEAT,
+                    Heartbeat.class,
+                    (out, heartbeat) -> out.setHeartbeat(encode(heartbeat)),
+                    Wire.Envelope::getHeartbeat,
                     MembershipCodec::decode),
             Row.of(
-                    MessageCase.HANDSHAKE_RESPONSE,
-                    HandshakeResponse.class,
-                    (out, response) -> out.setHandshakeResponse(Wire.HandshakeResponse.newBuilder()
+                    MessageCase.HEARTBEAT_RESPONSE,
+                    HeartbeatResponse.class,
+                    (out, response) -> out.setHeartbeatResponse(Wire.HeartbeatResponse.newBuilder()
                             .setAccepted(response.verdict().accepted())
                             .setFatal(response.verdict().fatal())
                             .setRemoved(response.verdict().removed())
                             .setDataLost(response.verdict().dataLost())
                             .setRolledBack(response.verdict().rolledBack())
                             .setReason(response.verdict().reason())
-                            .setHandshake(encode(response.handshake()))
+                            .setHeartbeat(encode(response.heartbeat()))
                             .setAnswered(response.answered())
                             .setNumber(response.number())
                             .putAllClocks(response.clocks())),
-                    Wire.Envelope::getHandshakeResponse,
-                    in -> new HandshakeResponse(
-                            new HandshakeResponse.Verdict(
+                    Wire.Envelope::getHeartbeatResponse,
+                    in -> new HeartbeatResponse(
+                            new HeartbeatResponse.Verdict(
                                     in.getAccepted(),
                                     in.getFatal(),
                                     in.getDataLost(),
                                     in.getRolledBack(),
                                     in.getRemoved(),
                                     ForeignText.sanitize(in.getReason())),
-                            decode(in.getHandshake()),
+                            decode(in.getHeartbeat()),
                             in.getAnswered(),
                             in.getNumber(),
                             in.getClocksMap())),
@@ -147,7 +150,7 @@ final class MembershipCodec {
                     MessageCase.JOIN,
                     JoinRequest.class,
                     (out, join) -> out.setJoin(encode(join)),
-                    in -> bounded(in, in.getJoin()),
+                    in -> checkJoinRequest(in, in.getJoin()),
                     MembershipCodec::decode),
             Row.of(
                     MessageCase.GREETING,
@@ -165,14 +168,14 @@ final class MembershipCodec {
                             .setSeeds(probe.seeds())
                             .setAsked(probe.asked())
                             .setAnswer(probe.isAnswer())),
-                    in -> bounded(in, in.getSeedProbe()),
+                    in -> checkJoinRequest(in, in.getSeedProbe()),
                     in -> new SeedProbe(decode(in.getNode()), in.getSeeds(), in.getAsked(), in.getAnswer())));
 
     private MembershipCodec() {}
 
-    /** Checks the sender and the size of a request to join, which any caller may send. */
-    private static <M extends MessageLite> M bounded(Wire.Envelope in, M request) {
-        checked("node id", in.getFrom());
+    /** Validates the sender's id and the size of a join request or seed probe, which non-members may send. */
+    private static <M extends MessageLite> M checkJoinRequest(Wire.Envelope in, M request) {
+        requireSafe("node id", in.getFrom());
         int bytes = request.getSerializedSize();
         if (bytes > JOIN_BYTES_MAX) {
             throw new IllegalArgumentException("a request to join of " + bytes + " bytes; allowed: " + JOIN_BYTES_MAX);
@@ -181,34 +184,34 @@ final class MembershipCodec {
     }
 
     private static Address address(String host, int port) {
-        return new Address(checked("host", host), port);
+        return new Address(requireSafe("host", host), port);
     }
 
-    private static Wire.Handshake.Builder encode(Handshake handshake) {
-        Handshake.DirectoryState state = handshake.state();
-        Wire.Handshake.Builder out = Wire.Handshake.newBuilder()
-                .setCluster(handshake.cluster())
-                .setProtocol(handshake.protocol())
-                .setDirectory(wrap(handshake.directory()))
-                .setIncarnationId(handshake.incarnationId())
-                .addAllSettings(map(handshake.settings(), MembershipCodec::encode))
-                .setNumber(handshake.number())
+    private static Wire.Heartbeat.Builder encode(Heartbeat heartbeat) {
+        Heartbeat.DirectoryState state = heartbeat.state();
+        Wire.Heartbeat.Builder out = Wire.Heartbeat.newBuilder()
+                .setCluster(heartbeat.cluster())
+                .setProtocol(heartbeat.protocol())
+                .setDirectory(wrap(heartbeat.directory()))
+                .setIncarnationId(heartbeat.incarnationId())
+                .addAllSettings(map(heartbeat.settings(), MembershipCodec::encode))
+                .setNumber(heartbeat.number())
                 .setStartedMillis(state.startedMillis())
                 .setCommits(state.commits())
                 .setRolledBack(state.rolledBack())
                 .setLinked(state.isLinked())
                 .addAllPurgeProgress(map(state.progress(), MembershipCodec::encode))
-                .setShare(handshake.backgroundShare())
-                .setCatchingUp(handshake.isCatchingUp())
-                .setCheckingRedundancy(handshake.isCheckingRedundancy())
-                .setStorageState(STORAGE_STATES.indexOf(handshake.storage()))
-                .setClusterState(handshake.clusterState())
-                .setCopying(handshake.copying())
-                .setWallMillis(handshake.wallMillis())
-                .setLowWatermarkMillis(handshake.lowWatermark().millis())
-                .setLowWatermarkMayRise(handshake.lowWatermark().mayRise())
-                .setStoresDigest(handshake.stores().digest());
-        handshake
+                .setShare(heartbeat.backgroundShare())
+                .setCatchingUp(heartbeat.isCatchingUp())
+                .setCheckingRedundancy(heartbeat.isCheckingRedundancy())
+                .setStorageState(STORAGE_STATES.indexOf(heartbeat.storage()))
+                .setClusterState(heartbeat.clusterState())
+                .setCopying(heartbeat.copying())
+                .setWallMillis(heartbeat.wallMillis())
+                .setLowWatermarkMillis(heartbeat.lowWatermark().millis())
+                .setLowWatermarkMayRise(heartbeat.lowWatermark().mayRise())
+                .setStoresDigest(heartbeat.stores().digest());
+        heartbeat
                 .stores()
                 .news()
                 .forEach((name, store) -> out.addStores(Wire.StoreDefinition.newBuilder()
@@ -216,50 +219,51 @@ final class MembershipCodec {
                         .setMode(MODES.indexOf(store.mode()))
                         .setGeneration(store.generation())
                         .setN(store.n())));
-        Address address = handshake.address();
+        Address address = heartbeat.address();
         if (address != null) {
             out.setHost(address.host()).setPort(address.port());
         }
-        return state.checkpoint().equals(StartupCheckpoint.NOTHING)
+        return state.checkpoint().equals(StartupCheckpoint.NONE)
                 ? out
                 : out.setStartupCheckpoint(encode(state.checkpoint()));
     }
 
-    private static Handshake decode(Wire.Handshake in) {
-        return new Handshake(
+    private static Heartbeat decode(Wire.Heartbeat in) {
+        return new Heartbeat(
                 in.getCluster(),
                 in.getProtocol(),
                 in.getDirectory().toByteArray(),
                 in.getIncarnationId(),
                 map(in.getSettingsList(), MembershipCodec::decode),
                 in.getNumber(),
-                new Handshake.DirectoryState(
+                new Heartbeat.DirectoryState(
                         in.getStartedMillis(),
                         decode(in.getStartupCheckpoint()),
                         in.getCommits(),
                         in.getRolledBack(),
                         in.getLinked(),
                         map(in.getPurgeProgressList(), MembershipCodec::decode)),
+                // A missing or invalid share lets background work run at its full rate.
                 in.getShare() > 0 && in.getShare() <= 1 ? in.getShare() : 1,
                 in.getCatchingUp(),
                 in.getCheckingRedundancy(),
-                storageState(in.getStorageState()),
+                decodeStorageState(in.getStorageState()),
                 in.getClusterState(),
                 in.getCopying(),
                 in.getWallMillis(),
                 in.getHost().isEmpty() ? null : address(in.getHost(), in.getPort()),
-                new Handshake.Definitions(in.getStoresDigest(), decode(in.getStoresList())),
-                new Handshake.Promise(in.getLowWatermarkMillis(), in.getLowWatermarkMayRise()));
+                new Heartbeat.Definitions(in.getStoresDigest(), decode(in.getStoresList())),
+                new Heartbeat.Watermark(in.getLowWatermarkMillis(), in.getLowWatermarkMayRise()));
     }
 
-    private static StorageState storageState(int index) {
+    private static StorageState decodeStorageState(int index) {
         return index >= 0 && index < STORAGE_STATES.size() ? STORAGE_STATES.get(index) : StorageState.FAILED;
     }
 
     private static Map<String, StoreDefinition> decode(List<Wire.StoreDefinition> in) {
         Map<String, StoreDefinition> stores = new TreeMap<>();
         for (Wire.StoreDefinition store : in) {
-            Stores.checkName(checked("store", store.getName()));
+            Stores.checkName(requireSafe("store", store.getName()));
             if (Integer.compareUnsigned(store.getMode(), MODES.size()) >= 0) {
                 throw new IllegalArgumentException("mode " + store.getMode() + "; allowed: 0 to " + (MODES.size() - 1));
             }
@@ -283,7 +287,7 @@ final class MembershipCodec {
 
     private static GossipMessage decode(Wire.Gossip in) {
         Map<String, Address> addresses = new TreeMap<>();
-        in.getAddressesList().forEach(one -> addresses.put(one.getNode(), address(one.getHost(), one.getPort())));
+        in.getAddressesList().forEach(peer -> addresses.put(peer.getNode(), address(peer.getHost(), peer.getPort())));
         return new GossipMessage(in.getTable(), in.getClusterState(), addresses);
     }
 
@@ -303,26 +307,26 @@ final class MembershipCodec {
 
     private static JoinRequest decode(Wire.JoinRequest in) {
         return new JoinRequest(
-                checked("cluster", in.getCluster()),
+                requireSafe("cluster", in.getCluster()),
                 in.getProtocol(),
                 address(in.getHost(), in.getPort()),
                 in.getWeight(),
-                checked("zone", in.getZone()),
+                requireSafe("zone", in.getZone()),
                 map(in.getSettingsList(), MembershipCodec::decode),
                 in.getDirectory(),
                 in.getProof().toByteArray(),
                 List.copyOf(in.getGreetedByList()));
     }
 
-    private static Wire.Setting encode(Handshake.Setting setting) {
+    private static Wire.Setting encode(Heartbeat.Setting setting) {
         return Wire.Setting.newBuilder()
                 .setName(setting.name())
                 .setValue(setting.value())
                 .build();
     }
 
-    private static Handshake.Setting decode(Wire.Setting in) {
-        return new Handshake.Setting(checked("setting", in.getName()), checked("value", in.getValue()));
+    private static Heartbeat.Setting decode(Wire.Setting in) {
+        return new Heartbeat.Setting(requireSafe("setting", in.getName()), requireSafe("value", in.getValue()));
     }
 
     private static Wire.StartupCheckpoint.Builder encode(StartupCheckpoint checkpoint) {

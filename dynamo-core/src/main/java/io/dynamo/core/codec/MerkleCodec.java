@@ -1,18 +1,18 @@
 package io.dynamo.core.codec;
 
 import static io.dynamo.core.codec.Fields.byNumber;
-import static io.dynamo.core.codec.Fields.context;
-import static io.dynamo.core.codec.Fields.digest;
+import static io.dynamo.core.codec.Fields.decodeContext;
+import static io.dynamo.core.codec.Fields.decodeDigest;
+import static io.dynamo.core.codec.Fields.decodeSet;
 import static io.dynamo.core.codec.Fields.map;
-import static io.dynamo.core.codec.Fields.set;
 import static io.dynamo.core.codec.Fields.wrap;
 
 import io.dynamo.core.codec.proto.Wire;
 import io.dynamo.core.codec.proto.Wire.Envelope.MessageCase;
 import io.dynamo.core.merkle.PartitionSummary;
 import io.dynamo.core.merkle.TreeNodeId;
-import io.dynamo.core.wire.MerkleProtocol.CompareOwnersRequest;
-import io.dynamo.core.wire.MerkleProtocol.CompareOwnersResponse;
+import io.dynamo.core.wire.MerkleProtocol.ComparePrimariesRequest;
+import io.dynamo.core.wire.MerkleProtocol.ComparePrimariesResponse;
 import io.dynamo.core.wire.MerkleProtocol.CompareRecordRequest;
 import io.dynamo.core.wire.MerkleProtocol.CompareRecordResponse;
 import io.dynamo.core.wire.MerkleProtocol.CompareTreesRequest;
@@ -24,7 +24,10 @@ import io.dynamo.core.wire.MerkleProtocol.SubtreesResponse;
 import io.dynamo.core.wire.MerkleProtocol.TreeNode;
 import java.util.List;
 
-/** Encodes the messages of anti-entropy. */
+/**
+ * Converts the messages of anti-entropy (Dynamo §4.7) to and from protobuf. Each entry of {@code ROWS} has a message's
+ * envelope field, its class, its encoder, the getter of that field, and its decoder.
+ */
 final class MerkleCodec {
 
     private static final List<CompareTreesResponse.State> STATES = List.of(CompareTreesResponse.State.values());
@@ -58,7 +61,7 @@ final class MerkleCodec {
                             byNumber(STATES, in.getState(), CompareTreesResponse.State.OTHER_FORMAT),
                             map(in.getDifferingList(), MerkleCodec::decode),
                             in.getDataLost(),
-                            new PartitionSummary(in.getRecords(), digest(in.getRoot())))),
+                            new PartitionSummary(in.getRecords(), decodeDigest(in.getRoot())))),
             Row.of(
                     MessageCase.SUBTREES,
                     SubtreesRequest.class,
@@ -108,7 +111,7 @@ final class MerkleCodec {
                             .setKey(wrap(compare.key()))
                             .setKnown(wrap(compare.known()))),
                     Wire.Envelope::getCompareRecord,
-                    in -> new CompareRecordRequest(in.getStore(), in.getKey().toByteArray(), set(in.getKnown()))),
+                    in -> new CompareRecordRequest(in.getStore(), in.getKey().toByteArray(), decodeSet(in.getKnown()))),
             Row.of(
                     MessageCase.COMPARE_RECORD_RESPONSE,
                     CompareRecordResponse.class,
@@ -119,21 +122,21 @@ final class MerkleCodec {
                             .setPruned(wrap(compare.pruned()))),
                     Wire.Envelope::getCompareRecordResponse,
                     in -> new CompareRecordResponse(
-                            set(in.getSet()), in.getWanted(), in.getPurged(), context(in.getPruned()))),
+                            decodeSet(in.getSet()), in.getWanted(), in.getPurged(), decodeContext(in.getPruned()))),
             Row.of(
-                    MessageCase.COMPARE_OWNERS,
-                    CompareOwnersRequest.class,
-                    (out, compare) -> out.setCompareOwners(
-                            Wire.CompareOwnersRequest.newBuilder().setPartition(compare.partition())),
-                    Wire.Envelope::getCompareOwners,
-                    in -> new CompareOwnersRequest(in.getPartition())),
+                    MessageCase.COMPARE_PRIMARIES,
+                    ComparePrimariesRequest.class,
+                    (out, compare) -> out.setComparePrimaries(
+                            Wire.ComparePrimariesRequest.newBuilder().setPartition(compare.partition())),
+                    Wire.Envelope::getComparePrimaries,
+                    in -> new ComparePrimariesRequest(in.getPartition())),
             Row.of(
-                    MessageCase.COMPARE_OWNERS_RESPONSE,
-                    CompareOwnersResponse.class,
-                    (out, compare) -> out.setCompareOwnersResponse(
-                            Wire.CompareOwnersResponse.newBuilder().setComplete(compare.isComplete())),
-                    Wire.Envelope::getCompareOwnersResponse,
-                    in -> new CompareOwnersResponse(in.getComplete())));
+                    MessageCase.COMPARE_PRIMARIES_RESPONSE,
+                    ComparePrimariesResponse.class,
+                    (out, compare) -> out.setComparePrimariesResponse(
+                            Wire.ComparePrimariesResponse.newBuilder().setComplete(compare.isComplete())),
+                    Wire.Envelope::getComparePrimariesResponse,
+                    in -> new ComparePrimariesResponse(in.getComplete())));
 
     private MerkleCodec() {}
 
@@ -145,7 +148,7 @@ final class MerkleCodec {
     }
 
     private static CompareTreesRequest.Root decode(Wire.StoreRoot in) {
-        return new CompareTreesRequest.Root(in.getStore(), digest(in.getDigest()));
+        return new CompareTreesRequest.Root(in.getStore(), decodeDigest(in.getDigest()));
     }
 
     private static Wire.LeafEntry encode(LeafResponse.Entry entry) {
@@ -156,7 +159,7 @@ final class MerkleCodec {
     }
 
     private static LeafResponse.Entry decode(Wire.LeafEntry in) {
-        return new LeafResponse.Entry(in.getKey().toByteArray(), digest(in.getDigest()));
+        return new LeafResponse.Entry(in.getKey().toByteArray(), decodeDigest(in.getDigest()));
     }
 
     private static Wire.TreeNodeId encode(TreeNodeId id) {
@@ -179,6 +182,6 @@ final class MerkleCodec {
     }
 
     private static TreeNode decode(Wire.TreeNode in) {
-        return new TreeNode(in.getStore(), decode(in.getId()), map(in.getChildrenList(), Fields::digest));
+        return new TreeNode(in.getStore(), decode(in.getId()), map(in.getChildrenList(), Fields::decodeDigest));
     }
 }

@@ -14,7 +14,7 @@ import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Encodes envelopes as protobuf: the header itself, and the message by its {@link Row}. */
+/** Converts envelopes (a header and a message) to and from protobuf. A {@link Row} converts each message type. */
 final class MessageCodec {
 
     private static final List<Row> ROWS = Stream.of(

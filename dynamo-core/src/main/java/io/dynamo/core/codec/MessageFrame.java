@@ -12,12 +12,13 @@ import org.jspecify.annotations.Nullable;
 public final class MessageFrame implements Frame {
 
     private final Envelope envelope;
+    // The node id of the recipient; empty if any node may receive the frame.
     private final String receiver;
-    // Not synchronized: a race encodes twice, to the same bytes.
+    // Null until first needed. Not synchronized, because racing threads compute the same bytes.
     private @Nullable Frame encoded;
 
     public MessageFrame(Envelope envelope) {
-        this(envelope, "");
+        this(envelope, /* receiver= */ "");
     }
 
     public MessageFrame(Envelope envelope, String receiver) {
@@ -31,10 +32,10 @@ public final class MessageFrame implements Frame {
      * @throws IllegalArgumentException if the bytes are malformed
      */
     public static Envelope open(Frame frame) {
-        return frame instanceof MessageFrame own ? own.envelope : MessageCodec.decode(frame.bytes());
+        return frame instanceof MessageFrame local ? local.envelope : MessageCodec.decode(frame.bytes());
     }
 
-    /** Like {@link #open}, but also refuses a frame with too many fields, as any certificate may send one. */
+    /** Like {@link #open}, but first limits the number of fields, so that a non-member cannot exhaust the heap. */
     public static Envelope openUntrusted(Frame frame) {
         try {
             if (!(frame instanceof MessageFrame)) {
@@ -50,6 +51,7 @@ public final class MessageFrame implements Frame {
     public byte[] bytes() {
         Frame frame = encoded();
         if (frame instanceof ProtoFrame) {
+            // Keep the serialized bytes, so that later calls do not serialize again.
             frame = Frame.of(frame.bytes());
             encoded = frame;
         }

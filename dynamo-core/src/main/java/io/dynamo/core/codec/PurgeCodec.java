@@ -1,7 +1,7 @@
 package io.dynamo.core.codec;
 
-import static io.dynamo.core.codec.Fields.context;
-import static io.dynamo.core.codec.Fields.digest;
+import static io.dynamo.core.codec.Fields.decodeContext;
+import static io.dynamo.core.codec.Fields.decodeDigest;
 import static io.dynamo.core.codec.Fields.map;
 import static io.dynamo.core.codec.Fields.wrap;
 
@@ -11,7 +11,7 @@ import io.dynamo.core.wire.PurgeProtocol.PurgeRequest;
 import io.dynamo.core.wire.PurgeProtocol.PurgeResponse;
 import java.util.List;
 
-/** Encodes the messages that purge tombstones. */
+/** Encodes the messages with which nodes agree to purge (permanently remove) tombstones. */
 final class PurgeCodec {
 
     private static final List<PurgeRequest.Step> STEPS = List.of(PurgeRequest.Step.values());
@@ -28,7 +28,7 @@ final class PurgeCodec {
                             .addAllItems(map(purge.items(), PurgeCodec::encode))),
                     Wire.Envelope::getPurge,
                     in -> new PurgeRequest(
-                            step(in.getStep()),
+                            decodeStep(in.getStep()),
                             in.getPartition(),
                             in.getEpoch(),
                             in.getStore(),
@@ -44,7 +44,7 @@ final class PurgeCodec {
 
     private PurgeCodec() {}
 
-    private static PurgeRequest.Step step(int number) {
+    private static PurgeRequest.Step decodeStep(int number) {
         if (number < 0 || number >= STEPS.size()) {
             throw new IllegalArgumentException("unknown purge step " + number + "; the sender runs a newer version");
         }
@@ -60,6 +60,7 @@ final class PurgeCodec {
     }
 
     private static PurgeRequest.Item decode(Wire.PurgeItem in) {
-        return new PurgeRequest.Item(in.getKey().toByteArray(), digest(in.getDigest()), context(in.getEntries()));
+        return new PurgeRequest.Item(
+                in.getKey().toByteArray(), decodeDigest(in.getDigest()), decodeContext(in.getEntries()));
     }
 }

@@ -1,9 +1,9 @@
 package io.dynamo.core.codec;
 
 import static io.dynamo.core.codec.Fields.byNumber;
-import static io.dynamo.core.codec.Fields.context;
+import static io.dynamo.core.codec.Fields.decodeContext;
+import static io.dynamo.core.codec.Fields.decodeSet;
 import static io.dynamo.core.codec.Fields.map;
-import static io.dynamo.core.codec.Fields.set;
 import static io.dynamo.core.codec.Fields.wrap;
 
 import com.google.protobuf.ByteString;
@@ -35,10 +35,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Encodes the messages of gets, puts and scans. */
+/**
+ * Converts the messages of gets, puts, scans and long polls to and from protobuf. Each entry of {@code ROWS} has a
+ * message's envelope field, its class, its encoder, the getter of that field, and its decoder.
+ */
 final class ReplicaCodec {
 
-    // The index in this list is the number in the protocol: append, never reorder.
+    // In these four lists, the index of a constant is its number in the protocol: append, never reorder.
     private static final List<ReplicaAnswer.Status> STATUSES = List.of(
             ReplicaAnswer.Status.ACKNOWLEDGED,
             ReplicaAnswer.Status.HINTED,
@@ -52,7 +55,7 @@ final class ReplicaCodec {
     private static final List<Rejection.Reason> REASONS = List.of(Rejection.Reason.values());
     private static final List<CoordinatePutResponse.Failure> FAILURES = List.of(CoordinatePutResponse.Failure.values());
 
-    private static final int HINT_FOR_MAX = 50;
+    private static final int HINT_TARGETS_MAX = 50;
 
     static final List<Row> ROWS = List.of(
             Row.of(
@@ -69,7 +72,7 @@ final class ReplicaCodec {
                             .setMinted(dot(get.minted()))
                             .setIsKnown(get.isKnown())),
                     Wire.Envelope::getGetReplicaResponse,
-                    in -> new GetReplicaResponse(set(in.getSet()), dot(in.getMinted()), in.getIsKnown())),
+                    in -> new GetReplicaResponse(decodeSet(in.getSet()), dot(in.getMinted()), in.getIsKnown())),
             Row.of(
                     MessageCase.POLL_KEY,
                     PollKeyRequest.class,
@@ -78,7 +81,7 @@ final class ReplicaCodec {
                             .setKey(wrap(poll.key()))
                             .setSeen(wrap(poll.seen()))),
                     Wire.Envelope::getPollKey,
-                    in -> new PollKeyRequest(in.getStore(), in.getKey().toByteArray(), context(in.getSeen()))),
+                    in -> new PollKeyRequest(in.getStore(), in.getKey().toByteArray(), decodeContext(in.getSeen()))),
             Row.of(
                     MessageCase.POLL_GROUP,
                     PollGroupRequest.class,
@@ -112,10 +115,10 @@ final class ReplicaCodec {
                     in -> new PutReplicaRequest(
                             in.getStore(),
                             in.getKey().toByteArray(),
-                            set(in.getSet()),
+                            decodeSet(in.getSet()),
                             in.getSync(),
-                            context(in.getTruncated()),
-                            targets(in.getHintForList()))),
+                            decodeContext(in.getTruncated()),
+                            checkHintTargets(in.getHintForList()))),
             Row.of(
                     MessageCase.PUT_REPLICA_RESPONSE,
                     PutReplicaResponse.class,
@@ -175,13 +178,13 @@ final class ReplicaCodec {
             Row.of(
                     MessageCase.SCAN,
                     ScanRequest.class,
-                    (out, list) -> out.setScan(Wire.ScanRequest.newBuilder()
-                            .setStore(list.store())
-                            .setPartition(list.partition())
-                            .setAfter(wrap(list.after()))
-                            .setPrefix(wrap(list.prefix()))
-                            .setShareBytes(list.shareBytes())
-                            .setDetail(DETAILS.indexOf(list.detail()))),
+                    (out, scan) -> out.setScan(Wire.ScanRequest.newBuilder()
+                            .setStore(scan.store())
+                            .setPartition(scan.partition())
+                            .setAfter(wrap(scan.after()))
+                            .setPrefix(wrap(scan.prefix()))
+                            .setShareBytes(scan.shareBytes())
+                            .setDetail(DETAILS.indexOf(scan.detail()))),
                     Wire.Envelope::getScan,
                     in -> new ScanRequest(
                             in.getStore(),
@@ -193,9 +196,9 @@ final class ReplicaCodec {
             Row.of(
                     MessageCase.SCAN_RESPONSE,
                     ScanResponse.class,
-                    (out, list) -> out.setScanResponse(Wire.ScanResponse.newBuilder()
-                            .addAllEntries(map(list.entries(), ReplicaCodec::encode))
-                            .setMore(list.more())),
+                    (out, scan) -> out.setScanResponse(Wire.ScanResponse.newBuilder()
+                            .addAllEntries(map(scan.entries(), ReplicaCodec::encode))
+                            .setMore(scan.more())),
                     Wire.Envelope::getScanResponse,
                     in -> new ScanResponse(map(in.getEntriesList(), ReplicaCodec::decode), in.getMore())),
             Row.of(
@@ -220,7 +223,7 @@ final class ReplicaCodec {
     }
 
     private static GroupChangesResponse.Change decodeChange(Wire.GroupChangesResponse.Change in) {
-        return new GroupChangesResponse.Change(in.getKey(), context(in.getContext()), in.getTimestamp());
+        return new GroupChangesResponse.Change(in.getKey(), decodeContext(in.getContext()), in.getTimestamp());
     }
 
     private static Wire.GetReplicaRequest.Builder encode(GetReplicaRequest get) {
@@ -238,7 +241,7 @@ final class ReplicaCodec {
                 in.getStore(),
                 in.getKey().toByteArray(),
                 in.getIsRetry() ? Optional.of(new WriteId(in.getIdMillis(), in.getIdRandom())) : Optional.empty(),
-                in.getKnown().isEmpty() ? Optional.empty() : Optional.of(Fields.digest(in.getKnown())));
+                in.getKnown().isEmpty() ? Optional.empty() : Optional.of(Fields.decodeDigest(in.getKnown())));
     }
 
     private static Wire.CoordinatePutRequest.Builder encode(CoordinatePutRequest put) {
@@ -260,6 +263,7 @@ final class ReplicaCodec {
                 .setDurable(put.quorum().durable())
                 .setExpiresAfterMillis(write.expiry().afterMillis())
                 .setExpiresAtMillis(write.expiry().atMillis());
+        // A delete has no value, so that field carries the emptied CRDT that its tombstone keeps, if there is one.
         byte[] value = write.value() == null ? write.tombstoneMetadata() : write.value();
         return (value == null ? out : out.setValue(wrap(value))).setTombstone(write.value() == null);
     }
@@ -267,7 +271,7 @@ final class ReplicaCodec {
     private static CoordinatePutRequest decode(Wire.CoordinatePutRequest in) {
         WriteCommand write = new WriteCommand(
                 new WriteId(in.getIdMillis(), in.getIdRandom()),
-                context(in.getSeen()),
+                decodeContext(in.getSeen()),
                 in.getBlind(),
                 in.getSeenTimestamp(),
                 in.getTombstone() ? null : in.getValue().toByteArray(),
@@ -309,17 +313,19 @@ final class ReplicaCodec {
 
     private static ScanResponse.Entry decode(Wire.KeyEntry in) {
         return new ScanResponse.Entry(
-                in.getKey().toByteArray(), in.getSet().isEmpty() ? Optional.empty() : Optional.of(set(in.getSet())));
+                in.getKey().toByteArray(),
+                in.getSet().isEmpty() ? Optional.empty() : Optional.of(decodeSet(in.getSet())));
     }
 
-    private static List<String> targets(List<String> hintFor) {
-        if (hintFor.size() > HINT_FOR_MAX) {
+    private static List<String> checkHintTargets(List<String> hintFor) {
+        if (hintFor.size() > HINT_TARGETS_MAX) {
             throw new IllegalArgumentException(
-                    "a hint for " + hintFor.size() + " nodes; at most " + HINT_FOR_MAX + " allowed");
+                    "a hint for " + hintFor.size() + " nodes; at most " + HINT_TARGETS_MAX + " allowed");
         }
         return List.copyOf(hintFor);
     }
 
+    /** Encodes a dot (the unique id of a version) as a causal context that contains only this dot. */
     private static ByteString dot(Optional<Dot> dot) {
         return dot.map(one -> wrap(CausalContext.EMPTY.with(one))).orElse(ByteString.EMPTY);
     }
@@ -328,7 +334,8 @@ final class ReplicaCodec {
         if (bytes.isEmpty()) {
             return Optional.empty();
         }
-        CausalContext context = context(bytes);
+        CausalContext context = decodeContext(bytes);
+        // A context keeps a dot in its vector if it also has all earlier dots of that writer, and else as detached.
         List<Dot> dots = context.vector().isEmpty() ? context.detached() : context.vector();
         if (dots.size() != 1) {
             throw new IllegalArgumentException("a response with " + dots.size() + " dots; expected 1");
@@ -344,9 +351,11 @@ final class ReplicaCodec {
                 .build();
     }
 
-    /** Copies the set, so that a cached record does not keep the whole batch in memory. */
+    /** Copies the bytes of the versions. Otherwise a cached record would keep the whole batch in memory. */
     private static BatchReplicaRequest.Entry decodeEntry(Wire.BatchReplicaRequest.Entry in) {
         return new BatchReplicaRequest.Entry(
-                in.getKey().toByteArray(), set(wrap(in.getSet().toByteArray())), context(in.getTruncated()));
+                in.getKey().toByteArray(),
+                decodeSet(wrap(in.getSet().toByteArray())),
+                decodeContext(in.getTruncated()));
     }
 }

@@ -10,7 +10,8 @@ import java.util.function.Function;
  * Encodes and decodes one kind of message: a row in the table of {@link MessageCodec}.
  *
  * @param field the field of the envelope that holds this kind
- * @param encoder sets that field
+ * @param encoder writes a message into that field
+ * @param decoder reads the message from that field
  */
 record Row(
         MessageCase field,

@@ -1,7 +1,7 @@
 package io.dynamo.core.codec;
 
+import static io.dynamo.core.codec.Fields.decodeSet;
 import static io.dynamo.core.codec.Fields.map;
-import static io.dynamo.core.codec.Fields.set;
 import static io.dynamo.core.codec.Fields.wrap;
 
 import io.dynamo.core.codec.proto.Wire;
@@ -45,6 +45,6 @@ final class TransferCodec {
     }
 
     private static RangeResponse.Entry decode(Wire.RangeEntry in) {
-        return new RangeResponse.Entry(in.getKey().toByteArray(), set(in.getSet()));
+        return new RangeResponse.Entry(in.getKey().toByteArray(), decodeSet(in.getSet()));
     }
 }

@@ -9,11 +9,16 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Returns a protobuf field as a slice of the message's array, without copying. That array never changes. */
+/**
+ * Returns a protobuf field as a slice of the array that the message was parsed from, without copying it.
+ *
+ * <p>Protobuf exposes that array only by passing it to a {@link ByteOutput}. If the field arrives in a single call of
+ * {@link #writeLazy(byte[], int, int)}, that slice is the result. In all other cases the field is copied.
+ */
 final class ZeroCopyBytes extends ByteOutput {
 
     private @Nullable Slice found;
-    private boolean isCopied;
+    private boolean needsCopy;
 
     private ZeroCopyBytes() {}
 
@@ -25,32 +30,32 @@ final class ZeroCopyBytes extends ByteOutput {
             throw new UncheckedIOException(e);
         }
         Slice found = out.found;
-        return found == null || out.isCopied ? Slice.of(bytes.toByteArray()) : found;
+        return found == null || out.needsCopy ? Slice.of(bytes.toByteArray()) : found;
     }
 
     @Override
     public void writeLazy(byte[] value, int offset, int length) {
-        isCopied |= found != null;
+        needsCopy |= found != null;
         found = new Slice(value, offset, length);
     }
 
     @Override
     public void write(byte value) {
-        isCopied = true;
+        needsCopy = true;
     }
 
     @Override
     public void write(byte[] value, int offset, int length) {
-        isCopied = true;
+        needsCopy = true;
     }
 
     @Override
     public void write(ByteBuffer value) {
-        isCopied = true;
+        needsCopy = true;
     }
 
     @Override
     public void writeLazy(ByteBuffer value) {
-        isCopied = true;
+        needsCopy = true;
     }
 }

@@ -16,7 +16,7 @@ final class ClusterReader {
     private static final String SEEDS = "cluster.seeds.";
     private static final int PORT_MAX = 65_535;
     private static final Duration SEED_TIMEOUT = Duration.ofHours(1);
-    /** Bootstrapping takes up to 7 s even if all seeds are running (ADR 0043). */
+    /** Forming a new cluster takes up to 7 s even if all seeds are running (ADR 0043). */
     private static final Duration SEED_TIMEOUT_MIN = Duration.ofSeconds(10);
 
     private final PluginConfig config;
@@ -25,16 +25,16 @@ final class ClusterReader {
         this.config = config;
     }
 
-    /** Takes the listening address of the transport, which is the node's unless {@code node.address} is set. */
+    /** Reads the cluster settings. The node's address is {@code node.address}, or else the listening address. */
     Cluster cluster(String nodeId, Address listening) {
         String name = config.text("cluster.name");
         String secret = config.given("cluster.secret").orElse(Cluster.derivedSecret(name));
         Address address = config.given("node.address")
-                .flatMap(text -> address("node.address", text))
+                .flatMap(text -> parseAddress("node.address", text))
                 .orElse(listening);
         Member self = new Member(nodeId, address, config.number("node.weight"), config.text("node.zone"));
         List<Address> seeds = seedKeys().stream()
-                .flatMap(key -> address(key, config.text(key)).stream())
+                .flatMap(key -> parseAddress(key, config.text(key)).stream())
                 .toList();
         int partitions = config.number("cluster.partitions");
         if (partitions < seeds.size()) {
@@ -43,13 +43,14 @@ final class ClusterReader {
         return new Cluster(name, secret, partitions, self, config.duration("cluster.ready-timeout"), seeds);
     }
 
+    /** Returns how long a node without data waits to join or bootstrap a cluster. */
     Duration seedTimeout() {
         Duration timeout =
                 config.given("cluster.ready-timeout").map(ConfigUnits::duration).orElse(SEED_TIMEOUT);
         return timeout.compareTo(SEED_TIMEOUT_MIN) < 0 ? SEED_TIMEOUT_MIN : timeout;
     }
 
-    /** Returns the keys of the seeds by number: a system property that overrides one must not move it to the end. */
+    /** Returns the keys of the seeds in numeric order, so that overriding a seed does not move it to the end. */
     private List<String> seedKeys() {
         return config.keys().stream()
                 .filter(key ->
@@ -58,22 +59,23 @@ final class ClusterReader {
                 .toList();
     }
 
-    private Optional<Address> address(String setting, String text) {
+    private Optional<Address> parseAddress(String setting, String text) {
         int colon = text.lastIndexOf(':');
-        Optional<Integer> port = port(text.substring(colon + 1)).filter(number -> colon > 0);
+        Optional<Integer> port = parsePort(text.substring(colon + 1)).filter(number -> colon > 0);
         if (port.isEmpty()) {
             config.refuse(setting, "HOST:PORT");
         }
         return port.map(number -> new Address(text.substring(0, colon), number));
     }
 
-    static Optional<Integer> port(String text) {
+    static Optional<Integer> parsePort(String text) {
         return Optional.of(text)
                 .filter(digits -> digits.matches("\\d{1,5}"))
                 .map(Integer::parseInt)
                 .filter(number -> number <= PORT_MAX);
     }
 
+    /** Returns the configured id. The default is the host name, or a fixed id for a node without seeds. */
     String nodeId() {
         if (config.keys().contains("node.id") || seedKeys().isEmpty()) {
             return config.given("node.id").orElse(NodeSettings.SINGLE_NODE_ID);

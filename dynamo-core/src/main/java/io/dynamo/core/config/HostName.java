@@ -10,7 +10,7 @@ final class HostName {
 
     private HostName() {}
 
-    /** Returns the name as a node id, as it stays the same across restarts; empty if the machine has none. */
+    /** Returns the host name as a node id, which is stable across restarts; empty if it is unknown or no valid id. */
     static Optional<String> asId() {
         try {
             String name = InetAddress.getLocalHost().getHostName().replaceAll("[^A-Za-z0-9._-]", "-");

@@ -28,12 +28,12 @@ public record LoadedConfig(
     /**
      * Returns the settings, or fails with all problems.
      *
-     * @param found the problems that plug-ins found in their settings, or that a plug-in is missing
+     * @param pluginProblems the problems that plug-ins found in their settings, or that a plug-in is missing
      * @throws ConfigException if there is any problem; lists all
      */
-    public NodeSettings require(List<String> found) {
+    public NodeSettings require(List<String> pluginProblems) {
         List<String> all = new ArrayList<>(problems);
-        all.addAll(found);
+        all.addAll(pluginProblems);
         if (!all.isEmpty()) {
             throw new ConfigException(all);
         }

@@ -15,7 +15,8 @@ import java.util.TreeMap;
  * @param nodeId the id of this node, one of the members
  * @param storeDefaults the settings of stores that the configuration does not name
  * @param stores the settings by store name
- * @param acceptsSnapshot whether a data directory that has forgotten a purge is merged instead of refused
+ * @param acceptsSnapshot whether the node may start on an outdated data directory, such as an old disk snapshot,
+ *     although deleted keys may then come back
  */
 public record NodeSettings(
         String nodeId,
@@ -39,7 +40,7 @@ public record NodeSettings(
      * @param partitions Q, the number of partitions; fixed for the life of the cluster
      * @param self this node
      * @param readyTimeout how long opening a node waits for a quorum of members
-     * @param seeds the nodes that this one asks for its cluster
+     * @param seeds the nodes that this one contacts to join or bootstrap a cluster
      */
     public record Cluster(
             String name, String secret, int partitions, Member self, Duration readyTimeout, List<Address> seeds) {
@@ -49,7 +50,7 @@ public record NodeSettings(
             return "cluster " + name;
         }
 
-        /** Returns the seeds, each at all its addresses. */
+        /** Returns all addresses to which the names of the seeds resolve. */
         public List<Address> seeds(Transport transport) {
             return seeds.stream()
                     .flatMap(seed -> transport.resolve(seed).stream())
@@ -76,12 +77,12 @@ public record NodeSettings(
      *
      * @param keyBytesMax the longest key in UTF-8
      * @param valueBytesMax the longest encoded value
-     * @param recordBytesMax the longest record with all siblings
+     * @param recordBytesMax the maximum size of a record, which is a key with all its siblings
      * @param siblingsWarn the number of siblings above which a warning is logged
      * @param siblingsMax the maximum number of siblings; a write that would add another is refused
      * @param inFlightMax the maximum number of concurrent operations on a node
-     * @param laneQueueMax the maximum number of queued tasks of a lane before it refuses requests from other nodes
-     * @param cacheBytesMax the memory for records
+     * @param laneQueueMax the queue length at which a lane (a serial executor) refuses requests from other nodes
+     * @param cacheBytesMax the memory for cached records
      * @param backgroundLatencyMax the 99th percentile of request latency above which background work slows down
      * @param backgroundBytesMax the memory for records that wait in background work
      */
@@ -110,13 +111,13 @@ public record NodeSettings(
     /**
      * The settings of requests.
      *
-     * @param idTtl how long a write id is remembered; older ones are refused
-     * @param sessionLifetime the maximum age of the newest write in a session's token
+     * @param idTtl how long a write id (the idempotency key of a write) is remembered; older ones are refused
+     * @param sessionLifetime how long a session is guaranteed to read its own writes, from its newest write
      * @param clockSkewMax how far a timestamp may be ahead of the wall clock
-     * @param hedgeMin the shortest wait before one more replica is contacted
-     * @param hedgeMax the longest wait before one more replica is contacted
+     * @param hedgeMin the shortest wait for a slow replica before a read also asks another one
+     * @param hedgeMax the longest such wait
      * @param repairSample the share of reads that contact all N replicas for read repair, 0 to 1
-     * @param messageLifetime the maximum age of an arriving request of another node
+     * @param messageLifetime the age above which a request from another node is dropped on arrival
      */
     public record Requests(
             Duration idTtl,
@@ -136,15 +137,15 @@ public record NodeSettings(
     public record Detector(Duration suspectAfter, Duration probeBackoffMax) {}
 
     /**
-     * The settings of anti-entropy (Dynamo §4.7) and of purging.
+     * The settings of anti-entropy (Dynamo §4.7) and of purging, the permanent removal of tombstones.
      *
      * @param every the pause between two comparisons of the same replicas; empty for never
      * @param objectsMax the maximum number of records that one comparison transfers at the same time
      * @param exchangesMax the maximum number of comparisons that a node runs at the same time
-     * @param bytesPerSecond the maximum number of bytes per second that a node indexes, and transfers in the exchanges that it starts
+     * @param bytesPerSecond the rate limit for building Merkle trees, and for the comparisons that this node starts
      * @param purgeEvery the interval between searches for old tombstones; empty for never
-     * @param purgeEntries the number of entries of ended incarnations at which a version vector is pruned; empty for
-     *     never
+     * @param purgeEntries how many entries from earlier runs of nodes a version vector may collect before they are
+     *     removed; empty for never
      */
     public record AntiEntropy(
             Optional<Duration> every,
@@ -157,13 +158,14 @@ public record NodeSettings(
     /**
      * The settings of a store on this node. Other nodes may have other ones.
      *
-     * @param n the N that the other numbers are meant for; {@link Quorums} has the N in use
-     * @param definition the mode and N, as far as the configuration states them
+     * @param n the configured N, to which the configured R and W apply; {@link Quorums} has the N in use
+     * @param definition the mode (siblings or last write wins) and N, as far as the configuration states them
      * @param durability the meaning of an acknowledgement; empty for the default of the storage engine
-     * @param writeBuffer the maximum number of writes that a replica may acknowledge while they are only in memory; empty for none
+     * @param writeBuffer the maximum number of writes that a replica may acknowledge while they are only in memory;
+     *     empty for none
      * @param blindPut whether a put without a context is accepted
-     * @param clockTruncation the maximum number of entries of a version vector, above which the oldest are removed; empty to keep
-     *     all
+     * @param clockTruncation the maximum number of entries of a version vector, above which the oldest are removed;
+     *     empty to keep all
      * @param expiresAfter the default time to live; empty for none
      * @param reconciler the name of a built-in reconciler; empty if the application provides its own
      * @param defaults the options of requests without their own
@@ -194,8 +196,8 @@ public record NodeSettings(
      *
      * @param r the answers that a read needs
      * @param w the acknowledgements that a write needs
-     * @param pr the answers that must come from owners
-     * @param pw the acknowledgements that must come from owners
+     * @param pr the answers that must come from primaries (the first N nodes of the preference list)
+     * @param pw the acknowledgements that must come from primaries
      * @param durable the acknowledgements that must be synced to disk
      * @param askAll whether reads contact all N replicas at once
      */
@@ -219,11 +221,7 @@ public record NodeSettings(
         return new Quorums(this, placement).replicasMax();
     }
 
-    /**
-     * Returns the settings of a store.
-     *
-     * @return its own settings, or the defaults
-     */
+    /** Returns the settings of a store, or the defaults if it has none of its own. */
     public StoreSettings store(String name) {
         return stores.getOrDefault(name, storeDefaults);
     }

@@ -13,13 +13,8 @@ import java.util.List;
  */
 public record PluginSelection(String name, PluginConfig config, String chosenBy) {
 
-    /**
-     * Returns the message that the plug-in was not found.
-     *
-     * @param found the names of the available plug-ins
-     * @return a problem for {@link LoadedConfig#require}
-     */
-    public String notFound(List<String> found) {
+    /** Returns the error message for a missing plug-in, given the names of those that were found. */
+    public String notFoundMessage(List<String> found) {
         String remedy = switch (name) {
             case "rocksdb" -> "add the dependency io.dynamo:dynamo-storage-rocksdb:" + Library.VERSION;
             case "grpc" -> "add the dependency io.dynamo:dynamo-transport-grpc:" + Library.VERSION;

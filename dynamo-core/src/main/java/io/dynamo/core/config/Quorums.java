@@ -8,26 +8,35 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** N, R and W of each store. N is the cluster's; R and W are this node's, unless a command has set them. Immutable. Thread-safe. */
+/**
+ * Resolves N, R and W of each store. N comes from the {@link Placement}, on which the cluster has agreed. R and W come
+ * from this node's configuration, unless an operator has set them for the whole cluster. The empty store name stands
+ * for the defaults. Immutable.
+ */
 public final class Quorums {
 
-    private final StoreQuorum others;
+    private final StoreQuorum defaultQuorum;
     private final Map<String, StoreQuorum> stores = new TreeMap<>();
 
     /** Combines the configuration of this node with what the cluster has agreed on. */
     public Quorums(NodeSettings settings, Placement placement) {
         StoreQuorum defaults = configured("", settings.storeDefaults());
+        // The first source that has a store wins. First: the quorums that an operator has set.
         placement.quorums().forEach(quorum -> stores.put(quorum.store(), quorum));
-        others = stores.getOrDefault("", defaults);
-        // The configured R and W apply only together with the configured N.
+        defaultQuorum = stores.getOrDefault("", defaults);
+        // Second: stores with their own N. If the configuration has a different N, then R and W are a majority.
         placement.replicas().forEach((name, n) -> {
             StoreQuorum own = configured(name, settings.store(name));
             stores.putIfAbsent(name, own.n() == n ? own : new StoreQuorum(name, n, n / 2 + 1, n / 2 + 1));
         });
+        // Third: the other configured stores, which use the default N. Their own R and W apply if they were configured
+        // for that N, and differ from the configured defaults.
         settings.stores().forEach((name, store) -> {
             StoreQuorum own = configured(name, store);
-            boolean counts = own.n() == others.n() && (own.r() != defaults.r() || own.w() != defaults.w());
-            stores.putIfAbsent(name, counts ? own : new StoreQuorum(name, others.n(), others.r(), others.w()));
+            boolean applies = own.n() == defaultQuorum.n() && (own.r() != defaults.r() || own.w() != defaults.w());
+            stores.putIfAbsent(
+                    name,
+                    applies ? own : new StoreQuorum(name, defaultQuorum.n(), defaultQuorum.r(), defaultQuorum.w()));
         });
         stores.remove("");
     }
@@ -38,14 +47,13 @@ public final class Quorums {
         return new StoreQuorum(name, store.n(), r, w);
     }
 
-    /** Returns N, R and W of a store. The empty name stands for the defaults. */
-    public StoreQuorum of(String store) {
-        return stores.getOrDefault(store, others);
+    public StoreQuorum forStore(String store) {
+        return stores.getOrDefault(store, defaultQuorum);
     }
 
     /** Returns the default quorum, followed by the quorum of each store that has its own. */
     public List<StoreQuorum> all() {
-        List<StoreQuorum> all = new ArrayList<>(List.of(others));
+        List<StoreQuorum> all = new ArrayList<>(List.of(defaultQuorum));
         all.addAll(stores.values());
         return all;
     }
@@ -55,23 +63,19 @@ public final class Quorums {
         return all().stream().mapToInt(StoreQuorum::n).max().orElseThrow();
     }
 
-    /**
-     * Refuses an N that does not fit other settings of the store.
-     *
-     * @throws IllegalArgumentException if it does not; names the setting
-     */
+    /** Throws {@link IllegalArgumentException} if the wanted N conflicts with another setting of the store. */
     public static void check(StoreQuorum wanted, StoreSettings store) {
-        atLeast(wanted, "pr", store.defaults().pr());
-        atLeast(wanted, "pw", store.defaults().pw());
-        atLeast(wanted, "durable", store.defaults().durable());
-        int most = store.clockTruncation().orElse(Integer.MAX_VALUE) / 2;
-        if (wanted.n() > most) {
+        checkAtLeast(wanted, "pr", store.defaults().pr());
+        checkAtLeast(wanted, "pw", store.defaults().pw());
+        checkAtLeast(wanted, "durable", store.defaults().durable());
+        int max = store.clockTruncation().orElse(Integer.MAX_VALUE) / 2;
+        if (wanted.n() > max) {
             throw new IllegalArgumentException(
-                    "n = " + wanted.n() + "; allowed: at most " + most + ", half of clock-truncation");
+                    "n = " + wanted.n() + "; allowed: at most " + max + ", half of clock-truncation");
         }
     }
 
-    private static void atLeast(StoreQuorum wanted, String name, int least) {
+    private static void checkAtLeast(StoreQuorum wanted, String name, int least) {
         if (wanted.n() < least) {
             throw new IllegalArgumentException(
                     "n = " + wanted.n() + "; allowed: at least " + name + " = " + least + ", as configured");

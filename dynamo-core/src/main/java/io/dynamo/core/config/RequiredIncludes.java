@@ -16,9 +16,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses an include that cannot be read. HOCON would skip it, and with it perhaps the storage or the permissions.
+ * Refuses an include that cannot be read. By default HOCON skips it, which could silently drop the storage
+ * settings or the permissions.
  *
- * @param standard the parser's own includer, which it supplies before the first include
+ * @param standard the parser's own includer; null until the parser passes it to {@link #withFallback}
  */
 record RequiredIncludes(@Nullable ConfigIncluder standard)
         implements ConfigIncluder, ConfigIncluderFile, ConfigIncluderClasspath, ConfigIncluderURL {
@@ -63,7 +64,7 @@ record RequiredIncludes(@Nullable ConfigIncluder standard)
         try {
             return parser.apply(context.parseOptions().setAllowMissing(false));
         } catch (ConfigException.IO e) {
-            // An enclosing include without an extension would swallow an IO exception, and try the next extension.
+            // Change the type: the parser ignores an IO exception while it tries file extensions for an outer include.
             throw new ConfigException.Generic(
                     "include \"" + name + "\" cannot be read: correct the name, or remove the include ("
                             + e.getMessage() + ")",

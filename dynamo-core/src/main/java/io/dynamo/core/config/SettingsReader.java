@@ -26,35 +26,39 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Converts flat settings to typed ones, and collects all problems. */
+/**
+ * Converts settings by dotted name into typed {@link NodeSettings}, and collects all problems instead of failing at the
+ * first. The settings of plug-ins (storage engines and transports) are set aside for the plug-ins to read.
+ */
 public final class SettingsReader {
 
-    private static final long HINTS_IN_MEMORY = 64 << 20;
-    private static final long HINTS_ON_DISK = 1 << 30;
+    private static final long HINT_BYTES_IN_MEMORY = 64 << 20;
+    private static final long HINT_BYTES_ON_DISK = 1 << 30;
     private static final long FIXED_HEAP_BYTES = 256L << 20;
 
-    /** Splits the name of a plug-in's setting into tier, section and key. */
-    private static final Pattern OF_A_PLUGIN = Pattern.compile("(advanced\\.|)((?:storage|transport)\\.[^.]+)(\\..+)");
+    /** Splits a plug-in's setting into an optional "advanced.", a section such as "storage.rocksdb", and the key. */
+    private static final Pattern PLUGIN_SETTING =
+            Pattern.compile("(advanced\\.|)((?:storage|transport)\\.[^.]+)(\\..+)");
 
-    /** The name in a certificate may contain dots, and its stores may be a list. */
+    /** Matches a setting that grants a client access. The client's name may contain dots; an index may follow. */
     private static final String PERMISSION = "transport\\.grpc\\.access\\..+\\.(read|write|admin)(\\.\\d+)?";
 
-    /** With an empty value, the section or a client's name turns access control on, and grants nothing. */
+    /** Matches the access section or one client's entry. Left empty, it enables access control but grants nothing. */
     private static final String NO_PERMISSION = "transport\\.grpc\\.access(\\.[^.]+|\\.\"[^\"]+\")?";
 
     private static final String SELECTS_GRPC = "cluster\\.seeds\\.\\d+|(advanced\\.)?transport\\.grpc\\..+";
 
-    private static final List<String> BUILT_IN =
+    private static final List<String> BUILT_IN_SECTIONS =
             List.of("storage.memory", "storage.rocksdb", "transport.in-process", "transport.grpc");
 
-    private static final List<SettingDeclaration> OF_A_NODE = SettingDeclaration.builtIn().stream()
+    private static final List<SettingDeclaration> NODE_SETTINGS = SettingDeclaration.builtIn().stream()
             .filter(one -> !one.name().matches("(client|http-session)\\..*"))
             .toList();
 
     private final PluginConfig config;
     private final List<String> problems = new ArrayList<>();
     private final Map<String, Setting> settings;
-    private final Map<String, Setting> ofPlugins = new LinkedHashMap<>();
+    private final Map<String, Setting> pluginSettings = new LinkedHashMap<>();
     private final String engine;
     private final long heapBytes;
 
@@ -62,40 +66,41 @@ public final class SettingsReader {
         this.settings = given.settings();
         this.engine = given.storageEngine();
         this.heapBytes = heapBytes;
-        Map<String, Setting> own = new LinkedHashMap<>();
+        Map<String, Setting> nodeSettings = new LinkedHashMap<>();
         settings.forEach((name, setting) -> {
-            if (name.startsWith(ConfigFiles.BESIDE)) {
-                problems.add(beside(name.substring(ConfigFiles.BESIDE.length()), setting));
+            if (name.startsWith(ConfigFiles.FOREIGN_KEY_PREFIX)) {
+                problems.add(describeTopLevelKey(name.substring(ConfigFiles.FOREIGN_KEY_PREFIX.length()), setting));
             } else if (name.matches("seeds?")) {
                 problems.add(new PluginConfig("", settings).describe(name)
                         + ": unknown key; nearest known: cluster.seeds for a member, client.seeds for a client");
             } else {
-                (isOfAPlugin(name, setting) ? ofPlugins : own).put(name, setting);
+                (isPluginSetting(name, setting) ? pluginSettings : nodeSettings).put(name, setting);
             }
         });
-        this.config = new PluginConfig("", own);
-        OF_A_NODE.forEach(config::declare);
-        // Makes the sections of other plug-ins candidates for the nearest known name.
-        own.keySet().stream()
-                .map(OF_A_PLUGIN::matcher)
+        this.config = new PluginConfig(/* section= */ "", nodeSettings);
+        NODE_SETTINGS.forEach(config::declare);
+        // A plug-in setting that is left in nodeSettings may have a mistyped section. Declare its key under each
+        // third-party plug-in (config.text does that), so that the error message can suggest the right section.
+        nodeSettings.keySet().stream()
+                .map(PLUGIN_SETTING::matcher)
                 .filter(Matcher::matches)
-                .forEach(name ->
-                        otherPlugins().forEach(section -> config.text(name.group(1) + section + name.group(3), "")));
+                .forEach(name -> thirdPartySections()
+                        .forEach(section -> config.text(name.group(1) + section + name.group(3), "")));
     }
 
-    /** Returns whether a known plug-in has this setting. The plug-in checks the value if it is selected. */
-    private boolean isOfAPlugin(String name, Setting setting) {
-        Matcher parts = OF_A_PLUGIN.matcher(name);
+    /** Returns whether a known plug-in has this setting. Also records a problem if its engine was not selected. */
+    private boolean isPluginSetting(String name, Setting setting) {
+        Matcher parts = PLUGIN_SETTING.matcher(name);
         if (!parts.matches()) {
             return false;
         }
         String section = parts.group(2);
-        boolean isKnown = BUILT_IN.contains(section)
+        boolean isKnown = BUILT_IN_SECTIONS.contains(section)
                 ? name.matches(PERMISSION)
                         || (name.matches(NO_PERMISSION) && setting.text().isBlank())
-                        || OF_A_NODE.stream().anyMatch(one -> one.name().equals(name))
-                : otherPlugins().anyMatch(other -> name.startsWith(parts.group(1) + other + "."));
-        // The data would go to the default engine, which may not be persistent.
+                        || NODE_SETTINGS.stream().anyMatch(one -> one.name().equals(name))
+                : thirdPartySections().anyMatch(other -> name.startsWith(parts.group(1) + other + "."));
+        // The user has configured an engine without selecting it. Refuse that, as the default engine may not persist.
         if (isKnown
                 && !settings.containsKey("storage.engine")
                 && section.matches("storage\\.(?!(memory|" + engine + ")$).*")) {
@@ -106,18 +111,14 @@ public final class SettingsReader {
     }
 
     /** Returns the sections of the plug-ins on the class path that are not part of this library. */
-    private static Stream<String> otherPlugins() {
+    private static Stream<String> thirdPartySections() {
         return Stream.concat(
                         Plugins.load(StorageProvider.class).map(one -> "storage." + one.name()),
                         Plugins.load(TransportProvider.class).map(one -> "transport." + one.name()))
-                .filter(section -> !BUILT_IN.contains(section));
+                .filter(section -> !BUILT_IN_SECTIONS.contains(section));
     }
 
-    /**
-     * Reads a configuration.
-     *
-     * @param heapBytes the node's share of the heap, which the default of {@code cache.bytes} follows
-     */
+    /** Reads a configuration. The default of {@code cache.bytes} is a quarter of {@code heapBytes}. */
     public static LoadedConfig read(DynamoConfig config, long heapBytes) {
         return new SettingsReader(config, heapBytes).read();
     }
@@ -129,10 +130,10 @@ public final class SettingsReader {
 
     private LoadedConfig read() {
         ClusterReader clusterReader = new ClusterReader(config);
-        PluginSelection storage = plugin("storage.engine", engine);
-        PluginSelection transport = plugin("transport.type", defaultTransport(settings));
+        PluginSelection storage = selectPlugin("storage.engine", engine);
+        PluginSelection transport = selectPlugin("transport.type", defaultTransport(settings));
         String nodeId = clusterReader.nodeId();
-        Cluster cluster = clusterReader.cluster(nodeId, listening(transport.name()));
+        Cluster cluster = clusterReader.cluster(nodeId, listenAddress(transport.name()));
         StoresReader stores = new StoresReader(config);
         NodeSettings node = new NodeSettings(
                 nodeId,
@@ -161,11 +162,12 @@ public final class SettingsReader {
         return settings.keySet().stream().anyMatch(name -> name.matches(SELECTS_GRPC)) ? "grpc" : "in-process";
     }
 
-    /** Describes a top-level key other than {@code dynamo}. */
-    private static String beside(String key, Setting setting) {
+    /** Returns the error message for a top-level entry of a file that is not the object {@code dynamo}. */
+    private static String describeTopLevelKey(String key, Setting setting) {
         String given = key + " = " + setting.text() + " (" + setting.origin() + ")";
         List<String> known = new ArrayList<>(List.of("dynamo"));
-        OF_A_NODE.forEach(one -> known.add(one.name().substring(0, one.name().indexOf('.'))));
+        NODE_SETTINGS.forEach(
+                one -> known.add(one.name().substring(0, one.name().indexOf('.'))));
         String nearest = ConfigUnits.nearest(key, known);
         return key.equals("dynamo")
                 ? given + "; allowed: dynamo { ... }"
@@ -173,29 +175,26 @@ public final class SettingsReader {
                         + (nearest.equals("dynamo") ? nearest : "dynamo." + nearest);
     }
 
-    /**
-     * Returns a setting with value and origin, as problems show it.
-     *
-     * @param name the name of a setting that has a default value
-     */
-    public static String shown(DynamoConfig config, String name) {
+    /** Formats a setting that has a default with its value and origin, for an error message. */
+    public static String describeSetting(DynamoConfig config, String name) {
         return new SettingsReader(config, FIXED_HEAP_BYTES).config.describe(name);
     }
 
-    private PluginSelection plugin(String choice, String defaultName) {
-        String name = config.given(choice).orElse(defaultName);
-        String section = choice.substring(0, choice.indexOf('.') + 1) + name;
-        String chosenBy = settings.containsKey(choice) ? config.describe(choice) : choice + " = " + name + " (default)";
-        return new PluginSelection(name, PluginConfig.select(section, ofPlugins, chosenBy), chosenBy);
+    private PluginSelection selectPlugin(String selector, String defaultName) {
+        String name = config.given(selector).orElse(defaultName);
+        String section = selector.substring(0, selector.indexOf('.') + 1) + name;
+        String chosenBy =
+                settings.containsKey(selector) ? config.describe(selector) : selector + " = " + name + " (default)";
+        return new PluginSelection(name, PluginConfig.select(section, pluginSettings, chosenBy), chosenBy);
     }
 
     /** Returns the listening address of the transport. The transport itself reports wrong values. */
-    private Address listening(String transport) {
+    private Address listenAddress(String transport) {
         Setting host = settings.get("transport." + transport + ".host");
         Setting port = settings.get("transport." + transport + ".port");
         return new Address(
                 host == null || host.text().isBlank() ? "127.0.0.1" : host.text(),
-                port == null ? 0 : ClusterReader.port(port.text()).orElse(0));
+                port == null ? 0 : ClusterReader.parsePort(port.text()).orElse(0));
     }
 
     private Limits limits() {
@@ -203,9 +202,9 @@ public final class SettingsReader {
         long entireRecord = config.bytes("limits.record");
         int warn = config.number("advanced.limits.siblings-warn");
         int max = config.number("limits.siblings-max");
-        inOrder(config, "limits.value", "limits.record", config::bytes);
+        checkAtMost(config, "limits.value", "limits.record", config::bytes);
         if (settings.containsKey("advanced.limits.siblings-warn")) {
-            inOrder(config, "advanced.limits.siblings-warn", "limits.siblings-max", config::number);
+            checkAtMost(config, "advanced.limits.siblings-warn", "limits.siblings-max", config::number);
         }
         return new Limits(
                 Math.toIntExact(config.bytes("limits.key")),
@@ -222,22 +221,23 @@ public final class SettingsReader {
     }
 
     private Hints hints() {
-        // A memory engine loses its hints at a restart, and they share its space with the records.
+        // The default is smaller for the memory engine, where hints take space from records and are lost at a restart.
         boolean isInMemory = engine.equals("memory");
-        long bytes = config.optional("hints.bytes", config::bytes).orElse(isInMemory ? HINTS_IN_MEMORY : HINTS_ON_DISK);
-        // Without anti-entropy, nothing else would bring the record to the missing replica.
+        long bytes = config.optional("hints.bytes", config::bytes)
+                .orElse(isInMemory ? HINT_BYTES_IN_MEMORY : HINT_BYTES_ON_DISK);
+        // Hints expire only if anti-entropy is on, because nothing else would bring the record to its replica.
         Optional<Duration> age = config.optional("anti-entropy.interval", config::duration)
                 .flatMap(every -> config.optional("hints.max-age", config::duration));
         return new Hints(bytes, config.bytes("hints.rate"), age);
     }
 
     private Requests requests() {
-        Duration window = config.duration("write-id.retention");
+        Duration retention = config.duration("write-id.retention");
         Duration min = config.duration("advanced.read.hedge.min");
         Duration max = config.duration("advanced.read.hedge.max");
-        inOrder(config, "advanced.read.hedge.min", "advanced.read.hedge.max", config::duration);
+        checkAtMost(config, "advanced.read.hedge.min", "advanced.read.hedge.max", config::duration);
         return new Requests(
-                window,
+                retention,
                 config.duration("session.lifetime"),
                 config.duration("clock.skew-max"),
                 min,
@@ -246,7 +246,7 @@ public final class SettingsReader {
                 config.duration("message.lifetime"));
     }
 
-    static <T extends Comparable<T>> void inOrder(
+    static <T extends Comparable<T>> void checkAtMost(
             PluginConfig config, String low, String high, Function<String, T> reader) {
         if (reader.apply(low).compareTo(reader.apply(high)) > 0) {
             config.refuse(low, "at most " + config.describe(high));

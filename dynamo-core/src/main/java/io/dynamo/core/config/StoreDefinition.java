@@ -3,10 +3,12 @@ package io.dynamo.core.config;
 import io.dynamo.api.admin.StoreMode;
 
 /**
- * The part of a store's settings that all nodes share (ADR 0044). The mode and N may each be undecided.
+ * The part of a store's settings that all nodes share: its mode (keep siblings, or last write wins) and its N. Each is
+ * undecided until a node that uses or configures the store fills it in (ADR 0044).
  *
  * @param n the store's own N, {@link #DEFAULT_N}, or {@link #UNDECIDED_N}
- * @param generation the number of the cluster state that dropped the store last; 0 if none did
+ * @param generation distinguishes the store from dropped (deleted) stores of the same name. It is 0 at first, and each
+ *     drop raises it to the number of the cluster state that records the drop
  */
 public record StoreDefinition(StoreMode mode, int n, long generation) {
 
@@ -19,7 +21,6 @@ public record StoreDefinition(StoreMode mode, int n, long generation) {
 
     public static final StoreDefinition NONE = new StoreDefinition(StoreMode.UNDECIDED, UNDECIDED_N);
 
-    /** Refuses an impossible N. */
     public StoreDefinition {
         if (n != DEFAULT_N && (n < 0 || n > REPLICAS_MAX)) {
             throw new IllegalArgumentException("n = " + n + "; allowed: 1 to " + REPLICAS_MAX);
@@ -27,10 +28,10 @@ public record StoreDefinition(StoreMode mode, int n, long generation) {
     }
 
     public StoreDefinition(StoreMode mode, int n) {
-        this(mode, n, 0);
+        this(mode, n, /* generation= */ 0);
     }
 
-    /** Returns whether nothing is decided, as after a drop. */
+    /** Returns whether nothing is decided, as after the store was dropped. */
     public boolean isEmpty() {
         return mode == StoreMode.UNDECIDED && n == UNDECIDED_N;
     }
@@ -45,16 +46,16 @@ public record StoreDefinition(StoreMode mode, int n, long generation) {
                 mode == StoreMode.UNDECIDED ? other.mode : mode, n == UNDECIDED_N ? other.n : n, generation);
     }
 
-    /** Resets to undecided any part that would override an existing definition in a merge. */
-    public StoreDefinition yielding() {
+    /** Resets the values that always win a {@link #merge}, the siblings mode and the default N, to undecided. */
+    public StoreDefinition withDefaultsUndecided() {
         return new StoreDefinition(
                 mode == StoreMode.LWW ? mode : StoreMode.UNDECIDED, hasOwnN() ? n : UNDECIDED_N, generation);
     }
 
     /**
-     * Merges two definitions that were made concurrently; the order does not matter. Siblings win, as they hide no
-     * write. The default N wins, as the data is there already; otherwise the larger N does. A definition from an
-     * earlier generation is ignored.
+     * Merges two definitions that were made concurrently; the order does not matter. The siblings mode wins over
+     * last-write-wins, because it hides no write. The default N wins over any other, because the data is already placed
+     * by it; otherwise the larger N wins. A definition from an earlier generation is ignored.
      */
     public StoreDefinition merge(StoreDefinition other) {
         if (generation != other.generation) {

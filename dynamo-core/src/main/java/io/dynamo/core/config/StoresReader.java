@@ -14,13 +14,16 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads quorums and stores, and refuses impossible numbers. */
+/**
+ * Reads and validates the settings under {@code stores.NAME}. Most that a store omits come from a shared setting, such
+ * as {@code quorum.n}. The empty store name stands for all stores that the configuration does not name.
+ */
 final class StoresReader {
 
     /** A number of replicas and the setting that it comes from. */
     private record Count(String name, int value) {}
 
-    private static final Pattern OF_A_STORE = Pattern.compile("stores\\.([^.\"]+)\\..*");
+    private static final Pattern STORE_SETTING = Pattern.compile("stores\\.([^.\"]+)\\..*");
 
     private final PluginConfig config;
 
@@ -29,23 +32,23 @@ final class StoresReader {
     }
 
     StoreSettings storeDefaults() {
-        Count n = count("", "n", 0);
+        Count n = readCount(/* store= */ "", "n", /* fallback= */ 0);
         return new StoreSettings(
                 n.value(),
                 StoreDefinition.NONE,
-                Optional.empty(),
-                Optional.empty(),
-                true,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                defaults("", n));
+                /* durability= */ Optional.empty(),
+                /* writeBuffer= */ Optional.empty(),
+                /* blindPut= */ true,
+                /* clockTruncation= */ Optional.empty(),
+                /* expiresAfter= */ Optional.empty(),
+                /* reconciler= */ Optional.empty(),
+                defaults(/* store= */ "", n));
     }
 
     Map<String, StoreSettings> stores() {
         Map<String, StoreSettings> stores = new LinkedHashMap<>();
         config.keys().stream()
-                .map(OF_A_STORE::matcher)
+                .map(STORE_SETTING::matcher)
                 .filter(Matcher::matches)
                 .forEach(match -> stores.computeIfAbsent(match.group(1), name -> store(name, match.group())));
         return Collections.unmodifiableMap(stores);
@@ -55,7 +58,7 @@ final class StoresReader {
         if (!Stores.NAME.matcher(name).matches()) {
             config.refuse(firstKey, "a store name of 1 to 64 letters, digits, dashes or underscores");
         }
-        Count n = count(name, "n", 0);
+        Count n = readCount(name, "n", /* fallback= */ 0);
         Optional<String> reconciler = config.given(key(name, "reconciler"));
         boolean isLww = reconciler.equals(Optional.of("lww"));
         StoreMode mode = StoreMode.valueOf(config.given(key(name, "mode"))
@@ -82,7 +85,7 @@ final class StoresReader {
                 defaults(name, n));
     }
 
-    /** Requires an explicit durability, because the default of the engine may be {@code sync}. */
+    /** Reads the size of the write buffer, which needs an explicit durability other than {@code sync}. */
     private Optional<Integer> writeBuffer(String name, Optional<StoreDurability> durability) {
         Optional<Integer> objectsMax = config.optional(key(name, "unsynced-writes-max"), config::number);
         if (objectsMax.isPresent() && durability.orElse(StoreDurability.SYNC) == StoreDurability.SYNC) {
@@ -94,8 +97,8 @@ final class StoresReader {
     }
 
     /**
-     * Requires room for 2 N entries. Each of the N replicas needs one entry; with less room, an entry could be removed
-     * as soon as its incarnation has ended.
+     * Reads the maximum length of a version vector, which must be at least 2 N. Each of the N replicas has an entry,
+     * and starts a new one when it restarts. With less room, its previous entry could be removed right after a restart.
      */
     private Optional<Integer> clockTruncation(String name, Count n) {
         Optional<Integer> entriesMax = config.optional(key(name, "clock-truncation"), config::number);
@@ -106,35 +109,35 @@ final class StoresReader {
         return entriesMax;
     }
 
-    /** Returns complete defaults. An empty name stands for stores that the configuration does not name. */
+    /** Reads and validates the options that a store's requests use unless they set their own. */
     private RequestDefaults defaults(String store, Count n) {
         int majority = n.value() / 2 + 1;
-        Count r = count(store, "r", majority);
-        Count w = count(store, "w", majority);
-        Count pr = count(store, "pr", 0);
-        Count pw = count(store, "pw", 0);
+        Count r = readCount(store, "r", majority);
+        Count w = readCount(store, "w", majority);
+        Count pr = readCount(store, "pr", 0);
+        Count pw = readCount(store, "pw", 0);
         Count durable = new Count(key(store, "durable"), store.isEmpty() ? 0 : config.number(key(store, "durable")));
-        atMost(r, n);
-        atMost(w, n);
-        atMost(pr, r);
-        atMost(pw, w);
-        atMost(durable, w);
-        // A request that outlasts the retention of write ids could not be retried safely.
-        String timeout = ownOrShared(store, "timeout", "request.timeout");
-        SettingsReader.inOrder(config, timeout, "write-id.retention", config::duration);
+        checkAtMost(r, n);
+        checkAtMost(w, n);
+        checkAtMost(pr, r);
+        checkAtMost(pw, w);
+        checkAtMost(durable, w);
+        // Nodes recognize a retry by its write id, so a request must not last longer than they remember that id.
+        String timeout = effectiveKey(store, "timeout", "request.timeout");
+        SettingsReader.checkAtMost(config, timeout, "write-id.retention", config::duration);
         boolean askAll =
-                config.text(ownOrShared(store, "fan-out", "read.fan-out")).equals("all");
+                config.text(effectiveKey(store, "fan-out", "read.fan-out")).equals("all");
         return new RequestDefaults(
                 r.value(), w.value(), pr.value(), pw.value(), durable.value(), config.duration(timeout), askAll);
     }
 
-    /** Returns the store's own number, else the shared one or its default, else the computed one. */
-    private Count count(String store, String setting, int computed) {
-        String key = ownOrShared(store, setting, "quorum." + setting);
-        return new Count(key, config.optional(key, config::number).orElse(computed));
+    /** Returns the store's own setting, or else the shared {@code quorum.*} setting, or else the fallback. */
+    private Count readCount(String store, String setting, int fallback) {
+        String key = effectiveKey(store, setting, "quorum." + setting);
+        return new Count(key, config.optional(key, config::number).orElse(fallback));
     }
 
-    private String ownOrShared(String store, String setting, String shared) {
+    private String effectiveKey(String store, String setting, String shared) {
         return config.given(key(store, setting)).isPresent() ? key(store, setting) : shared;
     }
 
@@ -142,7 +145,7 @@ final class StoresReader {
         return "stores." + store + "." + setting;
     }
 
-    private void atMost(Count count, Count limit) {
+    private void checkAtMost(Count count, Count limit) {
         if (count.value() > limit.value()) {
             config.refuse(count.name(), "at most " + describe(limit));
         }

@@ -15,14 +15,16 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Reads several keys without transferring their values between nodes. The result of a key is this node's record, if R
- * owners have the same context: a quorum read would then return the same, and have nothing to repair.
+ * Reads several keys without transferring their values between nodes. It sends the causal context of each local record
+ * to other primaries, which confirm or deny that theirs is the same. If R primaries agree, the local record is the
+ * result: a quorum read would return the same, and have nothing to repair. Otherwise the result for that key is empty,
+ * and the caller falls back to a single-key read.
  */
 final class BatchRead extends BatchRequest<Optional<CoordinatedRead>> {
     private static final int RECORD_BYTES_MAX = 16 << 10;
 
     private final boolean asksAll;
-    private final int asked;
+    private final int primariesToAsk;
     private final boolean withValues;
 
     BatchRead(
@@ -34,40 +36,41 @@ final class BatchRead extends BatchRequest<Optional<CoordinatedRead>> {
         super(coordinator, store, plan.r(), plan.timeoutNanos(), result);
         this.withValues = withValues;
         this.asksAll = plan.askAll();
-        this.asked = plan.askAll() ? Integer.MAX_VALUE : plan.r();
+        this.primariesToAsk = plan.askAll() ? Integer.MAX_VALUE : plan.r();
     }
 
-    /** Chooses this node and the fastest others. */
+    /** Chooses this node and the fastest other primaries. */
     @Override
-    List<Peer> choose(List<Peer> owners) {
-        owners.sort(Comparator.comparingLong(Peer::cost));
-        return owners.subList(0, Math.min(asked, owners.size()));
+    List<Peer> choosePrimaries(List<Peer> primaries) {
+        primaries.sort(Comparator.comparingLong(Peer::cost));
+        return primaries.subList(0, Math.min(primariesToAsk, primaries.size()));
     }
 
     void start(List<StoredKey> keys) {
         for (StoredKey key : keys) {
-            // A context must not cover a version that is not durable yet.
-            if (isUsual(key) && !coordinator.replica().isStaged(key)) {
-                read(key);
+            // Skips a staged (written but uncommitted) record: a client must not see a version that may be lost.
+            if (isBatchable(key) && !coordinator.replica().isStaged(key)) {
+                addIfEligible(key);
             }
             addResult(Optional.empty());
         }
-        sendAll(false, false);
+        sendAll(/* isWrite= */ false, /* sync= */ false);
     }
 
-    private void read(StoredKey key) {
+    private void addIfEligible(StoredKey key) {
         VersionSet own;
         try {
             own = load(key);
         } catch (StorageException e) {
             return; // A single read asks other replicas instead.
         }
-        // Only a single read repairs a replica that answers after the quorum, or has dropped a value too early.
+        // Three cases are left to a single-key read, which repairs even replicas that answer after the quorum: a read
+        // of all replicas, a large record, and a record without a value, which this node may have expired too early.
         if (withValues && (asksAll || own.encodedBytes() > RECORD_BYTES_MAX || !(own.isEmpty() || own.hasValue()))) {
             return;
         }
         VersionSet context = VersionSet.of(own.context(), List.of());
-        ask(
+        addToMessages(
                 key,
                 withValues ? own : own.withoutValues(),
                 new BatchReplicaRequest.Entry(key.key(), context, CausalContext.EMPTY),
@@ -75,12 +78,12 @@ final class BatchRead extends BatchRequest<Optional<CoordinatedRead>> {
     }
 
     @Override
-    Optional<CoordinatedRead> succeeded(Item item) {
+    Optional<CoordinatedRead> resultOf(Item item) {
         if (!item.deniedBy().isEmpty()) {
             return Optional.empty();
         }
         if (withValues) {
-            coordinator.stats().read(store.name(), item.set().versions().size(), elapsedNanos());
+            coordinator.stats().recordRead(store.name(), item.set().versions().size(), elapsedNanos());
         }
         List<String> answered =
                 item.confirmedBy().stream().map(call -> call.peer.id()).toList();

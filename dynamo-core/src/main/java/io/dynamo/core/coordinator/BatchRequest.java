@@ -15,17 +15,21 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Collects a quorum of owners for several keys of one lane, with one message per owner (ADR 0060). It asks no fallbacks
- * and resends nothing: a key without a quorum is left to a single request.
+ * Collects a quorum for several keys, with one message per primary replica (ADR 0060). All keys belong to one lane (the
+ * serial executor that owns their partitions). It asks no fallbacks and resends nothing: the caller retries a key
+ * without a quorum as a single-key request.
+ *
+ * <p>For each key in turn, a subclass calls {@link #addToMessages} if the key can be batched, and then always {@link #addResult}.
+ * Finally it calls {@link #sendAll}.
  *
  * @param <R> the result of one key
  */
 abstract class BatchRequest<R> extends CoordinatedRequest {
-    // Every transport accepts a frame of 512 KiB. The margin is for the metadata of the last entry.
+    // Every transport accepts a message of 512 KiB. The margin is for the metadata of the last entry.
     private static final int MESSAGE_BYTES_MAX = 448 << 10;
-    // Large records must not keep the lane busy.
+    // Limits the bytes that a batch loads from storage, so that large records do not keep the lane busy.
     private static final int LOADED_BYTES_MAX = 4 << 20;
-    private static final int ENTRY_BYTES = 16;
+    private static final int ENTRY_BYTES = 16; // the encoding overhead per key
 
     final List<Item> items = new ArrayList<>();
     final ReplicaCall self;
@@ -35,14 +39,14 @@ abstract class BatchRequest<R> extends CoordinatedRequest {
     private final CompletableFuture<List<R>> result;
     private final List<R> results = new ArrayList<>();
     private final Map<Peer, Share> unanswered = new LinkedHashMap<>();
-    private long bytes;
+    private long messageBytes;
     private long loadedBytes;
     private boolean isFinished;
 
-    /** A key that waits for its quorum. {@code place} is the index of its result. */
-    record Item(int place, StoredKey key, VersionSet set, List<ReplicaCall> confirmedBy, List<Peer> deniedBy) {}
+    /** A key that waits for its quorum, with this node's versions and the answers of its primaries so far. */
+    record Item(int resultIndex, StoredKey key, VersionSet set, List<ReplicaCall> confirmedBy, List<Peer> deniedBy) {}
 
-    /** The keys that one owner is asked for. */
+    /** One primary's share of the batch: its keys, and their message entries in the same order. */
     private record Share(ReplicaCall call, List<Item> items, List<BatchReplicaRequest.Entry> entries) {}
 
     BatchRequest(
@@ -51,7 +55,7 @@ abstract class BatchRequest<R> extends CoordinatedRequest {
             int required,
             long timeoutNanos,
             CompletableFuture<List<R>> result) {
-        super(coordinator, store, timeoutNanos, null);
+        super(coordinator, store, timeoutNanos, /* recorder= */ null);
         this.routing = coordinator.routing();
         this.required = required;
         this.result = result;
@@ -59,11 +63,11 @@ abstract class BatchRequest<R> extends CoordinatedRequest {
     }
 
     /** Returns the result of a key that has its quorum. */
-    abstract R succeeded(Item item);
+    abstract R resultOf(Item item);
 
-    /** Returns the owners to ask. May change the list. */
-    List<Peer> choose(List<Peer> owners) {
-        return owners;
+    /** Returns the primaries to ask. May change the list. */
+    List<Peer> choosePrimaries(List<Peer> primaries) {
+        return primaries;
     }
 
     /** Returns whether this node's own answer is outstanding. */
@@ -72,19 +76,22 @@ abstract class BatchRequest<R> extends CoordinatedRequest {
     }
 
     /** Runs once, when no more answers are awaited. */
-    void finished() {}
+    void onFinished() {}
 
-    /** Returns whether a key needs none of the things that only a single request does. */
-    final boolean isUsual(StoredKey key) {
-        for (Peer owner : coordinator.owners().of(key)) {
-            if (!owner.isUp()) {
+    /**
+     * Returns whether a key can be batched: the batch has room, this node is a primary, all primaries are up, and the
+     * key is not traced. Its partition must neither be moving to other nodes nor be recovering from data loss.
+     */
+    final boolean isBatchable(StoredKey key) {
+        for (Peer primary : coordinator.primaries().findAll(key)) {
+            if (!primary.isUp()) {
                 return false;
             }
         }
         return loadedBytes < LOADED_BYTES_MAX
                 && hasRoomFor(0)
-                && coordinator.owners().owns(key)
-                && !coordinator.owners().isMoving(key)
+                && coordinator.primaries().owns(key)
+                && !coordinator.primaries().isMoving(key)
                 && !coordinator.isRecovering(key.store(), key.partition())
                 && !coordinator.events().isTraced(key);
     }
@@ -97,23 +104,24 @@ abstract class BatchRequest<R> extends CoordinatedRequest {
     }
 
     final boolean hasRoomFor(long moreBytes) {
-        return bytes + moreBytes <= MESSAGE_BYTES_MAX;
+        return messageBytes + moreBytes <= MESSAGE_BYTES_MAX;
     }
 
-    /** Ends the preparation of a key, with the result that it has unless it gets a quorum. */
+    /** Appends the default result of the current key, which is replaced if the key reaches its quorum. */
     final void addResult(R withoutQuorum) {
         results.add(withoutQuorum);
     }
 
-    /** Adds the key that is being prepared to the messages for its other owners. */
-    final void ask(StoredKey key, VersionSet set, BatchReplicaRequest.Entry entry, List<ReplicaCall> confirmedBy) {
+    /** Adds the current key to the messages for its other primaries. */
+    final void addToMessages(
+            StoredKey key, VersionSet set, BatchReplicaRequest.Entry entry, List<ReplicaCall> confirmedBy) {
         Item item = new Item(results.size(), key, set, confirmedBy, new ArrayList<>());
         items.add(item);
-        bytes += ENTRY_BYTES + entry.key().length + entry.set().encodedBytes();
-        for (Peer owner : choose(coordinator.owners().of(key))) {
-            if (!owner.isSelf()) {
+        messageBytes += ENTRY_BYTES + entry.key().length + entry.set().encodedBytes();
+        for (Peer primary : choosePrimaries(coordinator.primaries().findAll(key))) {
+            if (!primary.isSelf()) {
                 Share share = unanswered.computeIfAbsent(
-                        owner, peer -> new Share(new ReplicaCall(peer, true), new ArrayList<>(), new ArrayList<>()));
+                        primary, peer -> new Share(new ReplicaCall(peer, true), new ArrayList<>(), new ArrayList<>()));
                 share.items.add(item);
                 share.entries.add(entry);
             }
@@ -124,7 +132,7 @@ abstract class BatchRequest<R> extends CoordinatedRequest {
         requests.add(this);
         requests.wakeBy(wakeNanos);
         for (Share share : List.copyOf(unanswered.values())) {
-            share.call.peer.asked(requests.nanoTime());
+            share.call.peer.recordRequest(requests.nanoTime());
             if (!send(share.call.peer, new BatchReplicaRequest(store.name(), isWrite, sync, share.entries))) {
                 unanswered.remove(share.call.peer);
             }
@@ -149,29 +157,30 @@ abstract class BatchRequest<R> extends CoordinatedRequest {
         evaluate();
     }
 
+    /** Ends the request once all have answered. Completes the result earlier if every key has its quorum. */
     final void evaluate() {
         if (unanswered.isEmpty() && !awaitsSelf()) {
             onClose();
         } else if (!result.isDone() && items.stream().allMatch(this::hasQuorum)) {
-            answer();
+            completeResult();
         }
     }
 
     private boolean hasQuorum(Item item) {
         int count = 0;
         for (ReplicaCall call : item.confirmedBy) {
-            count += call.isLost() ? 0 : 1;
+            count += call.hasLostData() ? 0 : 1;
         }
-        // After a change of the ring, a quorum of the new owners is needed too (traps T17).
+        // If the ring has changed, no key succeeds: it would need a quorum of the new primaries too (traps T17).
         return routing == coordinator.routing()
                 && count
                         >= PreferenceList.of(routing, store.name(), item.key.partition())
-                                .within(required);
+                                .capped(required);
     }
 
-    private void answer() {
+    private void completeResult() {
         if (!result.isDone()) {
-            items.stream().filter(this::hasQuorum).forEach(item -> results.set(item.place, succeeded(item)));
+            items.stream().filter(this::hasQuorum).forEach(item -> results.set(item.resultIndex, resultOf(item)));
             result.complete(results);
         }
     }
@@ -186,8 +195,8 @@ abstract class BatchRequest<R> extends CoordinatedRequest {
         if (!isFinished) {
             isFinished = true;
             requests.remove(this);
-            answer();
-            finished();
+            completeResult();
+            onFinished();
         }
     }
 }

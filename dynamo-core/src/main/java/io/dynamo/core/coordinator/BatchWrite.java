@@ -18,7 +18,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
-/** Coordinates the first attempts of several puts: mints their versions, and waits for W owners of each (Dynamo §4.5). */
+/**
+ * Coordinates the first attempts of several puts: mints (creates) their versions, and waits until W primaries have
+ * acknowledged each of them (Dynamo §4.5).
+ */
 final class BatchWrite extends BatchRequest<Fate> {
     // A batch shares one sync per replica, so all replicas sync if any has to.
     private final boolean isSynced;
@@ -31,18 +34,19 @@ final class BatchWrite extends BatchRequest<Fate> {
 
     void start(List<Map.Entry<StoredKey, WriteCommand>> puts) {
         for (Map.Entry<StoredKey, WriteCommand> put : puts) {
-            addResult(isUsual(put.getKey()) ? mint(put.getKey(), put.getValue()) : Fate.NOT_APPLIED);
+            addResult(isBatchable(put.getKey()) ? mint(put.getKey(), put.getValue()) : Fate.NOT_APPLIED);
         }
         sendAll(true, isSynced);
     }
 
+    /** Mints and stores a version, and adds it to the batch. Returns the put's fate in case it gets no quorum. */
     private Fate mint(StoredKey key, WriteCommand command) {
         List<ReplicaCall> confirmedBy = new ArrayList<>(3);
         RecordPolicy policy = isSynced ? store.policy().synced() : store.policy();
         Replica.Minted minted;
         try {
-            if (coordinator.replica().remembered(key, command.id()) != null) {
-                return Fate.UNKNOWN; // Its retry has overtaken the batch.
+            if (coordinator.replica().findEarlierAttempt(key, command.id()) != null) {
+                return Fate.UNKNOWN; // A retry of this write has arrived before the batch.
             }
             VersionSet stored = load(key);
             long keptBytes = stored.encodedBytes() - stored.valueBytesSeenBy(command.seen());
@@ -50,7 +54,7 @@ final class BatchWrite extends BatchRequest<Fate> {
                 return Fate.NOT_APPLIED;
             }
             coordinator.checkMint(store, key, command);
-            minted = coordinator.replica().mint(key, command, policy, ReplicaRole.OWNER, failure -> {
+            minted = coordinator.replica().mint(key, command, policy, ReplicaRole.PRIMARY, failure -> {
                 if (failure == null) {
                     confirmedBy.add(self);
                 }
@@ -63,9 +67,13 @@ final class BatchWrite extends BatchRequest<Fate> {
         }
         uncommitted++;
         if (!minted.truncated().isEmpty()) {
-            coordinator.stats().truncated();
+            coordinator.stats().recordTruncation();
         }
-        ask(key, minted.set(), new BatchReplicaRequest.Entry(key.key(), minted.set(), minted.truncated()), confirmedBy);
+        addToMessages(
+                key,
+                minted.set(),
+                new BatchReplicaRequest.Entry(key.key(), minted.set(), minted.truncated()),
+                confirmedBy);
         return Fate.UNKNOWN;
     }
 
@@ -75,8 +83,8 @@ final class BatchWrite extends BatchRequest<Fate> {
     }
 
     @Override
-    Fate succeeded(Item item) {
-        written(item.key());
+    Fate resultOf(Item item) {
+        recordWrite(item.key());
         return Fate.STORED;
     }
 
@@ -85,20 +93,21 @@ final class BatchWrite extends BatchRequest<Fate> {
         return items.stream().anyMatch(item -> item.key().equals(key));
     }
 
-    /** Records a missed write for each owner that has not acknowledged a key. */
+    /** Records which primaries have not acknowledged a key, so that these missed writes are delivered later. */
     @Override
-    void finished() {
+    void onFinished() {
         for (Item item : items) {
-            List<Peer> missing = new ArrayList<>(coordinator.owners().of(item.key()));
-            boolean isOwner = missing.removeIf(Peer::isSelf);
+            List<Peer> missing = new ArrayList<>(coordinator.primaries().findAll(item.key()));
+            boolean isPrimary = missing.removeIf(Peer::isSelf);
             for (ReplicaCall call : item.confirmedBy()) {
-                missing.removeIf(owner -> owner == call.peer && !call.isLost());
+                missing.removeIf(primary -> primary == call.peer && !call.hasLostData());
             }
-            if (isOwner && !missing.isEmpty()) {
+            if (isPrimary && !missing.isEmpty()) {
                 coordinator
                         .handoffs()
-                        .missed(item.key(), missing.stream().map(Peer::id).toList());
-                missing.forEach(owner -> coordinator.handoffs().emitStored(item.key(), owner.id()));
+                        .recordMissedWrite(
+                                item.key(), missing.stream().map(Peer::id).toList());
+                missing.forEach(primary -> coordinator.handoffs().emitStored(item.key(), primary.id()));
             }
         }
     }

@@ -24,18 +24,19 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps an in-memory log of this replica's recent commits under each watched prefix (ADR 0069). Any part of a log may be
- * discarded: a watch whose cursor is no longer in it gets a reset, and scans again.
+ * Keeps an in-memory log of this replica's recent commits under each watched prefix (ADR 0069). Entries are numbered
+ * consecutively, and the <em>cursor</em> of a watch is the number of the last entry that it has seen. Any part of a log
+ * may be discarded: a watch whose cursor is no longer in the log gets a reset, and scans the prefix again.
  *
- * <p>Confined to the lane.
+ * <p>Confined to one lane (a serial executor that owns some partitions).
  */
 final class ChangeLogs {
-    // Both limits are per node, and apply to generous estimates of the heap.
+    // The heap limits per node, for the logs themselves (LOG_BYTES each, plus the prefix) and for their entries.
     private static final int PREFIX_BYTES_MAX = 16 << 20;
     private static final int CHANGE_BYTES_MAX = 16 << 20;
     private static final int LOG_BYTES = 512;
 
-    /** A watch that is further behind catches up sooner with a scan. */
+    /** A watch that is more than this many entries behind gets a reset, because a scan catches up sooner. */
     private static final int BEHIND_MAX = 1_024;
 
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -44,13 +45,13 @@ final class ChangeLogs {
     private final AtomicLong prefixBytes;
     private final RandomGenerator random;
     private final NavigableMap<byte[], Log> byPrefix = new TreeMap<>(Arrays::compareUnsigned);
-    // The log of each entry on this lane, oldest entry first.
+    // For each entry on this lane, oldest first, the log that holds it. Entries are evicted in this order.
     private final Queue<Log> evictionOrder = new ArrayDeque<>();
     private long freeBytes;
 
     private record Entry(Change change, int wireBytes) {
         int heapBytes() {
-            return 256 + 3 * wireBytes;
+            return 256 + 3 * wireBytes; // a generous estimate
         }
     }
 
@@ -60,14 +61,15 @@ final class ChangeLogs {
         final Map<Long, Object> waiting = new TreeMap<>();
 
         private final NavigableMap<Long, Entry> entries = new TreeMap<>();
+        // The store's generation (raised by each drop of the store) when the log was last opened; -1 for a new log.
         private long generation = -1;
-        long cursor;
-        boolean wasUsed;
+        long cursor; // the number of the newest entry
+        boolean wasUsed; // since the last check for idleness
 
         /** Returns a page of the changes after a cursor, with each key once. */
         GroupChangesResponse since(long seen) {
             if (seen > cursor || seen < cursor - Math.min(entries.size(), BEHIND_MAX)) {
-                return new GroupChangesResponse(cursor, true, List.of());
+                return new GroupChangesResponse(cursor, /* isReset= */ true, List.of());
             }
             Map<String, Change> page = new LinkedHashMap<>();
             long reached = seen;
@@ -79,7 +81,7 @@ final class ChangeLogs {
                     break;
                 }
             }
-            return new GroupChangesResponse(reached, false, List.copyOf(page.values()));
+            return new GroupChangesResponse(reached, /* isReset= */ false, List.copyOf(page.values()));
         }
     }
 
@@ -88,7 +90,7 @@ final class ChangeLogs {
         this.prefixBytes = prefixBytes;
         this.freeBytes = CHANGE_BYTES_MAX / lanes;
         this.random =
-                services.runtime().random("change-logs-" + services.requests().number());
+                services.runtime().random("change-logs-" + services.requests().laneNumber());
     }
 
     /** Returns the log of a prefix, and starts one if necessary. Returns null if the node has no room for another. */
@@ -106,7 +108,7 @@ final class ChangeLogs {
         }
         long generation = services.node().stores().generation(prefix.store());
         if (log.generation != generation) {
-            // A random leap invalidates the cursors of other logs, and those from before the store was dropped.
+            // The log is new, or its store was dropped. A large random jump invalidates all earlier cursors.
             log.generation = generation;
             log.cursor += random.nextLong(1L << 32, 1L << 52);
         }
@@ -126,16 +128,16 @@ final class ChangeLogs {
         });
     }
 
-    /** Appends a commit to the log of each prefix of its key. A purge is left out, as it changes nothing for a reader. */
-    void committed(StoredKey key, Consumer<Log> appended) {
+    /** Appends a commit to the log of each prefix of its key. Skips the purge of a tombstone, which no reader sees. */
+    void onCommit(StoredKey key, Consumer<Log> appended) {
         List<Log> logs = new ArrayList<>();
-        Iterator<Map.Entry<byte[], Log>> candidates = downFrom(key.bytes());
+        Iterator<Map.Entry<byte[], Log>> candidates = descendingFrom(key.bytes());
         while (candidates.hasNext()) {
             Map.Entry<byte[], Log> candidate = candidates.next();
             int common = Arrays.mismatch(candidate.getKey(), key.bytes());
             if (common >= 0 && common < candidate.getKey().length) {
-                // Every remaining prefix of the key is also a prefix of the common part.
-                candidates = downFrom(Arrays.copyOf(key.bytes(), common));
+                // The candidate is not a prefix of the key. Skip ahead: any other prefix lies within their common part.
+                candidates = descendingFrom(Arrays.copyOf(key.bytes(), common));
             } else {
                 logs.add(candidate.getValue());
             }
@@ -149,7 +151,8 @@ final class ChangeLogs {
         }
     }
 
-    private Iterator<Map.Entry<byte[], Log>> downFrom(byte[] key) {
+    /** Iterates backwards over the prefixes that sort at or before a key, which include all prefixes of that key. */
+    private Iterator<Map.Entry<byte[], Log>> descendingFrom(byte[] key) {
         return byPrefix.headMap(key, true).descendingMap().entrySet().iterator();
     }
 

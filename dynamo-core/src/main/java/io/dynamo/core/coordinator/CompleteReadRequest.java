@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a key from every member, so that the result includes every write that any of them has stored (ADR 0046). The
- * fallbacks are asked first: a hint that is gone by then has reached the owners before they are asked.
+ * fallback nodes are asked first, and the primary replicas in a second round. In the opposite order, a hint that is
+ * handed off between the rounds would be missed in both.
  */
 final class CompleteReadRequest extends PendingRequest {
 
@@ -26,8 +27,8 @@ final class CompleteReadRequest extends PendingRequest {
     private final StoredKey key;
     private final CompletableFuture<CoordinatedRead> result;
     private final RoutingTable routing;
-    private final List<Peer> asked = new ArrayList<>();
-    private final List<Peer> askedNext = new ArrayList<>();
+    private final List<Peer> awaited = new ArrayList<>();
+    private final List<Peer> nextRound = new ArrayList<>();
     private final List<String> answered = new ArrayList<>();
     private VersionSet merged = VersionSet.EMPTY;
 
@@ -47,32 +48,33 @@ final class CompleteReadRequest extends PendingRequest {
                 fail("member " + member.id() + " is down or recovering");
                 return;
             }
-            (list.isOwner(member) ? askedNext : asked).add(member);
+            (list.isPrimary(member) ? nextRound : awaited).add(member);
         }
         requests.add(this);
-        ask();
+        askOrComplete();
     }
 
-    /** Asks the members of the current group that have not answered, or moves on to the next group. */
-    private void ask() {
+    /** Asks the members of this round that have not answered. If all have, starts the next round or succeeds. */
+    private void askOrComplete() {
         if (routing.isMoving() || routing.digest() != coordinator.routing().digest()) {
             fail("partitions are moving");
             return;
         }
-        if (asked.isEmpty()) {
-            asked.addAll(askedNext);
-            askedNext.clear();
+        if (awaited.isEmpty()) {
+            awaited.addAll(nextRound);
+            nextRound.clear();
         }
-        if (asked.isEmpty()) {
+        if (awaited.isEmpty()) {
             requests.remove(this);
             result.complete(new CoordinatedRead(merged, answered, false, Trace.EMPTY, false));
             return;
         }
 
+        // Messages may be lost, so onWake repeats them at the usual resend interval.
         wakeIn(coordinator.retryBaseNanos(deadlineNanos - startNanos) / QuorumRequest.RESENDS + 1);
-        for (Peer member : List.copyOf(asked)) {
+        for (Peer member : List.copyOf(awaited)) {
             if (member.isSelf()) {
-                coordinator.replica().read(key, (set, failure) -> take(member, set, failure));
+                coordinator.replica().read(key, (set, failure) -> recordAnswer(member, set, failure));
             } else {
                 send(member, new GetReplicaRequest(key.store(), key.key()));
             }
@@ -81,11 +83,11 @@ final class CompleteReadRequest extends PendingRequest {
 
     @Override
     protected void onResponse(Peer from, Message.Response response) {
-        take(from, response instanceof GetReplicaResponse get ? get.set() : null, response);
+        recordAnswer(from, response instanceof GetReplicaResponse get ? get.set() : null, response);
     }
 
-    private void take(Peer member, @Nullable VersionSet set, @Nullable Object refusal) {
-        if (result.isDone() || !asked.remove(member)) {
+    private void recordAnswer(Peer member, @Nullable VersionSet set, @Nullable Object refusal) {
+        if (result.isDone() || !awaited.remove(member)) {
             return;
         }
         if (set == null) {
@@ -94,17 +96,17 @@ final class CompleteReadRequest extends PendingRequest {
         }
         merged = merged.merge(set);
         answered.add(member.id());
-        if (asked.isEmpty()) {
-            ask();
+        if (awaited.isEmpty()) {
+            askOrComplete();
         }
     }
 
     @Override
     protected void onWake(long nowNanos) {
         if (nowNanos >= deadlineNanos) {
-            fail("member " + asked.get(0).id() + " does not answer");
+            fail("member " + awaited.get(0).id() + " does not answer");
         } else {
-            ask();
+            askOrComplete();
         }
     }
 

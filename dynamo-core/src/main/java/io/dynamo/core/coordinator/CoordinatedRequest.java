@@ -13,14 +13,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Base class of the requests that a coordinator runs for clients. Each request records its events here, once: always in
- * the counters, and in the trace if the caller or a listener wants one.
+ * Base class of the requests that a coordinator runs for clients. Subclasses report their events through the
+ * {@code record} methods, which update the metrics, and the trace if the caller or a listener wants one.
  */
 abstract class CoordinatedRequest extends PendingRequest {
 
     final Coordinator coordinator;
     final StorePolicy store;
-    /** See {@link Coordinator#retryBaseNanos}. */
+    /** The period, normally one second, of which all resend and failover delays are fractions. */
     final long retryBaseNanos;
     /** Null if neither the caller nor a listener wants a trace. */
     final @Nullable TraceRecorder recorder;
@@ -35,83 +35,79 @@ abstract class CoordinatedRequest extends PendingRequest {
     }
 
     /** Remembers the write id if it belongs to this request, as the caller may retry the write after all. */
-    void remember(WriteId id) {}
+    void rememberWriteId(WriteId id) {}
 
     /** Records why the next message is sent, unless it is one of the request's first messages. */
-    final void because(String why) {
+    final void recordSendReason(String why) {
         if (recorder != null) {
-            recorder.because(why);
+            recorder.recordSendReason(why);
         }
     }
 
-    /** Extends a resend interval once the retry base has passed, so that long timeouts do not multiply the load. */
+    /** Lengthens a resend interval once {@link #retryBaseNanos} has passed, so that long timeouts add little load. */
     final long withBackoff(long intervalNanos) {
         long elapsedNanos = elapsedNanos();
         return elapsedNanos < retryBaseNanos ? intervalNanos : Math.max(intervalNanos, elapsedNanos / 2);
     }
 
-    /** Adds a quarter to a distance, for jitter and the work of the replica. */
+    /** Adds a quarter to a network round trip, to allow for jitter and the work of the replica. */
     static long withMargin(long distanceNanos) {
         return distanceNanos + distanceNanos / 4;
     }
 
     /** Records a successful read and its sibling count. */
-    final void read(StoredKey key, int versions) {
+    final void recordRead(StoredKey key, int versions) {
         long nanos = elapsedNanos();
-        coordinator.stats().read(key.store(), versions, nanos);
+        coordinator.stats().recordRead(key.store(), versions, nanos);
         quorumReached(nanos);
     }
 
-    /** Records an acknowledged write. */
-    final void written(StoredKey key) {
+    final void recordWrite(StoredKey key) {
         long nanos = elapsedNanos();
-        coordinator.stats().written(key.store(), nanos);
+        coordinator.stats().recordWrite(key.store(), nanos);
         quorumReached(nanos);
     }
 
-    /** Reports the latency of a successful request to the background throttle, which must not take distance for load. */
+    /** Reports the latency, minus the network round trip, to the throttle that slows background work under load. */
     final void recordLoad(long distanceNanos) {
         coordinator.stats().loadHistogram().add(Math.max(1, elapsedNanos() - withMargin(distanceNanos)));
     }
 
     private void quorumReached(long nanos) {
         if (recorder != null) {
-            recorder.quorum(nanos);
+            recorder.recordQuorum(nanos);
         }
     }
 
-    /** Records a read repair of a stale replica. */
-    final void repaired(Peer peer, VersionSet versions) {
-        coordinator.stats().repaired();
+    final void recordRepair(Peer peer, VersionSet versions) {
+        coordinator.stats().recordReadRepair();
         if (recorder != null) {
             recorder.sending(versions);
-            recorder.sent(peer.id(), Trace.What.REPAIR, elapsedNanos(), List.of(), "");
+            recorder.recordSent(peer.id(), Trace.Kind.REPAIR, elapsedNanos(), List.of(), "");
         }
     }
 
-    /** Records that a replica has accepted the request. */
-    final void acceptedBy(ReplicaCall call, Status status) {
+    final void recordAcceptance(ReplicaCall call, Status status) {
         if (recorder != null) {
-            recorder.accepted(call, status);
+            recorder.recordAcceptance(call, status);
         }
     }
 
     /** Records that a node has refused the request or failed. */
-    final void refusedBy(Peer peer, String why) {
+    final void recordRefusal(Peer peer, String why) {
         if (recorder != null) {
-            recorder.answered(peer.id(), Trace.What.REFUSED, elapsedNanos(), List.of(), why);
+            recorder.recordAnswer(peer.id(), Trace.Kind.REFUSED, elapsedNanos(), List.of(), why);
         }
     }
 
-    /** Records why the request failed. */
-    final void failed(StoredKey key, Throwable failure) {
-        coordinator.stats().failed(key.store());
+    final void recordFailure(StoredKey key, Throwable failure) {
+        coordinator.stats().recordFailure(key.store());
         if (recorder != null) {
-            recorder.failed(String.valueOf(failure.getMessage()));
+            recorder.recordFailure(String.valueOf(failure.getMessage()));
         }
     }
 
-    /** Emits {@code RequestDone}; {@code write} is the id of a write. */
+    /** Emits the {@code RequestDone} event if the request is traced; {@code write} is null for a read. */
     final void emitDone(Operation operation, StoredKey key, @Nullable WriteId write) {
         if (recorder != null) {
             recorder.emitDone(coordinator.events(), operation, key, write, id, elapsedNanos());

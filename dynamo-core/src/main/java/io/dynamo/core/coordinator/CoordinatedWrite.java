@@ -8,7 +8,7 @@ import java.util.List;
 /**
  * Holds the result of a coordinated write (Dynamo §4.5).
  *
- * @param coordinator the node that minted it
+ * @param coordinator the node that created the new version, which {@code dot} identifies
  * @param answers the answer of each replica, as of the time when the write succeeded
  * @param trace the steps of the write; empty unless asked for
  */

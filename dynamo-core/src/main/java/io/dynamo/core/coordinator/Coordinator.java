@@ -48,11 +48,24 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Coordinates the client requests of one lane (Dynamo §4.5). Each is one state machine, see the package.
+ * Coordinates the client requests (Dynamo §4.5) of one <em>lane</em>, a serial executor that owns some partitions. Each
+ * request is a state machine. The caller passes a {@code result} future, which is completed on the lane.
+ *
+ * <p>A put goes through these steps:
+ *
+ * <ol>
+ *   <li>It waits for the {@link PutThrottle}, if tombstones are about to fill the storage.
+ *   <li>It is forwarded ({@link ForwardRequest}), unless this node is a primary (one of the first N nodes in the
+ *       preference list) of the key and has room for it.
+ *   <li>If an earlier attempt may have <em>minted</em> the write, that is, created a version with a dot (a unique id)
+ *       for it, the coordinator looks for that version: in its own records, and if necessary on a majority of the
+ *       replicas.
+ *   <li>A {@link WriteRequest} replicates the version that was found, or else mints a new one.
+ * </ol>
  */
 public final class Coordinator {
-    /** Pacing delays a put by at most its timeout divided by this. */
-    private static final int PACING_DIVISOR = 2;
+    /** Throttling delays a put by at most its timeout divided by this. */
+    private static final int THROTTLE_DIVISOR = 2;
 
     private final LaneServices services;
     private final Supplier<RoutingTable> routing;
@@ -61,85 +74,66 @@ public final class Coordinator {
     private final PendingRequests requests;
     private final Replica replica;
     private final PendingHandoffs handoffs;
-    private final PutPace pace;
+    private final PutThrottle pace;
     private final RandomGenerator random;
-    // Queued puts that have not started.
-    private final Deque<Runnable> paced = new ArrayDeque<>();
+    // The puts that the throttle has delayed, and that have not started yet.
+    private final Deque<Runnable> throttledPuts = new ArrayDeque<>();
     private boolean isClosed;
 
     /**
-     * @param handoffs records the writes that other owners missed
-     * @param random chooses the reads that repair all replicas
+     * @param handoffs records the writes that other primaries missed
+     * @param rng samples the reads that ask all N replicas instead of R, so that read repair reaches all of them
      */
     public Coordinator(
-            LaneServices services,
-            OperationLimit limit,
-            PendingHandoffs handoffs,
-            PutPace pace,
-            RandomGenerator random) {
-        this.services = services;
-        this.routing = services::routing;
-        this.settings = services.settings().requests();
+            LaneServices lane, OperationLimit limit, PendingHandoffs handoffs, PutThrottle pace, RandomGenerator rng) {
+        this.services = lane;
+        this.routing = lane::routing;
+        this.settings = lane.settings().requests();
         this.limit = limit;
-        this.requests = services.requests();
-        this.replica = services.replica();
+        this.requests = lane.requests();
+        this.replica = lane.replica();
         this.handoffs = handoffs;
         this.pace = pace;
-        this.random = random;
+        this.random = rng;
     }
 
-    /**
-     * Reads a key.
-     *
-     * @param plan the quorum and the timeout
-     * @param result completed on this lane
-     */
+    /** Reads a key from a quorum of its replicas. */
     public void get(StorePolicy store, StoredKey key, ReadPlan plan, CompletableFuture<CoordinatedRead> result) {
-        if (refuses(key.store(), result)) {
+        if (failIfUnavailable(key.store(), result)) {
             return;
         }
-        ReadRequest read = new ReadRequest(this, store, key, plan, result, null);
-        boolean all = plan.askAll() || random.nextDouble() < settings.repairSample();
+        ReadRequest read = new ReadRequest(this, store, key, plan, result, /* retried= */ null);
+        boolean isSampled = plan.askAll() || random.nextDouble() < settings.repairSample();
         // Callers choose R = 1 for cheap reads, so these are never sampled for read repair.
-        read.start(plan.askAll() || (all && plan.r() > 1) ? read.targetCount() : plan.r());
+        read.start(plan.askAll() || (isSampled && plan.r() > 1) ? read.targetCount() : plan.r());
     }
 
-    /**
-     * Reads a key from every member.
-     *
-     * @param result completed on this lane
-     */
-    public void getComplete(StoredKey key, long timeoutNanos, CompletableFuture<CoordinatedRead> result) {
-        if (!refuses(key.store(), result)) {
+    /** Reads a key from every member of the cluster, and fails unless all of them answer. */
+    public void getFromAll(StoredKey key, long timeoutNanos, CompletableFuture<CoordinatedRead> result) {
+        if (!failIfUnavailable(key.store(), result)) {
             new CompleteReadRequest(this, key, timeoutNanos, result).start();
         }
     }
 
-    /**
-     * Writes a key: coordinates the write if this node is an owner and has room, else forwards it. A put may have to
-     * wait for the {@link PutPace} first.
-     *
-     * @param plan the quorum and the timeout
-     * @param result completed on this lane
-     */
+    /** Writes or deletes (if the value is null) a key, in the steps that the class comment lists. */
     public void put(
             StorePolicy store,
             StoredKey key,
             WriteCommand command,
             WritePlan plan,
             CompletableFuture<CoordinatedWrite> result) {
-        int owners = PreferenceList.of(routing(), store.name(), key.partition()).owners();
+        PreferenceList list = PreferenceList.of(routing(), store.name(), key.partition());
         long nowNanos = runtime().nanoTime();
         long waitNanos = command.value() == null || isClosed
                 ? 0
-                : pace.waitNanos(owners, nowNanos, plan.timeoutNanos() / PACING_DIVISOR);
+                : pace.reserveSlot(list.primaryCount(), nowNanos, plan.timeoutNanos() / THROTTLE_DIVISOR);
         if (waitNanos == 0) {
             route(store, key, command, plan, result);
         } else {
-            Runnable put = () -> route(store, key, command, plan.within(plan.timeoutNanos() - waitNanos), result);
-            paced.add(put);
+            Runnable put = () -> route(store, key, command, plan.withTimeout(plan.timeoutNanos() - waitNanos), result);
+            throttledPuts.add(put);
             services.lane().schedule(waitNanos, () -> {
-                if (paced.remove(put)) {
+                if (throttledPuts.remove(put)) {
                     put.run();
                 }
             });
@@ -153,12 +147,12 @@ public final class Coordinator {
             boolean withValues,
             ReadPlan plan,
             CompletableFuture<List<Optional<CoordinatedRead>>> result) {
-        if (!refuses(store.name(), result)) {
+        if (!failIfUnavailable(store.name(), result)) {
             new BatchRead(this, store, plan, withValues, result).start(keys);
         }
     }
 
-    /** Writes several keys. Each write must be a first attempt. */
+    /** Writes several keys. None may be a retry. While puts are throttled, the caller must send each on its own. */
     public void writeBatch(
             StorePolicy store,
             List<Map.Entry<StoredKey, WriteCommand>> puts,
@@ -166,17 +160,18 @@ public final class Coordinator {
             CompletableFuture<List<Fate>> result) {
         if (pace.isActive()) {
             result.complete(Collections.nCopies(puts.size(), Fate.NOT_APPLIED));
-        } else if (!refuses(store.name(), result)) {
+        } else if (!failIfUnavailable(store.name(), result)) {
             new BatchWrite(this, store, plan, result).start(puts);
         }
     }
 
-    private void beginPaced() {
-        for (Runnable put = paced.poll(); put != null; put = paced.poll()) {
+    private void startThrottledPuts() {
+        for (Runnable put = throttledPuts.poll(); put != null; put = throttledPuts.poll()) {
             put.run();
         }
     }
 
+    /** Coordinates the write here if this node is a primary and has room, or has no alternative; else forwards it. */
     private void route(
             StorePolicy store,
             StoredKey key,
@@ -184,22 +179,22 @@ public final class Coordinator {
             WritePlan plan,
             CompletableFuture<CoordinatedWrite> result) {
         CompletableFuture<CoordinatedWrite> reported = RetryOutcomes.unknownOnFailure(command, result);
-        if (refuses(key.store(), reported)) {
+        if (failIfUnavailable(key.store(), reported)) {
             return;
         }
-        boolean isOwner = owners().owns(key);
+        boolean isPrimary = primaries().owns(key);
         PreferenceList list = PreferenceList.of(routing(), store.name(), key.partition());
-        Peer[] others = isOwner && StorageRoom.isThere(services.engine(), replica, store, key, command)
+        Peer[] candidates = isPrimary && StorageCapacityCheck.hasRoom(services.engine(), replica, store, key, command)
                 ? new Peer[0]
-                : isOwner
-                        ? CoordinatorSelection.others(list.peers(), list.n())
-                        : CoordinatorSelection.of(list.peers(), list.n());
-        if (others.length == 0) {
+                : isPrimary
+                        ? CoordinatorSelection.forFullPrimary(list.peers(), list.n())
+                        : CoordinatorSelection.candidates(list.peers(), list.n());
+        if (candidates.length == 0) {
             coordinate(store, key, command, plan, reported);
         } else {
-            // This node may have minted an earlier attempt.
-            WriteCommand sent = isOwner && command.isRetry() ? command.as(Attempt.RETRY_ELSEWHERE) : command;
-            new ForwardRequest(this, store, key, sent, plan, reported, others).start();
+            // A primary may have minted an earlier attempt itself, so the other coordinator must look for it first.
+            WriteCommand sent = isPrimary && command.isRetry() ? command.withAttempt(Attempt.RETRY_ELSEWHERE) : command;
+            new ForwardRequest(this, store, key, sent, plan, reported, candidates).start();
         }
     }
 
@@ -207,8 +202,6 @@ public final class Coordinator {
      * Coordinates a write that another node forwarded. It is never forwarded again, as its sender may reach no other
      * node. It counts towards the operation limit of this node.
      *
-     * @param plan the quorum and the timeout
-     * @param result completed on this lane
      * @return false if this node is not in the preference list of the key
      */
     public boolean putForwarded(
@@ -228,13 +221,13 @@ public final class Coordinator {
             var unused = result.whenComplete((done, failure) -> limit.release(bytes));
         }
         if (!fits || !limit.enter()) {
-            String reason = fits ? limit.refusal() : OperationLimit.BYTES_REFUSAL;
+            String reason = fits ? limit.refusalMessage() : OperationLimit.BYTES_REFUSAL;
             reported.completeExceptionally(
                     new OverloadedException("put " + key + ": " + reason, OperationLimit.RETRY_AFTER));
             return true;
         }
         var unused = result.whenComplete((done, failure) -> limit.leave());
-        if (!refuses(key.store(), reported)) {
+        if (!failIfUnavailable(key.store(), reported)) {
             coordinateIfRoom(store, key, command, plan, reported);
         }
         return true;
@@ -256,36 +249,27 @@ public final class Coordinator {
         }
     }
 
-    /**
-     * Reads a page of a scan from a quorum.
-     *
-     * @param plan the quorum and the timeout
-     * @param result completed on this lane
-     */
+    /** Reads a page of a scan from a quorum. */
     public void scan(StorePolicy store, ScanRequest request, ReadPlan plan, CompletableFuture<PartitionPage> result) {
-        if (!refuses(store.name(), result)) {
+        if (!failIfUnavailable(store.name(), result)) {
             PageRequest page = new PageRequest(this, store, request, plan, result);
             page.start(plan.askAll() ? page.targetCount() : plan.r());
         }
     }
 
-    /**
-     * Remembers the id of a write, so that a retry does not apply it twice. The write may be pending or complete.
-     *
-     * @param result its result, completed on this lane
-     */
-    public void remember(StoredKey key, WriteId id, CompletableFuture<CoordinatedWrite> result) {
-        // The write may still be queued, and must have started before it can be remembered.
-        beginPaced();
+    /** Stores the id of a pending or complete write whose caller has given up, so that a retry is not applied twice. */
+    public void rememberWriteId(StoredKey key, WriteId id, CompletableFuture<CoordinatedWrite> result) {
+        // The write may still wait for the throttle. Its id is stored with its dot, so it must be started first.
+        startThrottledPuts();
         requests.forEach(request -> {
             if (request instanceof CoordinatedRequest write) {
-                write.remember(id);
+                write.rememberWriteId(id);
             }
         });
         if (result.isDone()) {
             var unused = result.thenAccept(done -> {
                 if (done.coordinator().equals(self().id())) {
-                    replica.remember(key, id, done.dot());
+                    replica.storeWriteId(key, id, done.dot());
                 }
             });
         }
@@ -294,13 +278,13 @@ public final class Coordinator {
     /** Ends all pending requests of the lane, and refuses new client requests. */
     public void close() {
         isClosed = true;
-        beginPaced();
+        startThrottledPuts();
         requests.forEach(PendingRequest::onClose);
     }
 
-    /** Ends the pending requests of stores that are being dropped, as they could send old records later. */
+    /** Ends the pending requests of stores that are being dropped, so that they send no more records. */
     public void abort(Set<String> stores) {
-        beginPaced();
+        startThrottledPuts();
         requests.forEach(request -> {
             if (request instanceof CoordinatedRequest own && stores.contains(own.store.name())) {
                 own.onClose();
@@ -313,21 +297,22 @@ public final class Coordinator {
         LocalPage.read(services, request, answer);
     }
 
-    /** Coordinates a write on this node, as an owner or as a fallback. */
+    /** Coordinates a write on this node, as a primary or as a fallback. */
     void coordinate(
             StorePolicy store,
             StoredKey key,
             WriteCommand command,
             WritePlan plan,
             CompletableFuture<CoordinatedWrite> result) {
-        attempt(key, result, () -> {
+        runOrFail(key, result, () -> {
             if (isDropping(key.store())) {
                 throw dropped(key.store());
             }
             refuseOldWriteId(command);
-            Replica.Remembered earlier =
-                    command.attempt() == Attempt.ANONYMOUS ? null : replica.remembered(key, command.id());
+            Replica.EarlierAttempt earlier =
+                    command.attempt() == Attempt.ANONYMOUS ? null : replica.findEarlierAttempt(key, command.id());
             if (earlier != null && earlier.isHeld()) {
+                // This node still has the version that an earlier attempt minted, so it only replicates it again.
                 new WriteRequest(this, store, key, command, plan, result).retry(earlier.dot(), VersionSet.EMPTY);
             } else if (mustReadFirst(key, command, earlier)) {
                 readThenMint(store, key, command, plan, result);
@@ -341,7 +326,7 @@ public final class Coordinator {
      * Returns whether the write may have been minted, so that other replicas must be read before it is minted. Also
      * true if this node knows the write id but no longer has the version: it was handed off and overwritten, or lost.
      */
-    private boolean mustReadFirst(StoredKey key, WriteCommand command, Replica.@Nullable Remembered earlier) {
+    private boolean mustReadFirst(StoredKey key, WriteCommand command, Replica.@Nullable EarlierAttempt earlier) {
         return switch (command.attempt()) {
             case RETRY_ELSEWHERE -> true;
             case RETRY_CHECKED -> false;
@@ -354,7 +339,7 @@ public final class Coordinator {
         return services.isRecovering(store, partition);
     }
 
-    private static void attempt(StoredKey key, CompletableFuture<CoordinatedWrite> result, Runnable step) {
+    private static void runOrFail(StoredKey key, CompletableFuture<CoordinatedWrite> result, Runnable step) {
         try {
             step.run();
         } catch (StorageException e) {
@@ -366,8 +351,8 @@ public final class Coordinator {
 
     /**
      * Reads a majority before minting, so that a write that was minted elsewhere is not minted twice. If no majority
-     * answers within two failover delays, the write is minted anyway: the node stays writeable, and readers show two
-     * versions with the same write id once.
+     * answers within half the {@linkplain #retryBaseNanos retry base}, the write is minted anyway, so that the key
+     * stays writeable. Readers show two versions with the same write id as one.
      */
     private void readThenMint(
             StorePolicy store,
@@ -385,22 +370,23 @@ public final class Coordinator {
                 return;
             }
             long leftNanos = plan.timeoutNanos() - (services.runtime().nanoTime() - startNanos);
-            WritePlan rest = plan.within(Math.max(1, leftNanos));
+            WritePlan rest = plan.withTimeout(Math.max(1, leftNanos));
             VersionSet known = found == null ? VersionSet.EMPTY : found.set();
-            if (owners().owns(key)) {
+            if (primaries().owns(key)) {
                 if (found != null) {
                     replica.merge(key, known, store.policy(), ignored -> {});
                 }
-                coordinate(store, key, command.as(Attempt.RETRY_CHECKED), rest, result);
+                coordinate(store, key, command.withAttempt(Attempt.RETRY_CHECKED), rest, result);
             } else {
-                retryOrMint(store, key, command.as(Attempt.RETRY_CHECKED), rest, result, known);
+                retryOrMint(store, key, command.withAttempt(Attempt.RETRY_CHECKED), rest, result, known);
             }
         });
     }
 
     /**
-     * Continues on a fallback. It stores the versions that it has read only if the write is among them. Otherwise it
-     * would later hand off data that it only read (traps T21).
+     * Continues a retried write after its read, on a node that is only a fallback for the key. The node stores the
+     * versions that it has read only if the write is among them. A fallback hands off whatever it stores, so it must
+     * not store data that it has merely read (traps T21).
      */
     private void retryOrMint(
             StorePolicy store,
@@ -409,18 +395,18 @@ public final class Coordinator {
             WritePlan plan,
             CompletableFuture<CoordinatedWrite> result,
             VersionSet known) {
-        attempt(key, result, () -> {
-            Dot there = mintedBefore(key, command.id(), known);
-            if (there == null) {
+        runOrFail(key, result, () -> {
+            Dot earlierDot = findMintedDot(key, command.id(), known);
+            if (earlierDot == null) {
                 coordinate(store, key, command, plan, result);
             } else {
-                new WriteRequest(this, store, key, command, plan, result).retry(there, known);
+                new WriteRequest(this, store, key, command, plan, result).retry(earlierDot, known);
             }
         });
     }
 
-    private @Nullable Dot mintedBefore(StoredKey key, WriteId id, VersionSet known) {
-        Replica.Remembered here = replica.remembered(key, id);
+    private @Nullable Dot findMintedDot(StoredKey key, WriteId id, VersionSet known) {
+        Replica.EarlierAttempt here = replica.findEarlierAttempt(key, id);
         if (here != null && known.context().contains(here.dot())) {
             return here.dot();
         }
@@ -444,18 +430,19 @@ public final class Coordinator {
             return;
         }
         checkMint(store, key, command);
-        request.begin();
+        request.mintAndSend();
     }
 
     /** Throws if a write must not get a version on this node. */
     void checkMint(StorePolicy store, StoredKey key, WriteCommand command) {
         refuseBelowLowWatermark(key, command);
         WriteLimits.check(replica, store, key, command);
-        StorageRoom.require(services.engine(), replica, store, key, command);
+        StorageCapacityCheck.require(services.engine(), replica, store, key, command);
     }
 
     /**
-     * A document may have been compacted up to the low watermark, and its merge would drop an older change (ADR 0046).
+     * Refuses a CRDT update that dates from before the low watermark, the time up to which CRDT metadata may have been
+     * compacted. A merge would drop such an update (ADR 0046). Other writes have a {@code sinceMillis} of 0.
      */
     private void refuseBelowLowWatermark(StoredKey key, WriteCommand command) {
         long lowWatermarkMillis = services.node().lowWatermark().millis();
@@ -471,11 +458,10 @@ public final class Coordinator {
 
     private void refuseOldWriteId(WriteCommand command) {
         long age = clock().millis() - command.id().epochMillis();
-        if (command.isRetry() && age > settings.idTtl().toMillis()) {
+        long retentionMillis = settings.idTtl().toMillis();
+        if (command.isRetry() && age > retentionMillis) {
             throw new WriteIdException(
-                    "write id " + command.id() + " is " + age
-                            + " ms old; write-id.retention is "
-                            + settings.idTtl().toMillis()
+                    "write id " + command.id() + " is " + age + " ms old; write-id.retention is " + retentionMillis
                             + " ms, so it is no longer known whether it was applied",
                     Outcome.UNKNOWN,
                     command.id());
@@ -491,7 +477,8 @@ public final class Coordinator {
         return new OverloadedException("store " + store + " is being dropped: retry later", OperationLimit.RETRY_AFTER);
     }
 
-    private boolean refuses(String store, CompletableFuture<?> result) {
+    /** Fails the result and returns true if the store is being dropped, the node is closed, or the lane is full. */
+    private boolean failIfUnavailable(String store, CompletableFuture<?> result) {
         if (isDropping(store)) {
             result.completeExceptionally(dropped(store));
             return true;
@@ -511,13 +498,12 @@ public final class Coordinator {
     }
 
     /**
-     * Returns the period from which resend and failover delays are derived: four failover delays, or the timeout if that
-     * is shorter (ADR 0066).
+     * Returns the <em>retry base</em>, the period of which all resend and failover delays are fractions. It is one
+     * second (longer between distant zones), or the timeout if that is shorter (ADR 0066).
      */
     long retryBaseNanos(long timeoutNanos) {
-        long failoverNanos =
-                Math.max(QuorumRequest.FAILOVER_NANOS, 2 * routing().distanceNanos());
-        return Math.min(timeoutNanos, QuorumRequest.RESENDS * failoverNanos);
+        long tripNanos = routing().distanceNanos();
+        return Math.min(timeoutNanos, QuorumRequest.RESENDS * Math.max(QuorumRequest.FAILOVER_NANOS, 2 * tripNanos));
     }
 
     /** Returns the delay after which a read asks one more replica, within the configured limits. */
@@ -526,8 +512,8 @@ public final class Coordinator {
                 settings.hedgeMax().toNanos(), Math.max(settings.hedgeMin().toNanos(), overdue));
     }
 
-    Quorum quorum(Quorum.Kind kind, StorePolicy store, int partition, int required, int requiredOwners) {
-        return new Quorum(kind, routing, store.name(), partition, required, requiredOwners);
+    Quorum quorum(Quorum.Kind kind, StorePolicy store, int partition, int required, int requiredPrimaries) {
+        return new Quorum(kind, routing, store.name(), partition, required, requiredPrimaries);
     }
 
     PendingRequests requests() {
@@ -558,8 +544,8 @@ public final class Coordinator {
         return services.self();
     }
 
-    ReplicaLookup owners() {
-        return services.owners();
+    ReplicaLookup primaries() {
+        return services.primaries();
     }
 
     NodeStats stats() {

@@ -8,23 +8,24 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Chooses the coordinators of a write that this node forwards: owners first, then fallbacks (Dynamo §4.5, §4.6).
+ * Chooses the coordinators of a write that this node forwards: primaries first, then fallbacks (Dynamo §4.5, §4.6).
  *
- * <p>Owners are preferred even to this node itself. A fallback knows only its hint of the key, and needs a new actor
- * each time that hint is created again.
+ * <p>Primaries (the first N nodes of the preference list) are preferred even to this node, to keep version vectors
+ * small. A fallback deletes its copy of a key after handoff, and with it the counter that it used in the version
+ * vector. So it has to add a new entry to the vector the next time that it coordinates a write of the key.
  */
 final class CoordinatorSelection {
 
     private CoordinatorSelection() {}
 
     /**
-     * Returns the candidates for a write for which this owner has no room: the other healthy owners, best first, then
-     * the next N healthy nodes of the preference list.
+     * Returns the candidates for a write for which this primary has no room: the other healthy primaries, best first,
+     * then the next N healthy nodes of the preference list.
      */
-    static Peer[] others(Peer[] list, int n) {
-        Stream<Peer> owners = Arrays.stream(list).limit(n).filter(CoordinatorSelection::isHealthyOther);
+    static Peer[] forFullPrimary(Peer[] list, int n) {
+        Stream<Peer> primaries = Arrays.stream(list).limit(n).filter(CoordinatorSelection::isHealthyOther);
         Stream<Peer> fallbacks = Arrays.stream(list).skip(n).filter(CoordinatorSelection::isHealthyOther);
-        return Stream.concat(owners.sorted(Comparator.comparingLong(Peer::cost)), fallbacks.limit(n))
+        return Stream.concat(primaries.sorted(Comparator.comparingLong(Peer::cost)), fallbacks.limit(n))
                 .toArray(Peer[]::new);
     }
 
@@ -33,36 +34,37 @@ final class CoordinatorSelection {
     }
 
     /**
-     * Returns the candidates, best first. If this node is an owner, it is the only candidate. Otherwise it is always
-     * among them, followed by up to N more fallbacks in case no earlier candidate can store the write.
+     * Returns the candidates, best first. If this node is a primary, it is the only candidate. Otherwise the order is:
+     * healthy primaries; healthy fallbacks in place of the other primaries; primaries that are connected but suspected
+     * of having failed; this node, unless already listed; and up to N more healthy fallbacks.
      */
-    static Peer[] of(Peer[] list, int n) {
-        List<Peer> owners = new ArrayList<>(n);
+    static Peer[] candidates(Peer[] list, int n) {
+        List<Peer> primaries = new ArrayList<>(n);
         List<Peer> fallbacks = new ArrayList<>(n);
         List<Peer> suspected = new ArrayList<>(n);
         Peer self = null;
         for (int rank = 0; rank < list.length; rank++) {
             Peer peer = list[rank];
-            boolean isOwner = rank < n;
+            boolean isPrimary = rank < n;
             if (peer.isSelf()) {
-                if (isOwner) {
+                if (isPrimary) {
                     return new Peer[] {peer};
                 }
                 self = peer;
             }
             if (!peer.isUp()) {
-                if (isOwner && peer.isLinked()) {
+                if (isPrimary && peer.isLinked()) {
                     suspected.add(peer);
                 }
-            } else if (isOwner) {
-                owners.add(peer);
-            } else if (owners.size() + fallbacks.size() < n) {
+            } else if (isPrimary) {
+                primaries.add(peer);
+            } else if (primaries.size() + fallbacks.size() < n) {
                 fallbacks.add(peer);
             }
         }
-        // This node has the lowest cost, so it is the first of the fallbacks.
+        // Cost ranks nodes by response time. This node has the lowest, so it comes first if it is among the fallbacks.
         List<Peer> ordered = new ArrayList<>(list.length);
-        for (List<Peer> group : List.of(owners, fallbacks, suspected)) {
+        for (List<Peer> group : List.of(primaries, fallbacks, suspected)) {
             group.sort(Comparator.comparingLong(Peer::cost));
             ordered.addAll(group);
         }

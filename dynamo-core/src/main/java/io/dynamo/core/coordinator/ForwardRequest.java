@@ -29,18 +29,23 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Forwards a write to a coordinator, as this node is not an owner of the key (Dynamo §4.5).
+ * Forwards a write to a coordinator, because this node is not among the key's primaries (the first N nodes of its
+ * preference list) or has no room for the write (Dynamo §4.5).
  *
- * <p>A coordinator that does not answer is sent the write once more, then the next one is tried. The request to that
- * one says that the write may already be minted. When it is this node's turn, it coordinates the write itself, as a
- * fallback (§4.6).
+ * <p>The candidates are tried in order. One that does not answer is sent the write once more, and then the next one is
+ * tried. When it is this node's turn, it coordinates the write itself, as a fallback (§4.6).
+ *
+ * <p>After an unanswered send, the write may have been <em>minted</em> (stored as a new version) without this node
+ * knowing. So later candidates are told to look for that version before they mint, and any failure has the outcome
+ * UNKNOWN.
  */
 final class ForwardRequest extends CoordinatedRequest {
 
-    /** Each send waits at least the retry base divided by this. Each coordinator is sent the write at most twice. */
-    private static final int TRIES = 8;
+    /** Each send waits for its answer for at least {@link #retryBaseNanos} (normally one second) divided by this. */
+    private static final int RESEND_DIVISOR = 8;
 
-    private static final long OTHER_STATE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final String NO_ANSWER = "";
+    private static final long STATE_MISMATCH_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final StoredKey key;
     private final WriteCommand command;
@@ -48,19 +53,20 @@ final class ForwardRequest extends CoordinatedRequest {
     private final CompletableFuture<CoordinatedWrite> result;
     private final Peer[] coordinators;
     private final List<ReplicaAnswer> tried = new ArrayList<>();
-    private final long retryNanos;
-    private int place = -1;
-    private int sendsToThis;
+    private final long minWaitNanos;
+    // The index of the current candidate in coordinators; -1 before the first one is tried.
+    private int candidateIndex = -1;
+    private int sendsToCurrent;
     // When the current coordinator was first asked, counted from the start of the request.
     private long askedNanos;
     private long lastIncarnationId;
     private boolean isEnded;
-    // The coordinator knows another state of the cluster, and is asked again soon.
-    private boolean hasOtherState;
+    // The current coordinator disagrees with this node about the ring, and will be asked again shortly.
+    private boolean hasStateMismatch;
     // The reason given by a coordinator that had no room for the write; empty if there was none.
-    private String noRoom = "";
+    private String noRoomReason = "";
     // The reason given by a coordinator whose storage refused the write; empty if there was none.
-    private String storageFailed = "";
+    private String storageReason = "";
     // A send was not answered: from now on the outcome is unknown.
     private boolean mayBeMinted;
     // A send to an earlier coordinator was not answered: the current one must read before it mints.
@@ -83,7 +89,7 @@ final class ForwardRequest extends CoordinatedRequest {
         this.result = result;
         this.coordinators = coordinators;
         this.mayBeMintedElsewhere = command.attempt() == Attempt.RETRY_ELSEWHERE;
-        this.retryNanos = retryBaseNanos / TRIES;
+        this.minWaitNanos = retryBaseNanos / RESEND_DIVISOR;
         if (recorder != null) {
             PreferenceList list = PreferenceList.of(coordinator.routing(), store.name(), key.partition());
             recorder.begin(list.peers(), list.n(), plan.w());
@@ -92,23 +98,23 @@ final class ForwardRequest extends CoordinatedRequest {
 
     void start() {
         requests.add(this);
-        next("");
+        tryNextCoordinator(/* why= */ "");
     }
 
-    /** Tries the next coordinator; fails if none is left. */
-    private void next(String why) {
-        if (place >= 0) {
+    /** Tries the next coordinator, or fails if none is left. {@code why} is the reason for leaving the current one. */
+    private void tryNextCoordinator(String why) {
+        if (candidateIndex >= 0) {
             tried.add(new ReplicaAnswer(
-                    coordinators[place].id(),
+                    coordinators[candidateIndex].id(),
                     why.isEmpty() ? Status.NO_ANSWER : Status.FAILED,
                     Duration.ofNanos(elapsedNanos()),
                     why));
         }
-        while (++place < coordinators.length) {
+        while (++candidateIndex < coordinators.length) {
             mayBeMintedElsewhere |= mayBeMinted;
-            sendsToThis = 0;
+            sendsToCurrent = 0;
             askedNanos = elapsedNanos();
-            if (coordinators[place].isSelf()) {
+            if (coordinators[candidateIndex].isSelf()) {
                 coordinateHere();
                 return;
             }
@@ -116,20 +122,23 @@ final class ForwardRequest extends CoordinatedRequest {
                 return;
             }
             tried.add(new ReplicaAnswer(
-                    coordinators[place].id(), Status.UNREACHABLE, Duration.ZERO, coordinators[place].problem()));
+                    coordinators[candidateIndex].id(),
+                    Status.UNREACHABLE,
+                    Duration.ZERO,
+                    coordinators[candidateIndex].problem()));
         }
-        end(noneLeft());
+        fail(noCoordinatorFailure());
     }
 
-    private DynamoException noneLeft() {
-        if (!mayBeMinted && !noRoom.isEmpty()) {
-            return new OverloadedException("put " + key + ": " + noRoom, OperationLimit.RETRY_AFTER);
+    private DynamoException noCoordinatorFailure() {
+        if (!mayBeMinted && !noRoomReason.isEmpty()) {
+            return new OverloadedException("put " + key + ": " + noRoomReason, OperationLimit.RETRY_AFTER);
         }
-        if (!mayBeMinted && !storageFailed.isEmpty()) {
-            return new StorageFailedException("put " + key + ": " + storageFailed, null);
+        if (!mayBeMinted && !storageReason.isEmpty()) {
+            return new StorageFailedException("put " + key + ": " + storageReason, null);
         }
         Outcome outcome = mayBeMinted ? Outcome.UNKNOWN : Outcome.NOT_APPLIED;
-        return unconfirmed("", outcome);
+        return unconfirmedFailure(/* when= */ "", outcome);
     }
 
     /**
@@ -137,10 +146,10 @@ final class ForwardRequest extends CoordinatedRequest {
      * node cannot store the write.
      */
     private void coordinateHere() {
-        WriteCommand mine = mayBeMintedElsewhere ? command.as(Attempt.RETRY_ELSEWHERE) : command;
+        WriteCommand mine = mayBeMintedElsewhere ? command.withAttempt(Attempt.RETRY_ELSEWHERE) : command;
         long leftNanos = Math.max(1, deadlineNanos - coordinator.runtime().nanoTime());
-        WritePlan rest = plan.within(leftNanos);
-        wakeNanos = Long.MAX_VALUE;
+        WritePlan rest = plan.withTimeout(leftNanos);
+        wakeNanos = Long.MAX_VALUE; // The local request has its own timer.
         CompletableFuture<CoordinatedWrite> here = new CompletableFuture<>();
         var unused = here.whenComplete((done, failure) -> {
             if (isEnded) {
@@ -152,11 +161,11 @@ final class ForwardRequest extends CoordinatedRequest {
             } else if (lateSuccess != null) {
                 lateSuccess.run();
             } else if (failure instanceof NoRoomException) {
-                noRoom = String.valueOf(failure.getMessage());
-                next(noRoom);
+                noRoomReason = String.valueOf(failure.getMessage());
+                tryNextCoordinator(noRoomReason);
             } else if (failure instanceof StorageFailedException refusal && refusal.outcome() == Outcome.NOT_APPLIED) {
-                storageFailed = String.valueOf(failure.getMessage());
-                next(storageFailed);
+                storageReason = String.valueOf(failure.getMessage());
+                tryNextCoordinator(storageReason);
             } else {
                 finish();
                 RetryOutcomes.unknownOnFailure(mine, result).completeExceptionally(failure);
@@ -165,10 +174,12 @@ final class ForwardRequest extends CoordinatedRequest {
         coordinator.coordinateIfRoom(store, key, mine, rest, here);
     }
 
+    /** Sends the write to the current candidate and sets the timer. Returns false if the candidate is unreachable. */
     private boolean send() {
-        Peer peer = coordinators[place];
-        boolean isLinked = peer.isLinked();
-        // A coordinator that has restarted counts as another one: it may have lost a version that its replicas have.
+        Peer peer = coordinators[candidateIndex];
+        boolean wasConnected = peer.isLinked();
+        // A restart changes the incarnation id. The node may have lost a version that it minted and replicated before,
+        // so it counts as another coordinator.
         long incarnationId = peer.incarnationId();
         mayBeMintedElsewhere |= mayBeMinted && incarnationId != lastIncarnationId;
         lastIncarnationId = incarnationId;
@@ -177,36 +188,36 @@ final class ForwardRequest extends CoordinatedRequest {
                 new CoordinatePutRequest(
                         store.name(),
                         key.key(),
-                        command.as(attempt()),
+                        command.withAttempt(attempt()),
                         new CoordinatePutRequest.Acks(plan.w(), plan.pw(), plan.durable())));
         if (sent) {
-            sendsToThis++;
+            sendsToCurrent++;
             wakeIn(isLast() ? withBackoff(waitNanos()) : waitNanos());
-        } else if (isLinked) {
-            // The frame may have arrived although the transport reports a failure: the connection broke too late.
+        } else if (wasConnected) {
+            // The connection may have broken after it delivered the message, although the transport reports a failure.
             mayBeMinted = true;
         }
         if (recorder != null) {
-            recorder.forwarded(peer.id(), elapsedNanos(), sent);
+            recorder.recordForward(peer.id(), elapsedNanos(), sent);
         }
         return sent;
     }
 
     private long waitNanos() {
-        return Math.max(retryNanos, withMargin(distanceNanos(coordinators[place])));
+        return Math.max(minWaitNanos, withMargin(distanceNanos(coordinators[candidateIndex])));
     }
 
-    /** Estimates the round trips of the write: to its coordinator, and from there to the last owner of its quorum. */
+    /** Estimates the round trips of the write: to its coordinator, and from there to the last primary of its quorum. */
     private long distanceNanos(Peer to) {
         PreferenceList list = PreferenceList.of(coordinator.routing(), store.name(), key.partition());
-        long[] distances = new long[list.owners()];
+        long[] distances = new long[list.primaryCount()];
         Arrays.setAll(
                 distances,
                 rank -> list.peers()[rank].isUp()
                         ? list.peers()[rank].distanceNanos()
                         : coordinator.routing().distanceNanos());
         Arrays.sort(distances);
-        return to.distanceNanos() + distances[list.within(Math.max(plan.w(), Math.max(plan.pw(), plan.durable()))) - 1];
+        return to.distanceNanos() + distances[list.capped(Math.max(plan.w(), Math.max(plan.pw(), plan.durable()))) - 1];
     }
 
     private Attempt attempt() {
@@ -221,14 +232,15 @@ final class ForwardRequest extends CoordinatedRequest {
         if (response instanceof CoordinatePutResponse late && late.dot().isPresent()) {
             // A success counts from every coordinator that was asked, however late it comes.
             if (isCoordinatedHere()) {
-                // But this node may be minting a retry, which only its own receipt covers (ADR 0003).
+                // This node may be minting a second version. A context built from the late answer would not cover that
+                // version, so the answer is used only if the local attempt fails (ADR 0003).
                 lateSuccess = () -> succeed(from, late);
             } else {
                 succeed(from, late);
             }
             return;
         }
-        if (place >= coordinators.length || from != coordinators[place]) {
+        if (candidateIndex >= coordinators.length || from != coordinators[candidateIndex]) {
             return;
         }
         if (response instanceof CoordinatePutResponse answer) {
@@ -236,60 +248,61 @@ final class ForwardRequest extends CoordinatedRequest {
         } else if (response instanceof Rejection rejection) {
             if (rejection.reason() == Rejection.Reason.OTHER_PLACEMENT) {
                 // Nothing was applied. Both nodes learn the latest state of the cluster within moments.
-                hasOtherState = true;
-                wakeIn(OTHER_STATE_NANOS);
+                hasStateMismatch = true;
+                wakeIn(STATE_MISMATCH_DELAY_NANOS);
                 return;
             }
-            // The network may have delivered another copy of the frame to the incarnation that has ended.
+            // The node has restarted, but may have received a duplicate of the message before the restart.
             mayBeMinted |= rejection.reason() == Rejection.Reason.STALE_INCARNATION;
-            refusedBy(from, rejection.reason() + " " + rejection.detail());
+            recordRefusal(from, rejection.reason() + " " + rejection.detail());
             if (rejection.reason() == Rejection.Reason.OVERLOADED) {
                 refuse(new OverloadedException(from.id() + ": " + rejection.detail(), OperationLimit.RETRY_AFTER));
             } else {
-                next(rejection.reason() + " " + rejection.detail());
+                tryNextCoordinator(rejection.reason() + " " + rejection.detail());
             }
         }
     }
 
     private void onAnswer(Peer from, CoordinatePutResponse answer) {
         if (answer.failure() != CoordinatePutResponse.Failure.NONE) {
-            refusedBy(from, answer.reason());
+            recordRefusal(from, answer.reason());
             mayBeMinted |= answer.outcome() == Outcome.UNKNOWN;
         }
         switch (answer.failure()) {
             case NONE -> succeed(from, answer);
-            case NOT_COORDINATOR -> next(answer.reason());
+            case NOT_COORDINATOR -> tryNextCoordinator(answer.reason());
             case NO_ROOM -> {
-                noRoom = from.id() + ": " + answer.reason();
-                next(noRoom);
+                noRoomReason = from.id() + ": " + answer.reason();
+                tryNextCoordinator(noRoomReason);
             }
             case QUORUM -> {
                 if (answer.outcome() == Outcome.NOT_APPLIED && !isLast()) {
                     // Another coordinator may reach more replicas.
-                    next(answer.reason());
+                    tryNextCoordinator(answer.reason());
                 } else {
-                    endAs(answer);
+                    endWithQuorumFailure(answer);
                 }
             }
             case OVERLOADED -> refuse(new OverloadedException(answer.reason(), OperationLimit.RETRY_AFTER));
             case LIMIT -> refuse(new LimitExceededException(answer.reason()));
             case STORAGE -> {
-                storageFailed = from.id() + ": " + answer.reason();
-                next(answer.reason());
+                storageReason = from.id() + ": " + answer.reason();
+                tryNextCoordinator(answer.reason());
             }
             case WRITE_ID -> {
-                // A retry looks too old to a clock that is ahead. A new write is refused only if its id is taken.
+                // The write id was refused. A retry may only look too old to a node whose clock is ahead, so another
+                // node is tried. A first attempt is refused only if its id is already in use, which is final.
                 if (isLast() || (!mayBeMinted && !command.isRetry())) {
                     refuseId(answer.reason());
                 } else {
-                    next(answer.reason());
+                    tryNextCoordinator(answer.reason());
                 }
             }
         }
     }
 
-    private void endAs(CoordinatePutResponse answer) {
-        end(new QuorumException(
+    private void endWithQuorumFailure(CoordinatePutResponse answer) {
+        fail(new QuorumException(
                 answer.reason(),
                 outcome(answer),
                 answer.required(),
@@ -301,14 +314,14 @@ final class ForwardRequest extends CoordinatedRequest {
     private void succeed(Peer from, CoordinatePutResponse answer) {
         if (answer.dot().isEmpty()) {
             mayBeMinted = true;
-            next("it reported success without identifying the new version");
+            tryNextCoordinator("it reported success without identifying the new version");
             return;
         }
         if (recorder != null) {
-            recorder.coordinatedBy(from.id(), elapsedNanos(), answer.answers());
+            recorder.recordRemoteWrite(from.id(), elapsedNanos(), answer.answers());
         }
         if (!isCoordinatedHere()) {
-            written(key);
+            recordWrite(key);
             recordLoad(distanceNanos(from));
         }
         finish();
@@ -316,12 +329,12 @@ final class ForwardRequest extends CoordinatedRequest {
                 new CoordinatedWrite(answer.dot().get(), answer.timestamp(), from.id(), answer.answers(), trace()));
     }
 
-    /** Reports a refused write id, unless only this request has sent the write again: then the caller may still retry it. */
+    /** Reports a refused write id. If this request's own resend may be the cause, reports UNKNOWN instead. */
     private void refuseId(String reason) {
         if (mayBeMinted && !command.isRetry()) {
             endUnknown(reason);
         } else {
-            end(new WriteIdException(reason, Outcome.NOT_APPLIED, command.id()));
+            fail(new WriteIdException(reason, Outcome.NOT_APPLIED, command.id()));
         }
     }
 
@@ -330,20 +343,20 @@ final class ForwardRequest extends CoordinatedRequest {
         if (mayBeMinted) {
             endUnknown(String.valueOf(refusal.getMessage()));
         } else {
-            end(refusal);
+            fail(refusal);
         }
     }
 
     private void endUnknown(String lastAnswer) {
         tried.add(new ReplicaAnswer(
-                coordinators[place].id(), Status.FAILED, Duration.ofNanos(elapsedNanos()), lastAnswer));
-        end(unconfirmed("", Outcome.UNKNOWN));
+                coordinators[candidateIndex].id(), Status.FAILED, Duration.ofNanos(elapsedNanos()), lastAnswer));
+        fail(unconfirmedFailure(/* when= */ "", Outcome.UNKNOWN));
     }
 
     /** Returns the failure of a write for which no coordinator has reported any acknowledgement. */
-    private QuorumException unconfirmed(String when, Outcome outcome) {
+    private QuorumException unconfirmedFailure(String when, Outcome outcome) {
         int required = PreferenceList.of(coordinator.routing(), store.name(), key.partition())
-                .within(Math.max(plan.w(), plan.durable()));
+                .capped(Math.max(plan.w(), plan.durable()));
         return new QuorumException(
                 "forwarded write of " + key + ", which no coordinator confirmed" + when,
                 outcome,
@@ -357,7 +370,7 @@ final class ForwardRequest extends CoordinatedRequest {
         return mayBeMinted ? Outcome.UNKNOWN : answer.outcome();
     }
 
-    /** The write may have been minted already, and may be minted again. */
+    /** Delays the purge of the key's tombstones, because this write may be a retry of one that they have replaced. */
     @Override
     protected boolean mayHold(StoredKey other, long beforeNanos) {
         return key.equals(other);
@@ -365,43 +378,45 @@ final class ForwardRequest extends CoordinatedRequest {
 
     @Override
     protected void onWake(long nowNanos) {
-        if (hasOtherState && nowNanos < deadlineNanos) {
-            hasOtherState = false;
-            sendsToThis--;
+        if (hasStateMismatch && nowNanos < deadlineNanos) {
+            hasStateMismatch = false;
+            sendsToCurrent--;
             if (elapsedNanos() - askedNanos >= 2 * waitNanos() && !isLast()) {
-                // Its storage may have failed, and then it never adopts the state. A late copy could still be minted.
+                // The mismatch persists: a node whose storage has failed never adopts a new ring. Move on, but assume
+                // that the node may still receive and mint a delayed copy of the write.
                 mayBeMinted = true;
-                next("it uses another state of the cluster");
+                tryNextCoordinator("it uses another state of the cluster");
             } else if (!send()) {
-                next("");
+                tryNextCoordinator(NO_ANSWER);
             }
             return;
         }
+        // No answer came. Give up at the deadline, move on after twice the minimum wait, and otherwise send again.
         mayBeMinted = true;
-        coordinators[Math.min(place, coordinators.length - 1)].doubted();
+        coordinators[Math.min(candidateIndex, coordinators.length - 1)].requestProbe();
         if (nowNanos >= deadlineNanos) {
-            place = Math.min(place, coordinators.length - 1);
+            candidateIndex = Math.min(candidateIndex, coordinators.length - 1);
             tried.add(new ReplicaAnswer(
-                    coordinators[place].id(), Status.NO_ANSWER, Duration.ofNanos(elapsedNanos()), ""));
-            end(unconfirmed("", Outcome.UNKNOWN));
-        } else if ((sendsToThis * waitNanos() >= 2 * retryNanos && !isLast()) || !send()) {
-            next("");
+                    coordinators[candidateIndex].id(), Status.NO_ANSWER, Duration.ofNanos(elapsedNanos()), ""));
+            fail(unconfirmedFailure(/* when= */ "", Outcome.UNKNOWN));
+        } else if ((sendsToCurrent * waitNanos() >= 2 * minWaitNanos && !isLast()) || !send()) {
+            tryNextCoordinator(NO_ANSWER);
         }
     }
 
     private boolean isLast() {
-        return place == coordinators.length - 1;
+        return candidateIndex == coordinators.length - 1;
     }
 
     @Override
     public void onClose() {
-        end(unconfirmed(" before this node was closed, or the store dropped", Outcome.UNKNOWN));
+        fail(unconfirmedFailure(" before this node was closed, or the store dropped", Outcome.UNKNOWN));
     }
 
-    private void end(DynamoException failure) {
+    private void fail(DynamoException failure) {
         if (!isEnded) {
             if (!isCoordinatedHere()) {
-                failed(key, failure);
+                recordFailure(key, failure);
             }
             finish();
             result.completeExceptionally(failure);
@@ -416,8 +431,8 @@ final class ForwardRequest extends CoordinatedRequest {
         }
     }
 
-    /** If so, the local request reports how the write ended. */
+    /** Returns whether this node is the current coordinator. Its own request then records the metrics and events. */
     private boolean isCoordinatedHere() {
-        return place < coordinators.length && coordinators[place].isSelf();
+        return candidateIndex < coordinators.length && coordinators[candidateIndex].isSelf();
     }
 }

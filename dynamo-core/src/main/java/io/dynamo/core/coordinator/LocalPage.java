@@ -21,14 +21,19 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one page of a scan from the records of this node. A page is bounded by the records that it visits, tombstones
- * included, and by their bytes.
+ * Reads one page of a scan from the records of this node. A page is bounded by the number of records that it visits,
+ * tombstones included, and by their bytes.
  *
- * <p>Like a get, it shows staged records, and answers when they are durable.
+ * <p>It merges two sorted sources: the storage engine, and the <em>staged</em> records, which are written but not yet
+ * committed. A staged record replaces the stored one. The page is returned only once its staged records are committed,
+ * so that it shows nothing that may still be lost.
+ *
+ * <p>A scan for values reads the records in key order. Other scans read the smaller entries of the Merkle tree, in tree
+ * order, and load a record only if its versions are needed.
  */
 public final class LocalPage {
 
-    /** The most records in a page: the lane does nothing else meanwhile. */
+    /** The maximum number of records in a page. It is small because reading a page blocks other requests. */
     public static final int RECORDS_MAX = 256;
 
     /** A page ends with the record that brings it to this size. */
@@ -42,7 +47,7 @@ public final class LocalPage {
     private boolean more;
     // The staged records that are not durable yet, plus one until the page is read.
     private int pending = 1;
-    private @Nullable StorageException failed;
+    private @Nullable StorageException lastFailure;
 
     /** Receives a page, or the failure: exactly one of the two is not null. */
     @FunctionalInterface
@@ -61,29 +66,31 @@ public final class LocalPage {
         try {
             page.read();
         } catch (StorageException e) {
-            page.failed = e;
+            page.lastFailure = e;
         }
-        page.countDown(null);
+        page.countDown(/* failure= */ null);
     }
 
     /** Returns the engine's key under which a scan finds a record. Pages are sorted by it. */
-    static byte[] place(ScanRequest request, byte[] key) {
-        byte[] stored = StoredKey.join(request.store(), request.partition(), key);
+    static byte[] sortKey(ScanRequest request, byte[] key) {
+        byte[] stored = StoredKey.engineKey(request.store(), request.partition(), key);
         return request.detail() == Detail.VALUES
                 ? stored
                 : StoredKey.parse(stored).treeKey();
     }
 
     private void read() {
-        byte[] range = StoredKey.join(request.store(), request.partition(), request.prefix());
-        byte[] next = request.after().length == 0 ? range : StoredKey.after(place(request, request.after()));
+        byte[] range = StoredKey.engineKey(request.store(), request.partition(), request.prefix());
+        byte[] next = request.after().length == 0 ? range : StoredKey.after(sortKey(request, request.after()));
         byte[] from = Arrays.compareUnsigned(next, range) > 0 ? next : range;
         byte[] to = StoredKey.endOf(range);
-        NavigableMap<byte[], StoredKey> staged = staged(from, to);
+        NavigableMap<byte[], StoredKey> staged = stagedKeysIn(from, to);
         KeySpace space = request.detail() == Detail.VALUES ? KeySpace.RECORDS : KeySpace.MERKLE;
         try (StorageEngine.Scan scan = services.engine().scan(space, from, to)) {
             Map.Entry<byte[], byte[]> stored = scan.hasNext() ? scan.next() : null;
             while ((stored != null || !staged.isEmpty()) && entries.size() < RECORDS_MAX && bytes < BYTES_MAX) {
+                // Negative if the stored record is next, positive if the staged one is, and 0 if they have the same
+                // key.
                 int order = stored == null
                         ? 1
                         : staged.isEmpty() ? -1 : Arrays.compareUnsigned(stored.getKey(), staged.firstKey());
@@ -92,6 +99,7 @@ public final class LocalPage {
                 } else {
                     addStaged(staged.pollFirstEntry().getValue());
                 }
+                // A read-ahead has a size limit, shareBytes. A larger page is withheld: no entries, and more = true.
                 if (request.shareBytes() > 0 && bytes > request.shareBytes()) {
                     entries.clear();
                     more = true;
@@ -105,37 +113,38 @@ public final class LocalPage {
         }
     }
 
-    private NavigableMap<byte[], StoredKey> staged(byte[] from, byte[] to) {
+    private NavigableMap<byte[], StoredKey> stagedKeysIn(byte[] from, byte[] to) {
         NavigableMap<byte[], StoredKey> staged = new TreeMap<>(Arrays::compareUnsigned);
         for (StoredKey key : services.replica().stagedKeys()) {
-            byte[] place = request.detail() == Detail.VALUES ? key.bytes() : key.treeKey();
-            if (Arrays.compareUnsigned(from, place) <= 0 && Arrays.compareUnsigned(place, to) < 0) {
-                staged.put(place, key);
+            byte[] engineKey = request.detail() == Detail.VALUES ? key.bytes() : key.treeKey();
+            if (Arrays.compareUnsigned(from, engineKey) <= 0 && Arrays.compareUnsigned(engineKey, to) < 0) {
+                staged.put(engineKey, key);
             }
         }
         return staged;
     }
 
-    private void addStored(byte[] place, byte[] value) {
+    private void addStored(byte[] engineKey, byte[] value) {
         if (request.detail() == Detail.VALUES) {
-            StoredKey key = StoredKey.parse(place);
+            StoredKey key = StoredKey.parse(engineKey);
             add(key, RecordCodec.decode(key, value).set());
             return;
         }
-        StoredKey key = StoredKey.ofTreeKey(place);
+        StoredKey key = StoredKey.ofTreeKey(engineKey);
         if (request.detail() == Detail.KEYS
                 && StoredDigest.hasOnlyValues(value, services.node().clock().earliestMillis())) {
+            // No version is deleted or expired, so the key is listed without loading its record.
             entries.add(new ScanResponse.Entry(key.key(), Optional.empty()));
-            bytes += place.length;
+            bytes += engineKey.length;
         } else {
-            add(key, services.replica().look(key).set());
+            add(key, services.replica().loadUncached(key).set());
         }
     }
 
     private void addStaged(StoredKey key) {
-        add(key, services.replica().look(key).set());
+        add(key, services.replica().loadUncached(key).set());
         pending++;
-        services.replica().inspect(key, (set, failure) -> countDown(failure));
+        services.replica().readUncached(key, (set, failure) -> countDown(failure));
     }
 
     private void add(StoredKey key, VersionSet set) {
@@ -145,9 +154,9 @@ public final class LocalPage {
     }
 
     private void countDown(@Nullable StorageException failure) {
-        failed = failure == null ? failed : failure;
+        lastFailure = failure == null ? lastFailure : failure;
         if (--pending == 0) {
-            answer.answer(failed == null ? new ScanResponse(entries, more) : null, failed);
+            answer.answer(lastFailure == null ? new ScanResponse(entries, more) : null, lastFailure);
         }
     }
 }

@@ -21,8 +21,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one page of a scan of a partition from R replicas and merges their answers. If fewer than R answer, it fails:
- * there is no partial page.
+ * Reads one page of a scan of a partition from R replicas, and merges their answers key by key. The pages of the
+ * replicas may end at different keys, so the merged page ends where the shortest one does. If fewer than R replicas
+ * answer, the request fails: there is no partial page.
  */
 final class PageRequest extends QuorumRequest {
 
@@ -44,16 +45,16 @@ final class PageRequest extends QuorumRequest {
                 store,
                 coordinator.quorum(Quorum.Kind.SCAN, store, request.partition(), plan.r(), plan.pr()),
                 plan.timeoutNanos(),
-                null);
+                /* recorder= */ null);
         this.request = request;
         this.plan = plan;
         this.result = result;
     }
 
-    /** Asks owners only, nearest first. Keys that only fallbacks store are listed after their hints were handed off. */
+    /** Asks only the primary replicas, nearest first. A key that exists only as a hint is not listed until handoff. */
     @Override
     ReplicaPlan replicaPlan(PreferenceList list) {
-        return ReplicaPlan.owners(list)
+        return ReplicaPlan.primaries(list)
                 .sorted(Comparator.comparingLong(peer -> peer.isUp() ? peer.distanceNanos() : Long.MAX_VALUE));
     }
 
@@ -70,22 +71,22 @@ final class PageRequest extends QuorumRequest {
     @Override
     void askSelf(ReplicaCall call) {
         if (coordinator.isRecovering(store.name(), request.partition())) {
-            refused(call, Rejection.Reason.RECOVERING.toString());
+            onRefused(call, Rejection.Reason.RECOVERING.toString());
             return;
         }
         coordinator.readPage(request, (page, failure) -> {
             if (page != null) {
                 pages.add(page);
-                accepted(call, Status.VALUE);
+                onAccepted(call, Status.VALUE);
             } else {
-                refused(call, String.valueOf(failure));
+                onRefused(call, String.valueOf(failure));
             }
         });
     }
 
     @Override
     @Nullable
-    Status take(ReplicaCall call, Message.Response response) {
+    Status recordResponse(ReplicaCall call, Message.Response response) {
         if (!(response instanceof ScanResponse page) || (isWithheld(page) && request.shareBytes() == 0)) {
             return null;
         }
@@ -93,32 +94,36 @@ final class PageRequest extends QuorumRequest {
         return Status.VALUE;
     }
 
+    /** Groups the entries of all pages by key, merges each group, and returns the keys that have a live value. */
     @Override
     void succeed() {
         NavigableMap<byte[], List<ScanResponse.Entry>> copies = new TreeMap<>(Arrays::compareUnsigned);
-        NavigableMap<byte[], byte[]> ends = new TreeMap<>(Arrays::compareUnsigned);
+        NavigableMap<byte[], byte[]> pageEnds = new TreeMap<>(Arrays::compareUnsigned);
         for (ScanResponse page : pages) {
             if (isWithheld(page)) {
+                // An empty page that ends where it began makes the caller ask for this page again.
                 result.complete(new PartitionPage(List.of(), request.after()));
                 return;
             }
             for (ScanResponse.Entry entry : page.entries()) {
-                copies.computeIfAbsent(LocalPage.place(request, entry.key()), place -> new ArrayList<>(3))
+                copies.computeIfAbsent(LocalPage.sortKey(request, entry.key()), absent -> new ArrayList<>(3))
                         .add(entry);
             }
             if (page.more()) {
                 byte[] last = page.entries().get(page.entries().size() - 1).key();
-                ends.put(LocalPage.place(request, last), last);
+                pageEnds.put(LocalPage.sortKey(request, last), last);
             }
         }
         // Beyond the end of the shortest page, the answer of one replica is missing.
-        Map.Entry<byte[], byte[]> end = ends.firstEntry();
+        Map.Entry<byte[], byte[]> end = pageEnds.firstEntry();
         List<String> answered = quorum.answered();
         List<PartitionPage.Entry> entries = new ArrayList<>();
-        for (List<ScanResponse.Entry> ofKey : (end == null ? copies : copies.headMap(end.getKey(), true)).values()) {
+        for (var keyCopies : (end == null ? copies : copies.headMap(end.getKey(), true)).values()) {
             List<VersionSet> sets =
-                    ofKey.stream().flatMap(copy -> copy.set().stream()).toList();
-            if (!sets.isEmpty() && sets.size() < ofKey.size() && request.detail() == Detail.KEYS) {
+                    keyCopies.stream().flatMap(copy -> copy.set().stream()).toList();
+            // In a key listing, a replica omits the versions of a key if all of them are live values. If only some
+            // replicas have omitted them, the copies cannot be merged.
+            if (!sets.isEmpty() && sets.size() < keyCopies.size() && request.detail() == Detail.KEYS) {
                 askForVersions();
                 return;
             }
@@ -127,12 +132,13 @@ final class PageRequest extends QuorumRequest {
                 boolean isConverged =
                         sets.size() == pages.size() && sets.stream().allMatch(set -> set.merge(merged) == set);
                 entries.add(new PartitionPage.Entry(
-                        ofKey.get(0).key(), new CoordinatedRead(merged, answered, isConverged, trace(), false)));
+                        keyCopies.get(0).key(), new CoordinatedRead(merged, answered, isConverged, trace(), false)));
             }
         }
         result.complete(new PartitionPage(entries, end == null ? null : end.getValue()));
     }
 
+    /** Returns whether the replica sent no entries because its page would exceed the request's byte budget. */
     private static boolean isWithheld(ScanResponse page) {
         return page.more() && page.entries().isEmpty();
     }
@@ -144,14 +150,14 @@ final class PageRequest extends QuorumRequest {
 
     /** Reads the page again: one replica has a value, another may have deleted it, and only the versions can decide. */
     private void askForVersions() {
-        ScanRequest again = new ScanRequest(
+        ScanRequest withVersions = new ScanRequest(
                 request.store(),
                 request.partition(),
                 request.prefix(),
                 request.after(),
                 Detail.VERSIONS,
                 request.shareBytes());
-        coordinator.scan(store, again, plan, result);
+        coordinator.scan(store, withVersions, plan, result);
     }
 
     @Override

@@ -7,19 +7,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * The preference list of a key (Dynamo §4.3).
  *
- * @param peers the nodes in order; not to be changed
- * @param n how many of them own the key; the others are fallbacks
+ * @param peers the nodes in order; must not be modified
+ * @param n the replication factor N: the first N nodes are the primaries, and the others are fallbacks
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record PreferenceList(Peer[] peers, int n) {
 
-    /** Returns the list that reads ask. */
+    /** Returns the current preference list of a partition, which is the only one that reads use. */
     static PreferenceList of(RoutingTable routing, String store, int partition) {
         return new PreferenceList(
                 routing.preferenceList(partition), routing.quorum(store).n());
     }
 
-    /** Returns the second list of a moving partition; null if it does not move. */
+    /** Returns the list that a partition will have once it has moved to other nodes; null if it is not moving. */
     static @Nullable PreferenceList moving(RoutingTable routing, String store, int partition) {
         Peer[] moving = routing.movingList(partition);
         return moving == null
@@ -27,21 +27,21 @@ record PreferenceList(Peer[] peers, int n) {
                 : new PreferenceList(moving, routing.movingQuorum(store).n());
     }
 
-    /** Returns the number of owners: a cluster with fewer members than N has one for each. */
-    int owners() {
+    /** Returns the number of primaries: N, or the number of nodes if that is smaller. */
+    int primaryCount() {
         return Math.min(n, peers.length);
     }
 
-    /** Returns how many answers the list must give: all owners, if there are fewer than R or W. */
-    int within(int count) {
-        return Math.min(count, owners());
+    /** Caps a quorum size, such as R or W, at the number of primaries. */
+    int capped(int count) {
+        return Math.min(count, primaryCount());
     }
 
     boolean contains(Peer peer) {
         return rank(peer) >= 0;
     }
 
-    boolean isOwner(Peer peer) {
+    boolean isPrimary(Peer peer) {
         int rank = rank(peer);
         return rank >= 0 && rank < n;
     }

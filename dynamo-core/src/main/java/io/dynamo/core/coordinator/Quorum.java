@@ -16,11 +16,14 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the answers of replicas towards R or W (Dynamo §4.5, §4.6). It sends nothing and reads no clock. A quorum that
- * is neither {@linkplain #isMet met} nor {@linkplain #isPending pending} is impossible unless more replicas are asked.
+ * Counts the answers of replicas towards R or W (Dynamo §4.5, §4.6). The first N nodes of a preference list are its
+ * <em>primaries</em>, and the others are <em>fallbacks</em>. This class sends nothing and reads no clock. A quorum that
+ * is neither {@linkplain #isMet met} nor {@linkplain #isPending pending} can only be reached by asking more replicas.
  *
- * <p>A quorum must be met in each of its preference lists, usually just one. A write has a second list while its
- * partition moves. If the owners change during a request, the lists of the new owners are added (traps T17).
+ * <p>The quorum must be met in each of its preference lists. The <em>first list</em> is the one in force when the
+ * request began, and usually the only one. There are <em>later lists</em> in two cases: a write to a partition that is
+ * moving to other nodes also needs the list that applies after the move, and a change of the routing table during the
+ * request adds the lists of the new table (traps T17). The <em>current lists</em> are those of the latest table.
  */
 final class Quorum {
 
@@ -36,47 +39,53 @@ final class Quorum {
     private final String store;
     private final int partition;
     private final int required;
-    private final int requiredOwners;
+    private final int requiredPrimaries;
     private final List<ReplicaCall> calls = new ArrayList<>(3);
     private final List<PreferenceList> lists = new ArrayList<>(1);
-    private RoutingTable snapshot;
-    // The index of the snapshot's first list.
-    private int current;
+    private RoutingTable lastRouting;
+    // The index in lists at which the current lists, those of the snapshot, begin.
+    private int currentListsStart;
 
     /**
      * @param required the number of answers: R or W
-     * @param requiredOwners the number of them that must come from owners: PR or PW
+     * @param requiredPrimaries the number of them that must come from primaries: PR or PW
      */
-    Quorum(Kind kind, Supplier<RoutingTable> routing, String store, int partition, int required, int requiredOwners) {
+    Quorum(
+            Kind kind,
+            Supplier<RoutingTable> routing,
+            String store,
+            int partition,
+            int required,
+            int requiredPrimaries) {
         this.kind = kind;
         this.routing = routing;
         this.store = store;
         this.partition = partition;
         this.required = required;
-        this.requiredOwners = requiredOwners;
-        this.snapshot = routing.get();
+        this.requiredPrimaries = requiredPrimaries;
+        this.lastRouting = routing.get();
         addLists();
     }
 
     private void addLists() {
-        current = lists.size();
-        lists.add(PreferenceList.of(snapshot, store, partition));
-        PreferenceList moving = isWrite() ? PreferenceList.moving(snapshot, store, partition) : null;
+        currentListsStart = lists.size();
+        lists.add(PreferenceList.of(lastRouting, store, partition));
+        PreferenceList moving = isWrite() ? PreferenceList.moving(lastRouting, store, partition) : null;
         if (moving != null) {
             lists.add(moving);
         }
     }
 
     /**
-     * Returns whether the routing table has changed. If so, its lists replace all but the first: a node that is no
-     * longer a next owner would never answer.
+     * Adopts the latest routing table, and returns whether it has changed. The new lists replace all but the first,
+     * because a node to which the partition is no longer moving would never answer.
      */
-    boolean followRouting() {
+    boolean refreshRouting() {
         RoutingTable now = routing.get();
-        if (now == snapshot) {
+        if (now == lastRouting) {
             return false;
         }
-        snapshot = now;
+        lastRouting = now;
         laterLists().clear();
         addLists();
         return true;
@@ -86,7 +95,7 @@ final class Quorum {
         return kind == Kind.WRITE;
     }
 
-    /** Returns whether there is more than one preference list. */
+    /** Returns whether the quorum must be met in more than one preference list. */
     boolean isJoint() {
         return lists.size() > 1;
     }
@@ -101,21 +110,20 @@ final class Quorum {
 
     /** Returns the lists of the latest routing table that this quorum has seen. */
     List<PreferenceList> currentLists() {
-        return lists.subList(current, lists.size());
+        return lists.subList(currentListsStart, lists.size());
     }
 
-    /** Returns the owners in all lists but the first. */
-    List<Peer> laterOwners() {
+    List<Peer> laterPrimaries() {
         return lists.stream()
                 .skip(1)
-                .flatMap(list -> Arrays.stream(list.peers(), 0, list.owners()))
+                .flatMap(list -> Arrays.stream(list.peers(), 0, list.primaryCount()))
                 .toList();
     }
 
-    /** Returns whether a node is an owner in a current list. */
-    boolean isOwner(Peer peer) {
-        for (int i = current; i < lists.size(); i++) {
-            if (lists.get(i).isOwner(peer)) {
+    /** Returns whether a node is a primary in a current list. */
+    boolean isPrimary(Peer peer) {
+        for (int i = currentListsStart; i < lists.size(); i++) {
+            if (lists.get(i).isPrimary(peer)) {
                 return true;
             }
         }
@@ -124,21 +132,21 @@ final class Quorum {
 
     /** Returns the number of answers that the first list must give. */
     int required() {
-        return firstList().within(required);
+        return firstList().capped(required);
     }
 
-    int requiredOwners() {
-        return firstList().within(requiredOwners);
+    int requiredPrimaries() {
+        return firstList().capped(requiredPrimaries);
     }
 
     /** Adds a replica that is being asked. Its answer is recorded in the returned call. */
-    ReplicaCall add(Peer peer, boolean asOwner) {
-        ReplicaCall call = new ReplicaCall(peer, asOwner);
+    ReplicaCall add(Peer peer, boolean asPrimary) {
+        ReplicaCall call = new ReplicaCall(peer, asPrimary);
         calls.add(call);
         return call;
     }
 
-    /** Returns the live list of calls; not to be changed. */
+    /** Returns a call for each replica asked. The list grows as more are asked; callers must not change it. */
     List<ReplicaCall> calls() {
         return calls;
     }
@@ -172,7 +180,7 @@ final class Quorum {
         return false;
     }
 
-    /** Returns the longest of a time among some of the replicas that were asked; 0 if there is none. */
+    /** Returns the maximum of a duration over the replicas whose calls match a condition; 0 if none matches. */
     long longest(Predicate<ReplicaCall> among, ToLongFunction<Peer> nanos) {
         long longest = 0;
         for (ReplicaCall call : calls) {
@@ -197,39 +205,19 @@ final class Quorum {
     }
 
     boolean isMetIn(PreferenceList list) {
-        return hasEnoughAnswers(list) && countOwners(list) >= list.within(requiredOwners);
+        return hasEnoughAnswers(list) && countPrimaries(list) >= list.capped(requiredPrimaries);
     }
 
     /** Returns whether a list has given R or W answers, regardless of PR or PW. */
     boolean hasEnoughAnswers(PreferenceList list) {
-        int missing = list.within(required) - countOwners(list);
+        int missing = list.capped(required) - countPrimaries(list);
         return missing <= 0 || countFallbacks(list) >= missing;
     }
 
     /** Returns whether every list has given R or W answers without its fallbacks. */
-    boolean isMetByOwners() {
+    boolean isMetByPrimaries() {
         for (PreferenceList list : lists) {
-            if (countOwners(list) < list.within(required)) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    /** A fallback's "not found" counts only if no owner is left that may know the key (traps T14). */
-    private boolean counts(ReplicaCall call) {
-        return call.isOk()
-                && switch (kind) {
-                    case READ -> call.isOwner || call.status != Status.NOT_FOUND || allOwnersAnswered();
-                    case WRITE -> !call.isLost();
-                    case SCAN -> call.isOwner;
-                };
-    }
-
-    private boolean allOwnersAnswered() {
-        PreferenceList list = PreferenceList.of(routing.get(), store, partition);
-        for (int rank = 0; rank < list.owners(); rank++) {
-            if (!hasAnsweredOrIsDown(list.peers()[rank])) {
+            if (countPrimaries(list) < list.capped(required)) {
                 return false;
             }
         }
@@ -237,27 +225,48 @@ final class Quorum {
     }
 
     /**
-     * Returns whether an owner has answered or cannot be reached. One that failed does not qualify: it may have the
-     * key.
+     * Returns whether an answer counts towards the quorum. A fallback's "not found" counts only when no primary that
+     * may have the key is still expected to answer (traps T14).
      */
-    private boolean hasAnsweredOrIsDown(Peer owner) {
-        ReplicaCall call = callTo(owner);
-        if (call == null) {
-            return !owner.isLinked();
+    private boolean counts(ReplicaCall call) {
+        return call.isOk()
+                && switch (kind) {
+                    case READ -> call.isPrimary || call.status != Status.NOT_FOUND || allPrimariesAnswered();
+                    case WRITE -> !call.hasLostData();
+                    case SCAN -> call.isPrimary;
+                };
+    }
+
+    private boolean allPrimariesAnswered() {
+        PreferenceList list = PreferenceList.of(routing.get(), store, partition);
+        for (int rank = 0; rank < list.primaryCount(); rank++) {
+            if (!hasAnsweredOrIsDown(list.peers()[rank])) {
+                return false;
+            }
         }
+        return true;
+    }
+
+    /** Returns whether a primary has answered or is unreachable. A failure is neither: that node may have the key. */
+    private boolean hasAnsweredOrIsDown(Peer primary) {
+        ReplicaCall call = callTo(primary);
+        if (call == null) {
+            return !primary.isLinked();
+        }
+        // An open call is given up if the node is disconnected, or is both late and suspected by the failure detector.
         return call.isOk()
                 || call.status == Status.UNREACHABLE
-                || (call.isOpen() && (!owner.isLinked() || (call.isOverdue && owner.isSuspected())));
+                || (call.isOpen() && (!primary.isLinked() || (call.isOverdue && primary.isSuspected())));
     }
 
-    private static boolean isOwnerIn(PreferenceList list, ReplicaCall call) {
-        return call.isOwner && list.isOwner(call.peer);
+    private static boolean isPrimaryIn(PreferenceList list, ReplicaCall call) {
+        return call.isPrimary && list.isPrimary(call.peer);
     }
 
-    private int countOwners(PreferenceList list) {
+    private int countPrimaries(PreferenceList list) {
         int count = 0;
         for (ReplicaCall call : calls) {
-            count += isOwnerIn(list, call) && counts(call) ? 1 : 0;
+            count += isPrimaryIn(list, call) && counts(call) ? 1 : 0;
         }
         return count;
     }
@@ -268,37 +277,42 @@ final class Quorum {
         }
         int count = 0;
         for (ReplicaCall call : calls) {
-            count += !isOwnerIn(list, call) && list.contains(call.peer) && counts(call) ? 1 : 0;
+            count += !isPrimaryIn(list, call) && list.contains(call.peer) && counts(call) ? 1 : 0;
         }
         return count;
     }
 
     /**
-     * A fallback counts in place of one owner, until that owner acknowledges: then the two copies count as one, as the
-     * fallback hands its copy off and deletes it (traps T15).
+     * Counts the fallbacks that have stored a hint. Each counts in place of one primary, until that primary
+     * acknowledges: then the two copies count as one, because the fallback will hand its copy off and delete it (traps
+     * T15).
      */
     private int countHints(PreferenceList list) {
         int count = 0;
-        boolean[] isCovered = new boolean[list.owners()];
-        ReplicaCall own = null;
+        boolean[] isCovered = new boolean[list.primaryCount()];
+        ReplicaCall selfCall = null;
         for (ReplicaCall call : calls) {
-            if (own == null && call.peer.isSelf()) {
-                own = call;
-            } else if (coversAnother(call, list, isCovered)) {
+            if (selfCall == null && call.peer.isSelf()) {
+                selfCall = call;
+            } else if (coverOnePrimary(call, list, isCovered)) {
                 count++;
             }
         }
-        // This node stores its hint for all owners. Counted first, it would take the only owner of another fallback.
-        return own != null && coversAnother(own, list, isCovered) ? count + 1 : count;
+        // This node is matched last. Its hint is for all primaries, so it could otherwise claim the only primary that
+        // another fallback can replace.
+        return selfCall != null && coverOnePrimary(selfCall, list, isCovered) ? count + 1 : count;
     }
 
-    private boolean coversAnother(ReplicaCall call, PreferenceList list, boolean[] isCovered) {
-        if (call.status != Status.HINTED || call.isLost() || (list.isOwner(call.peer) && hasAcknowledged(call.peer))) {
+    /** Marks one unacknowledged primary as covered by the call's hint; returns false if no such primary is left. */
+    private boolean coverOnePrimary(ReplicaCall call, PreferenceList list, boolean[] isCovered) {
+        if (call.status != Status.HINTED
+                || call.hasLostData()
+                || (list.isPrimary(call.peer) && hasAcknowledged(call.peer))) {
             return false;
         }
         for (int rank = 0; rank < isCovered.length; rank++) {
-            Peer owner = list.peers()[rank];
-            if (!isCovered[rank] && call.hintFor.contains(owner.id()) && !hasAcknowledged(owner)) {
+            Peer primary = list.peers()[rank];
+            if (!isCovered[rank] && call.hintFor.contains(primary.id()) && !hasAcknowledged(primary)) {
                 isCovered[rank] = true;
                 return true;
             }
@@ -308,16 +322,17 @@ final class Quorum {
 
     boolean hasAcknowledged(Peer peer) {
         ReplicaCall call = callTo(peer);
-        return call != null && call.status == Status.ACKNOWLEDGED && !call.isLost();
+        return call != null && call.status == Status.ACKNOWLEDGED && !call.hasLostData();
     }
 
-    boolean isHintedFor(Peer owner) {
-        return anyCall(call -> call.status == Status.HINTED && !call.isLost() && call.hintFor.contains(owner.id()));
+    boolean isHintedFor(Peer primary) {
+        return anyCall(
+                call -> call.status == Status.HINTED && !call.hasLostData() && call.hintFor.contains(primary.id()));
     }
 
     /** Returns whether a replica may give a better answer. A fallback without the key will not receive it later. */
     boolean isWorthAskingAgain(ReplicaCall call) {
-        return isWrite() ? !call.isOk() : call.isOwner || call.status != Status.NOT_FOUND;
+        return isWrite() ? !call.isOk() : call.isPrimary || call.status != Status.NOT_FOUND;
     }
 
     /** Returns the ids of the replicas that have answered. */
@@ -341,10 +356,11 @@ final class Quorum {
     /** Returns the failure of the request. It names the option that was not met, and why an answer did not count. */
     QuorumException failure(String operation, Outcome outcome, @Nullable WriteId id, long elapsedNanos) {
         PreferenceList list = unmetList();
-        boolean ownersOnly = list != null && hasEnoughAnswers(list);
-        int needed = list == null ? required() : list.within(ownersOnly ? requiredOwners : required);
-        int fallbacks = list == null || ownersOnly ? 0 : countFallbacks(list);
-        int counted = list == null ? 0 : countOwners(list) + fallbacks;
+        // If R or W is met, then PR or PW is the cause. The list is null if the quorum is met but did not suffice.
+        boolean primariesOnly = list != null && hasEnoughAnswers(list);
+        int needed = list == null ? required() : list.capped(primariesOnly ? requiredPrimaries : required);
+        int fallbacksLeft = list == null || primariesOnly ? 0 : countFallbacks(list);
+        int counted = list == null ? 0 : countPrimaries(list) + fallbacksLeft;
         List<ReplicaAnswer> answers = answers(elapsedNanos);
         for (int i = 0; i < answers.size(); i++) {
             ReplicaCall call = calls.get(i);
@@ -353,31 +369,33 @@ final class Quorum {
             }
             String why = list == null
                     ? "the responses received did not satisfy the request"
-                    : whyNotCounted(call, list, ownersOnly);
-            if (why.isEmpty() && list != null && !isOwnerIn(list, call) && fallbacks-- <= 0) {
+                    : whyNotCounted(call, list, primariesOnly);
+            // Only as many fallbacks as were counted go without a remark. The rest were redundant.
+            if (why.isEmpty() && list != null && !isPrimaryIn(list, call) && fallbacksLeft-- <= 0) {
                 why = "the primary replicas that this fallback node substitutes for are already counted";
             }
             String detail = why.isEmpty() ? "" : "does not count: " + why;
             ReplicaAnswer answer = answers.get(i);
             answers.set(i, new ReplicaAnswer(answer.node(), call.okStatus(), answer.elapsed(), detail));
         }
-        String option = ownersOnly ? " with " + (isWrite() ? "pw" : "pr") + " = " + needed : "";
-        String owners =
+        String option = primariesOnly ? " with " + (isWrite() ? "pw" : "pr") + " = " + needed : "";
+        String primaries =
                 list != null && list != firstList() ? " at the replicas that are taking over its partition" : "";
-        return new QuorumException(operation + option + owners, outcome, needed, counted, answers, id);
+        return new QuorumException(operation + option + primaries, outcome, needed, counted, answers, id);
     }
 
-    private String whyNotCounted(ReplicaCall call, PreferenceList list, boolean ownersOnly) {
-        // An owner of another list has stored no hint for this one.
+    /** Returns why a successful answer does not count in a list; empty if it counts. */
+    private String whyNotCounted(ReplicaCall call, PreferenceList list, boolean primariesOnly) {
+        // A node that acknowledged as a primary of another list has stored no hint, so it is no fallback in this list.
         boolean isFallback =
                 call.status == Status.HINTED || (call.status != Status.ACKNOWLEDGED && list.contains(call.peer));
-        if (!isOwnerIn(list, call) && (ownersOnly || !isFallback)) {
+        if (!isPrimaryIn(list, call) && (primariesOnly || !isFallback)) {
             return "it is not a primary replica";
         }
         if (counts(call)) {
             return "";
         }
-        return call.isLost()
+        return call.hasLostData()
                 ? "it lost its data after it had answered"
                 : "a primary replica may have newer data than this fallback node";
     }

@@ -12,26 +12,30 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Asks the replicas of a partition until a quorum has answered (Dynamo §5), or the request times out. After the result
- * it waits a little longer for late answers.
+ * it waits a little longer for late answers (<em>stragglers</em>).
  *
- * <p>After the hedge delay, a read asks one more replica. A replica that fails, or does not answer within the failover
- * delay, is replaced by the next node of the preference list (a sloppy quorum, §4.6). Its answer still counts if it
- * comes late. If the owners have changed when the {@link Quorum} is met, the new ones are asked too.
+ * <p>Replicas are asked in the order of a {@link ReplicaPlan}: normally the primaries (the first N nodes of the
+ * preference list), then the fallbacks. The first N of the plan are its <em>targets</em>. Each node asked has a
+ * {@link ReplicaCall}, which is <em>open</em> until the node answers. After every answer and timer, {@link #evaluate}
+ * decides whether to succeed, wait, ask more replicas, or fail. More replicas are asked in these cases:
+ *
+ * <ul>
+ *   <li>Hedging: a read that is slower than usual asks one more replica.
+ *   <li>Failover: a replica that fails, or does not answer within {@link #resendNanos}, is replaced by the next node of
+ *       the plan (a sloppy quorum, §4.6). A slow replica is also sent the request again, and its late answer counts.
+ *   <li>Ring change: if the primaries have changed when the {@link Quorum} is met, the new ones are asked too.
+ * </ul>
  */
 abstract class QuorumRequest extends CoordinatedRequest {
     /** The timeout has room for this many sends, however distant the replicas are. */
     private static final int SENDS_MIN = 2;
 
-    /**
-     * The number of intervals in the retry base. An unanswered request is resent once per interval, as frames may be lost.
-     */
+    /** Messages may be lost, so they are resent this many times per {@link #retryBaseNanos} (normally one second). */
     static final int RESENDS = 4;
-    /** How long a nearby replica may be silent before it is replaced. */
+    /** How long a nearby replica may be unresponsive before it is replaced. */
     static final long FAILOVER_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-    /**
-     * The delay before retrying a replica that has a different cluster state, so that both can learn the latest one.
-     */
-    private static final long OTHER_STATE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    /** The delay before resending to a replica that disagrees about the ring, to let both learn the latest one. */
+    private static final long STATE_MISMATCH_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     /** The longest wait for late answers: each waiting request holds its record in memory. */
     private static final long STRAGGLER_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
     /** How long late answers of nearby replicas are awaited after the result. */
@@ -45,11 +49,12 @@ abstract class QuorumRequest extends CoordinatedRequest {
     private final Peer[] replicaPlan;
     private final int targetCount;
     long resendNanos;
-    private int next;
+    // The index in replicaPlan of the next replica to ask.
+    private int nextIndex;
     private long lastAskNanos;
-    // Replicas are being asked: the answers are evaluated once all have been asked.
+    // Suspends evaluate() while several replicas are being asked, because this node may answer synchronously.
     private boolean isAsking;
-    private boolean isAnswered;
+    private boolean hasResult;
     private boolean isFinished;
 
     QuorumRequest(
@@ -78,11 +83,11 @@ abstract class QuorumRequest extends CoordinatedRequest {
     /** Returns the message for another replica. */
     abstract Message.Request message(ReplicaCall call);
 
-    /** Runs the request on this node; ends in {@link #accepted} or {@link #refused}. */
+    /** Runs the request on this node; ends in {@link #onAccepted} or {@link #onRefused}. */
     abstract void askSelf(ReplicaCall call);
 
-    /** Takes a response; returns its status, or null if it does not belong to this kind of request. */
-    abstract @Nullable Status take(ReplicaCall call, Message.Response response);
+    /** Records the content of a response, and returns its status; null if the response is to be ignored. */
+    abstract @Nullable Status recordResponse(ReplicaCall call, Message.Response response);
 
     /** Completes the result: the quorum is reached. */
     abstract void succeed();
@@ -94,7 +99,7 @@ abstract class QuorumRequest extends CoordinatedRequest {
     abstract long hedgeNanos();
 
     /** Runs once, when no more answers are awaited. */
-    void finished() {}
+    void onFinished() {}
 
     /** Returns whether late answers are still of use after the result. */
     boolean awaitsStragglers() {
@@ -104,18 +109,19 @@ abstract class QuorumRequest extends CoordinatedRequest {
     /** Returns the replicas to ask, in order. */
     abstract ReplicaPlan replicaPlan(PreferenceList list);
 
-    String detail(ReplicaCall call) {
+    /** Returns the text that the trace shows for the message to a replica. */
+    String traceDetail(ReplicaCall call) {
         return "";
     }
 
-    /** Asks the first replicas. */
+    /** Asks the first replicas of the plan and, if the partition is moving, its future primaries. */
     final void start(int howMany) {
         isAsking = true;
         for (int i = 0; i < howMany; i++) {
             askNext();
         }
         if (quorum.isJoint()) {
-            askOwners(quorum.laterLists());
+            askPrimaries(quorum.laterLists());
         }
         isAsking = false;
         evaluate();
@@ -134,75 +140,78 @@ abstract class QuorumRequest extends CoordinatedRequest {
     private void handle(ReplicaCall call, Message.Response response) {
         long elapsed = coordinator.runtime().nanoTime() - call.askedNanos;
         if (response instanceof Rejection rejection) {
-            if (rejection.reason() == Rejection.Reason.OTHER_PLACEMENT && !isAnswered) {
+            if (rejection.reason() == Rejection.Reason.OTHER_PLACEMENT && !hasResult) {
+                // The resend is due resendNanos after askedNanos, so subtract that from the delay.
                 call.askAgainIn(
-                        OTHER_STATE_NANOS - resendNanos, coordinator.runtime().nanoTime());
-                rearm();
+                        STATE_MISMATCH_DELAY_NANOS - resendNanos,
+                        coordinator.runtime().nanoTime());
+                scheduleWake();
                 return;
             }
-            refused(call, rejection.reason() + " " + rejection.detail());
+            onRefused(call, rejection.reason() + " " + rejection.detail());
             return;
         }
-        if (call.isLost()) {
-            refused(call, "it was restarted without its data");
+        if (call.hasLostData()) {
+            onRefused(call, "it was restarted without its data");
             return;
         }
-        Status status = take(call, response);
+        Status status = recordResponse(call, response);
         if (status != null) {
-            call.peer.answered(elapsed);
-            accepted(call, status);
+            call.peer.recordResponseTime(elapsed);
+            onAccepted(call, status);
         }
     }
 
     /** Records the answer of a replica. */
-    final void accepted(ReplicaCall call, Status status) {
+    final void onAccepted(ReplicaCall call, Status status) {
         call.close(status, "", elapsedNanos());
-        acceptedBy(call, status);
+        recordAcceptance(call, status);
         evaluate();
     }
 
     /** Records the failure of a replica, and asks another one. */
-    final void refused(ReplicaCall call, String why) {
+    final void onRefused(ReplicaCall call, String why) {
         call.close(Status.FAILED, why, elapsedNanos());
-        refusedBy(call.peer, why);
-        replace(call);
+        recordRefusal(call.peer, why);
+        askReplacement(call);
         evaluate();
     }
 
     @Override
     protected final void onWake(long nowNanos) {
-        if (nowNanos >= deadlineNanos || isAnswered) {
+        if (nowNanos >= deadlineNanos || hasResult) {
             giveUp();
             return;
         }
         if (quorum.isJoint()) {
-            var unused = askNewOwners();
+            var unused = askNewPrimaries();
         }
         isAsking = true;
-        if (retryNanos() > 0 && nowNanos - lastAskNanos >= retryNanos()) {
+        // Four timers may be due: asking answered replicas again, the hedge, resends, and failover to the next nodes.
+        if (askAgainNanos() > 0 && nowNanos - lastAskNanos >= askAgainNanos()) {
             askAgain(nowNanos);
         }
-        if (nowNanos - lastAskNanos >= hedgeNanos() && next < targetCount) {
-            because("hedge");
+        if (nowNanos - lastAskNanos >= hedgeNanos() && nextIndex < targetCount) {
+            recordSendReason("hedge");
             askNext();
         }
-        int silent = 0;
+        int newlyOverdue = 0;
         for (ReplicaCall call : calls) {
             if (call.isOpen() && nowNanos - call.askedNanos >= resendNanos) {
-                silent += call.isOverdue ? 0 : 1;
+                newlyOverdue += call.isOverdue ? 0 : 1;
                 call.isOverdue = true;
             }
         }
-        for (int place = 0, before = calls.size(); place < before; place++) {
-            ReplicaCall call = calls.get(place);
+        for (int index = 0, count = calls.size(); index < count; index++) {
+            ReplicaCall call = calls.get(index);
             if (call.isOpen() && !call.peer.isSelf() && nowNanos - call.askedNanos >= resendNanos) {
                 call.askedNanos = nowNanos;
-                call.peer.asked(nowNanos);
-                because("again");
+                call.peer.recordRequest(nowNanos);
+                recordSendReason("again");
                 send(call);
             }
         }
-        for (; silent > 0; silent--) {
+        for (; newlyOverdue > 0; newlyOverdue--) {
             askNext();
         }
         resendNanos = withBackoff(resendNanos);
@@ -211,8 +220,8 @@ abstract class QuorumRequest extends CoordinatedRequest {
     }
 
     /** Asks another replica, unless that was done when this one became overdue, or the result is known. */
-    private void replace(ReplicaCall call) {
-        if (!call.isOverdue && !isAnswered) {
+    private void askReplacement(ReplicaCall call) {
+        if (!call.isOverdue && !hasResult) {
             call.isOverdue = true;
             askNext();
         }
@@ -231,13 +240,14 @@ abstract class QuorumRequest extends CoordinatedRequest {
         return targetCount;
     }
 
+    /** Returns the longest network round trip to a replica that has yet to answer; 0 if all are in this zone. */
     final long awaitedDistanceNanos() {
         return quorum.longest(ReplicaCall::isOpen, Peer::distanceNanos);
     }
 
     private void giveUp() {
-        if (!isAnswered) {
-            isAnswered = true;
+        if (!hasResult) {
+            hasResult = true;
             fail();
         }
         finish();
@@ -247,26 +257,26 @@ abstract class QuorumRequest extends CoordinatedRequest {
         if (!isFinished) {
             isFinished = true;
             requests.remove(this);
-            finished();
+            onFinished();
         }
     }
 
     /** Asks the next replica of the plan that can be reached. */
     private void askNext() {
-        while (next < replicaPlan.length) {
-            Peer peer = replicaPlan[next++];
+        while (nextIndex < replicaPlan.length) {
+            Peer peer = replicaPlan[nextIndex++];
             if (quorum.callTo(peer) == null && ask(peer)) {
                 return;
             }
         }
     }
 
-    /** Asks the remaining owners, or else the next fallback: all answers are in, and they are not enough. */
+    /** Asks the remaining primaries, or else the next fallback. Called when all answers are in but do not suffice. */
     private void askMore() {
         isAsking = true;
         boolean isAsked = false;
         for (Peer peer : replicaPlan) {
-            if (quorum.isOwner(peer) && peer.isLinked() && quorum.callTo(peer) == null) {
+            if (quorum.isPrimary(peer) && peer.isLinked() && quorum.callTo(peer) == null) {
                 isAsked |= ask(peer);
             }
         }
@@ -276,17 +286,18 @@ abstract class QuorumRequest extends CoordinatedRequest {
         isAsking = false;
     }
 
+    /** Asks the connected replicas whose calls have ended once more, if they may give a better answer now. */
     private void askAgain(long nowNanos) {
         lastAskNanos = nowNanos;
-        for (int place = 0, before = calls.size(); place < before; place++) {
-            ReplicaCall call = calls.get(place);
+        for (int index = 0, count = calls.size(); index < count; index++) {
+            ReplicaCall call = calls.get(index);
             if (!call.isOpen() && call.peer.isLinked() && quorum.isWorthAskingAgain(call)) {
                 call.reopen();
                 ask(call);
             }
         }
-        // Next owners that were not up at first were left out.
-        for (Peer peer : quorum.laterOwners()) {
+        // The future primaries of a moving partition were skipped if they were down when the request began.
+        for (Peer peer : quorum.laterPrimaries()) {
             if (peer.isLinked() && quorum.callTo(peer) == null) {
                 ask(peer);
             }
@@ -294,11 +305,11 @@ abstract class QuorumRequest extends CoordinatedRequest {
     }
 
     private boolean ask(Peer peer) {
-        return ask(peer, quorum.isOwner(peer));
+        return ask(peer, quorum.isPrimary(peer));
     }
 
-    private boolean ask(Peer peer, boolean asOwner) {
-        return ask(quorum.add(peer, asOwner));
+    private boolean ask(Peer peer, boolean asPrimary) {
+        return ask(quorum.add(peer, asPrimary));
     }
 
     private boolean ask(ReplicaCall call) {
@@ -306,12 +317,12 @@ abstract class QuorumRequest extends CoordinatedRequest {
         call.askedNanos = coordinator.runtime().nanoTime();
         lastAskNanos = call.askedNanos;
         if (peer.isSelf()) {
-            traceSent(call, true);
+            traceSent(call, /* isSent= */ true);
             askSelf(call);
             return true;
         }
         requests.add(this);
-        peer.asked(call.askedNanos);
+        peer.recordRequest(call.askedNanos);
         boolean sent = send(call);
         if (!sent) {
             call.close(Status.UNREACHABLE, peer.problem(), elapsedNanos());
@@ -327,8 +338,12 @@ abstract class QuorumRequest extends CoordinatedRequest {
 
     private void traceSent(ReplicaCall call, boolean isSent) {
         if (recorder != null) {
-            recorder.sent(
-                    call, quorum.isWrite() ? Trace.What.WRITE : Trace.What.READ, elapsedNanos(), detail(call), isSent);
+            recorder.recordSent(
+                    call,
+                    quorum.isWrite() ? Trace.Kind.WRITE : Trace.Kind.READ,
+                    elapsedNanos(),
+                    traceDetail(call),
+                    isSent);
         }
     }
 
@@ -336,97 +351,99 @@ abstract class QuorumRequest extends CoordinatedRequest {
         if (isAsking || isFinished) {
             return;
         }
-        while (!isAnswered) {
-            if (quorum.isMet() && isEnough() && !askNewOwners()) {
-                isAnswered = true;
+        while (!hasResult) {
+            if (quorum.isMet() && maySucceed() && !askNewPrimaries()) {
+                hasResult = true;
                 succeed();
-            } else if (!ownersNeededAsFallbacks().isEmpty()) {
+            } else if (!primariesNeededAsFallbacks().isEmpty()) {
                 isAsking = true;
-                ownersNeededAsFallbacks().forEach(peer -> ask(peer, false));
+                primariesNeededAsFallbacks().forEach(peer -> ask(peer, /* asPrimary= */ false));
                 isAsking = false;
             } else if (quorum.isPending()) {
-                rearm();
+                scheduleWake();
                 return;
-            } else if (next < replicaPlan.length) {
+            } else if (nextIndex < replicaPlan.length) {
                 askMore();
-            } else if (retryNanos() > 0) {
-                rearm();
+            } else if (askAgainNanos() > 0) {
+                scheduleWake();
                 return;
             } else {
-                isAnswered = true;
+                hasResult = true;
                 fail();
             }
         }
         if (quorum.isPending() && awaitsStragglers()) {
-            rearm();
+            scheduleWake();
         } else {
             finish();
         }
     }
 
     /** Returns whether the request may succeed now that the quorum is reached. */
-    boolean isEnough() {
+    boolean maySucceed() {
         return true;
     }
 
-    /** Returns the owners to ask a second time, as fallbacks in a preference list in which they are not owners. */
-    List<Peer> ownersNeededAsFallbacks() {
+    /** Returns the primaries of a moving partition to ask again, as fallbacks for its other preference list. */
+    List<Peer> primariesNeededAsFallbacks() {
         return List.of();
     }
 
     /** Returns the delay after which replicas that have answered are asked again; 0 for never. */
-    long retryNanos() {
+    long askAgainNanos() {
         return 0;
     }
 
-    /** Returns the time after which {@link #isEnough} may turn true without another answer; 0 if it cannot. */
+    /** Returns the time after which {@link #maySucceed} may turn true without another answer; 0 if it cannot. */
     long maxWaitNanos() {
         return 0;
     }
 
-    /** Asks new owners if the routing table has changed; returns whether their answers are needed. */
-    private boolean askNewOwners() {
-        if (!quorum.followRouting()) {
+    /** Asks new primaries if the routing table has changed; returns whether their answers are needed. */
+    private boolean askNewPrimaries() {
+        if (!quorum.refreshRouting()) {
             return false;
         }
         // This node may answer at once: its answer is evaluated below, together with the others.
         isAsking = true;
-        askOwners(quorum.currentLists());
+        askPrimaries(quorum.currentLists());
         isAsking = false;
         return !quorum.isMet();
     }
 
-    /** Asks the owners that have not been asked yet. */
-    private void askOwners(List<PreferenceList> ofLists) {
+    /** Asks the primaries that have not been asked yet. */
+    private void askPrimaries(List<PreferenceList> ofLists) {
         for (PreferenceList list : ofLists) {
-            ReplicaPlan owners = replicaPlan(list);
-            for (int target = 0; target < owners.targets(); target++) {
-                if (quorum.callTo(owners.peers()[target]) == null) {
-                    ask(owners.peers()[target]);
+            ReplicaPlan primaries = replicaPlan(list);
+            for (int target = 0; target < primaries.targets(); target++) {
+                if (quorum.callTo(primaries.peers()[target]) == null) {
+                    ask(primaries.peers()[target]);
                 }
             }
         }
     }
 
-    private void rearm() {
+    /** Sets the timer to the next hedge, resend, retry or deadline; after the result, to the wait for stragglers. */
+    private void scheduleWake() {
         // A request that asked only this node waits for its disk, and needs a timeout as well.
         requests.add(this);
         long now = coordinator.runtime().nanoTime();
         long wake = deadlineNanos;
-        if (isAnswered) {
-            // This may outlast a short timeout: a distant owner that is not heard would be sent every write twice.
-            long trips = 2 * quorum.longest(ReplicaCall::isOpen, Peer::longestTripNanos);
-            long wait = Math.max(trips, awaitedDistanceNanos() > 0 ? resendNanos : 0);
+        if (hasResult) {
+            // The wait for stragglers ignores the deadline. With a short timeout, a distant primary would otherwise
+            // always acknowledge too late, and be sent every write a second time. The end is rounded to share a timer.
+            long twoTripsNanos = 2 * quorum.longest(ReplicaCall::isOpen, Peer::longestTripNanos);
+            long wait = Math.max(twoTripsNanos, awaitedDistanceNanos() > 0 ? resendNanos : 0);
             long late = now + Math.min(STRAGGLER_NANOS_MAX, Math.max(STRAGGLER_NANOS, wait)) + STRAGGLERS_END_NANOS;
             wake = late - Math.floorMod(late, STRAGGLERS_END_NANOS);
         } else {
             if (startNanos + maxWaitNanos() > now) {
                 wake = Math.min(wake, startNanos + maxWaitNanos());
             }
-            if (retryNanos() > 0) {
-                wake = Math.min(wake, Math.max(now + 1, lastAskNanos + retryNanos()));
+            if (askAgainNanos() > 0) {
+                wake = Math.min(wake, Math.max(now + 1, lastAskNanos + askAgainNanos()));
             }
-            if (next < targetCount) {
+            if (nextIndex < targetCount) {
                 wake = Math.min(
                         wake, Math.max(now + 1, lastAskNanos + Math.min(hedgeNanos(), deadlineNanos - startNanos)));
             }

@@ -4,19 +4,13 @@ package io.dynamo.core.coordinator;
  * Holds the resolved options of a read (Dynamo §4.5).
  *
  * @param r the number of answers needed
- * @param pr the number of them that must come from owners
+ * @param pr the number of them that must come from primaries
  * @param askAll whether all N replicas are asked at once
  * @param session the writes that the result must include
  */
 public record ReadPlan(int r, int pr, boolean askAll, long timeoutNanos, boolean trace, SessionGuarantee session) {
 
-    /**
-     * Creates the plan of a read without a session.
-     *
-     * @param r the number of answers needed
-     * @param pr the number of them that must come from owners
-     * @param askAll whether all N replicas are asked at once
-     */
+    /** Creates the plan of a read without a session. */
     public ReadPlan(int r, int pr, boolean askAll, long timeoutNanos, boolean trace) {
         this(r, pr, askAll, timeoutNanos, trace, SessionGuarantee.NONE);
     }

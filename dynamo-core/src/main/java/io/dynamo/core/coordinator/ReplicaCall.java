@@ -11,28 +11,29 @@ import org.jspecify.annotations.Nullable;
 final class ReplicaCall {
 
     final Peer peer;
-    final boolean isOwner;
+    final boolean isPrimary;
+    // The peer's count of data losses when it was asked, as observed by this node.
     private final int dataGeneration;
     // The status of its last answer, if it was asked again since.
     private @Nullable Status earlierStatus;
     Status status = Status.NO_ANSWER;
     String detail = "";
-    /** The owners for which a fallback was asked to store a hint; the same each time it is asked. */
+    /** The primaries for which a fallback was asked to store a hint; the same each time it is asked. */
     List<String> hintFor = List.of();
     /** The replica failed or was slow, so another one was asked too. */
     boolean isOverdue;
 
-    long askedNanos;
-    long elapsedNanos;
+    long askedNanos; // the clock time of the last send
+    long elapsedNanos; // from the start of the request to the answer
 
-    ReplicaCall(Peer peer, boolean isOwner) {
+    ReplicaCall(Peer peer, boolean isPrimary) {
         this.peer = peer;
-        this.isOwner = isOwner;
+        this.isPrimary = isPrimary;
         this.dataGeneration = peer.dataGeneration();
     }
 
     /** Returns whether the replica has lost its data since it was asked: its acknowledgement no longer counts. */
-    boolean isLost() {
+    boolean hasLostData() {
         return dataGeneration != peer.dataGeneration();
     }
 
@@ -45,7 +46,7 @@ final class ReplicaCall {
         return earlierStatus != null || isOk(status);
     }
 
-    /** Returns the status of its last answer. */
+    /** Returns the status of its last successful answer, or the current status if there was none. */
     Status okStatus() {
         return earlierStatus == null || isOk(status) ? status : earlierStatus;
     }
@@ -57,12 +58,13 @@ final class ReplicaCall {
         };
     }
 
-    /** Schedules another attempt at this replica, without making the request ask a different one. */
+    /** Makes the next resend due one resend interval after {@code nanos} from now, and prevents a failover. */
     void askAgainIn(long nanos, long nowNanos) {
         askedNanos = nowNanos + nanos;
         isOverdue = true;
     }
 
+    /** Records the outcome of the call. A failure does not replace an earlier successful answer. */
     void close(Status result, String why, long elapsed) {
         Status earlier = earlierStatus;
         if (earlier != null && !isOk(result)) {

@@ -8,7 +8,8 @@ import java.util.List;
 
 /**
  * Orders the replicas that a request may ask: the first N healthy nodes of the preference list (Dynamo §4.6), then the
- * others, in case one of those fails or is slow. Suspected nodes come later, but are never left out.
+ * others, in case one of those fails or is slow. Nodes that are suspected of having failed follow the healthy ones, and
+ * disconnected (not linked) nodes come last. No node is left out.
  *
  * @param peers the replicas in order; not to be changed
  * @param targets the number of them that are asked initially
@@ -20,7 +21,7 @@ record ReplicaPlan(Peer[] peers, int targets) {
     static ReplicaPlan of(PreferenceList preferences) {
         Peer[] list = preferences.peers();
         if (areAllUp(list)) {
-            return new ReplicaPlan(list, preferences.owners());
+            return new ReplicaPlan(list, preferences.primaryCount());
         }
         List<Peer> ordered = new ArrayList<>(list.length);
         for (Peer peer : list) {
@@ -38,7 +39,7 @@ record ReplicaPlan(Peer[] peers, int targets) {
                 ordered.add(peer);
             }
         }
-        return new ReplicaPlan(ordered.toArray(Peer[]::new), preferences.owners());
+        return new ReplicaPlan(ordered.toArray(Peer[]::new), preferences.primaryCount());
     }
 
     private static boolean areAllUp(Peer[] list) {
@@ -50,15 +51,12 @@ record ReplicaPlan(Peer[] peers, int targets) {
         return true;
     }
 
-    /** Returns a plan of the owners in a preference list. */
-    static ReplicaPlan owners(PreferenceList list) {
-        return of(new PreferenceList(Arrays.copyOf(list.peers(), list.owners()), list.n()));
+    /** Returns a plan of the primaries in a preference list. */
+    static ReplicaPlan primaries(PreferenceList list) {
+        return of(new PreferenceList(Arrays.copyOf(list.peers(), list.primaryCount()), list.n()));
     }
 
-    /**
-     * Adds this node to the targets if it is not among them: a coordinator stores its write before it asks other
-     * replicas.
-     */
+    /** Makes this node an extra target if it is not one, as a coordinator always stores its own write first. */
     ReplicaPlan withSelf() {
         for (int i = targets; i < peers.length; i++) {
             if (peers[i].isSelf()) {

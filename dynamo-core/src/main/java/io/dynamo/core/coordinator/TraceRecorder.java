@@ -3,7 +3,7 @@ package io.dynamo.core.coordinator;
 import io.dynamo.api.ReplicaAnswer;
 import io.dynamo.api.ReplicaAnswer.Status;
 import io.dynamo.api.Trace;
-import io.dynamo.api.Trace.What;
+import io.dynamo.api.Trace.Kind;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.inspect.NodeEvent;
 import io.dynamo.api.inspect.NodeEvent.Operation;
@@ -42,43 +42,44 @@ final class TraceRecorder {
     private static final class TracedCall {
         final String from;
         final String to;
-        final What what;
+        final Kind kind;
         final long sentNanos;
         final String detail;
         List<String> hintFor;
         // For a read, the versions in the response; otherwise those in the request.
         VersionSet versions = VersionSet.EMPTY;
         boolean isLost;
-        // Another node sent it, and reported it before all replicas had answered.
+        // Sent by the coordinator of a forwarded write. This node may never learn of its answer, even if one came.
         boolean isForeign;
         long answeredNanos = NEVER;
-        What answer = What.ANSWER;
+        Kind answer = Kind.ANSWER;
         String answerDetail = "";
 
-        TracedCall(String from, String to, What what, long sentNanos, List<String> hintFor, String detail) {
+        TracedCall(String from, String to, Kind kind, long sentNanos, List<String> hintFor, String detail) {
             this.from = from;
             this.to = to;
-            this.what = what;
+            this.kind = kind;
             this.sentNanos = sentNanos;
             this.hintFor = hintFor;
             this.detail = detail;
         }
 
+        /** Adds the message and its answer, if any. The message is assumed to arrive after half of the round trip. */
         void addTo(List<Trace.Message> messages, boolean isOver) {
             boolean isAnswered = answeredNanos != NEVER;
             long arrivedNanos = isAnswered ? sentNanos + (answeredNanos - sentNanos) / 2 : sentNanos;
             // A node's request to itself is never lost, though its disk may be slow.
-            boolean isExpected = !isForeign && !from.equals(to) && what != What.REPAIR;
-            boolean isUnanswered = isOver && !isAnswered && isExpected;
-            messages.add(message(sentNanos, arrivedNanos, from, to, what, isLost || isUnanswered, detail));
+            boolean expectsAnswer = !isForeign && !from.equals(to) && kind != Kind.REPAIR;
+            boolean isUnanswered = isOver && !isAnswered && expectsAnswer;
+            messages.add(message(sentNanos, arrivedNanos, from, to, kind, isLost || isUnanswered, detail));
             if (isAnswered) {
-                messages.add(message(arrivedNanos, answeredNanos, to, from, answer, false, answerDetail));
+                messages.add(message(arrivedNanos, answeredNanos, to, from, answer, /* lost= */ false, answerDetail));
             }
         }
 
         private Trace.Message message(
-                long at, long until, String sender, String receiver, What kind, boolean lost, String more) {
-            boolean carries = kind == What.WRITE || kind == What.REPAIR || kind == What.ANSWER;
+                long at, long until, String sender, String receiver, Kind kind, boolean lost, String text) {
+            boolean hasVersions = kind == Kind.WRITE || kind == Kind.REPAIR || kind == Kind.ANSWER;
             return new Trace.Message(
                     Duration.ofNanos(at),
                     Duration.ofNanos(until - at),
@@ -86,13 +87,13 @@ final class TraceRecorder {
                     receiver,
                     kind,
                     List.copyOf(hintFor),
-                    carries
+                    hasVersions
                             ? versions.versions().stream()
                                     .map(version -> version.dot().toString())
                                     .toList()
                             : List.of(),
                     lost,
-                    more);
+                    text);
         }
     }
 
@@ -115,8 +116,7 @@ final class TraceRecorder {
         required = answers;
     }
 
-    /** Records why the next message is sent. */
-    void because(String why) {
+    void recordSendReason(String why) {
         reason = why;
     }
 
@@ -126,46 +126,45 @@ final class TraceRecorder {
     }
 
     /** Records the versions in a replica's answer to a read. */
-    void received(String from, VersionSet versions) {
-        TracedCall last = lastTo(from);
+    void recordReceived(String from, VersionSet versions) {
+        TracedCall last = lastUnansweredTo(from);
         if (last != null) {
             last.versions = versions;
         }
     }
 
-    void sent(String to, What what, long nanos, List<String> hintFor, String detail) {
-        String both = reason.isEmpty() || detail.isEmpty() ? reason + detail : reason + ", " + detail;
-        TracedCall traced = new TracedCall(self, to, what, nanos, hintFor, both);
+    void recordSent(String to, Kind kind, long nanos, List<String> hintFor, String detail) {
+        String text = reason.isEmpty() || detail.isEmpty() ? reason + detail : reason + ", " + detail;
+        TracedCall traced = new TracedCall(self, to, kind, nanos, hintFor, text);
         traced.versions = sending;
         tracedCalls.add(traced);
         reason = "";
     }
 
-    void sent(ReplicaCall call, What what, long nanos, String detail, boolean isSent) {
-        sent(call.peer.id(), what, nanos, call.hintFor, detail);
+    void recordSent(ReplicaCall call, Kind kind, long nanos, String detail, boolean isSent) {
+        recordSent(call.peer.id(), kind, nanos, call.hintFor, detail);
         tracedCalls.get(tracedCalls.size() - 1).isLost = !isSent;
     }
 
     /** Records that a write was forwarded to a node that may coordinate it. */
-    void forwarded(String to, long nanos, boolean isSent) {
-        sent(to, What.FORWARD, nanos, List.of(), "");
+    void recordForward(String to, long nanos, boolean isSent) {
+        recordSent(to, Kind.FORWARD, nanos, List.of(), "");
         tracedCalls.get(tracedCalls.size() - 1).isLost = !isSent;
     }
 
-    /** Records that a replica has accepted the request. */
-    void accepted(ReplicaCall call, Status status) {
+    void recordAcceptance(ReplicaCall call, Status status) {
         boolean isWrite = status == Status.ACKNOWLEDGED || status == Status.HINTED;
-        answered(
+        recordAnswer(
                 call.peer.id(),
-                isWrite ? What.ACK : What.ANSWER,
+                isWrite ? Kind.ACK : Kind.ANSWER,
                 call.elapsedNanos,
                 call.hintFor,
                 isWrite ? "" : status.toString());
     }
 
     /** Records a node's answer to the last message sent to it. */
-    void answered(String from, What answer, long nanos, List<String> hintFor, String detail) {
-        TracedCall last = lastTo(from);
+    void recordAnswer(String from, Kind answer, long nanos, List<String> hintFor, String detail) {
+        TracedCall last = lastUnansweredTo(from);
         if (last != null) {
             last.answeredNanos = nanos;
             last.answer = answer;
@@ -175,27 +174,27 @@ final class TraceRecorder {
     }
 
     /**
-     * Adds the messages of the node that coordinated a forwarded write, as far as its answer reports them. That node's
-     * part is assumed to lie halfway between the message to it and its answer.
+     * Adds the messages of the node that coordinated a forwarded write, as far as its answer reports them. That node
+     * reports only durations, so its work is assumed to be centered between the forward and its answer.
      */
-    void coordinatedBy(String other, long nanos, List<ReplicaAnswer> answers) {
-        TracedCall forward = lastTo(other);
+    void recordRemoteWrite(String other, long nanos, List<ReplicaAnswer> answers) {
+        TracedCall forward = lastUnansweredTo(other);
         if (forward == null) {
             return;
         }
         coordinator = other;
         quorumNanos = nanos;
-        answered(other, What.ACK, nanos, List.of(), "");
+        recordAnswer(other, Kind.ACK, nanos, List.of(), "");
         long longest = 0;
         for (ReplicaAnswer answer : answers) {
             longest = Math.max(longest, answer.elapsed().toNanos());
         }
         long begin = forward.sentNanos + Math.max(0, forward.answeredNanos - forward.sentNanos - longest) / 2;
         for (ReplicaAnswer answer : answers) {
-            TracedCall write = new TracedCall(other, answer.node(), What.WRITE, begin, List.of(), "");
+            TracedCall write = new TracedCall(other, answer.node(), Kind.WRITE, begin, List.of(), "");
             if (answer.status() != Status.NO_ANSWER && answer.status() != Status.UNREACHABLE) {
                 write.answeredNanos = begin + answer.elapsed().toNanos();
-                write.answer = answer.status() == Status.FAILED ? What.REFUSED : What.ACK;
+                write.answer = answer.status() == Status.FAILED ? Kind.REFUSED : Kind.ACK;
                 write.answerDetail = answer.status() == Status.HINTED ? "as a hint" : answer.detail();
             }
             write.isForeign = true;
@@ -204,7 +203,7 @@ final class TraceRecorder {
         }
     }
 
-    private @Nullable TracedCall lastTo(String node) {
+    private @Nullable TracedCall lastUnansweredTo(String node) {
         for (int i = tracedCalls.size() - 1; i >= 0; i--) {
             TracedCall traced = tracedCalls.get(i);
             if (traced.to.equals(node) && traced.from.equals(self) && traced.answeredNanos == NEVER) {
@@ -214,18 +213,16 @@ final class TraceRecorder {
         return null;
     }
 
-    /** Records that enough replicas have answered. */
-    void quorum(long nanos) {
+    void recordQuorum(long nanos) {
         quorumNanos = nanos;
     }
 
-    /** Records that the request has failed. */
-    void failed(String why) {
+    void recordFailure(String why) {
         problem = why;
     }
 
     Trace traceForCaller(long nowNanos) {
-        return isForCaller ? trace(nowNanos, false) : Trace.EMPTY;
+        return isForCaller ? trace(nowNanos, /* isOver= */ false) : Trace.EMPTY;
     }
 
     /** Emits {@code RequestDone} for the request with this number; {@code id} is the id of a write. */
@@ -238,11 +235,11 @@ final class TraceRecorder {
                         at,
                         operation,
                         key.store(),
-                        RecordEvents.text(key),
+                        RecordEvents.keyText(key),
                         Optional.ofNullable(id),
                         request,
                         problem,
-                        trace(nowNanos, true)));
+                        trace(nowNanos, /* isOver= */ true)));
     }
 
     /** Returns the trace; {@code isOver} means that no more answers are expected. */

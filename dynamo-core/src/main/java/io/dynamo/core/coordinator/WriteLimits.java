@@ -9,46 +9,44 @@ import io.dynamo.core.versioning.WriteCommand;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Checks the limits of a store before a version is minted. Replicas do not check them again. */
+/** Checks the limits of a store before the coordinator creates a version. Replicas do not check them again. */
 final class WriteLimits {
 
     private static final Logger LOG = LoggerFactory.getLogger(WriteLimits.class);
 
     private WriteLimits() {}
 
-    /**
-     * Refuses a write that would exceed a limit of its store.
-     *
-     * @throws LimitExceededException if it would; the message names the limit
-     */
+    /** Throws a {@link LimitExceededException} that names the limit if a write would exceed one. */
     static void check(Replica replica, StorePolicy store, StoredKey key, WriteCommand command) {
         if (command.blind() && !store.blindPut()) {
             throw new LimitExceededException("put " + key + " without a context; stores." + store.name()
                     + ".blind-put is refuse: read the key first");
         }
         VersionSet stored = replica.peek(key);
-        int before = stored.versions().size();
-        int after = store.lastWriteOnly() ? 1 : stored.unseenBy(command.seen()) + 1;
+        int siblingsBefore = stored.versions().size();
+        int siblingsAfter = store.lastWriteOnly() ? 1 : stored.countUnseenBy(command.seen()) + 1;
         byte[] value = command.value() == null ? command.tombstoneMetadata() : command.value();
         long bytes = value == null ? 0 : value.length;
-        if (command.restored() && after > 1) {
+        // A write that restores a backup has its own limits for siblings.
+        if (command.restored() && siblingsAfter > 1) {
             long kept = stored.valueBytesSeenBy(stored.context()) - stored.valueBytesSeenBy(command.seen());
-            store.restoreLimits().exceededBy(after, kept + bytes).ifPresent(message -> {
+            store.restoreLimits().exceededBy(siblingsAfter, kept + bytes).ifPresent(message -> {
                 throw new LimitExceededException(message);
             });
             return;
         }
-        if (after > store.siblingsMax() && after > before) {
-            throw new LimitExceededException(
-                    "put " + key + " would leave " + after + " siblings; limits.siblings-max is " + store.siblingsMax()
-                            + ": read, merge, and put with the context of that read");
+        // A record that already exceeds a limit still accepts the writes that do not make it larger.
+        if (siblingsAfter > store.siblingsMax() && siblingsAfter > siblingsBefore) {
+            throw new LimitExceededException("put " + key + " would leave " + siblingsAfter
+                    + " siblings; limits.siblings-max is " + store.siblingsMax()
+                    + ": read, merge, and put with the context of that read");
         }
-        if (after > store.siblingsWarn() && before <= store.siblingsWarn()) {
-            LOG.warn("{} now has {} siblings; writers should put with the context of a read", key, after);
+        if (siblingsAfter > store.siblingsWarn() && siblingsBefore <= store.siblingsWarn()) {
+            LOG.warn("{} now has {} siblings; writers should put with the context of a read", key, siblingsAfter);
         }
         long current = stored.encodedBytes();
         long grown = current - stored.valueBytesSeenBy(command.seen()) + bytes;
-        if (after > 1 && grown > current && grown > store.recordBytesMax()) {
+        if (siblingsAfter > 1 && grown > current && grown > store.recordBytesMax()) {
             throw new LimitExceededException("put " + key + " would grow the record to " + grown
                     + " bytes; limits.record is " + store.recordBytesMax() + " bytes");
         }

@@ -32,36 +32,40 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Coordinates a put or delete (Dynamo §4.5): mints the version, stores it here, sends it to the other replicas, and
- * succeeds after W acknowledgements. Fallbacks store hints for owners that are suspected, slow or failing, and count in
- * their place (§4.6).
+ * Coordinates a put or delete (Dynamo §4.5): <em>mints</em> (creates) a version with a new dot (a unique id), stores it
+ * here, sends it to the other replicas, and succeeds after W acknowledgements. If a primary (one of the first N nodes
+ * of the preference list) is down, slow or failing, a fallback stores a hint and counts in its place (§4.6).
  *
- * <p>While the partition moves, a node may be only a current or only a next owner. Its record does not count for the
- * other owners, as the end of the change or an abort deletes it. It counts for them as any fallback does: with a hint.
+ * <p>While the partition moves to other nodes, the write needs one quorum of the current primaries and one of the
+ * future primaries. A node that is in only one of these sets deletes its record if the other set ends up with the
+ * partition. So it counts for the other quorum only if it also stores a hint, like any fallback.
  *
  * <p>Once the version is minted, every failure has the outcome UNKNOWN: a replica may have stored it.
  */
 final class WriteRequest extends QuorumRequest {
 
     private static final long NO_HEDGE_NANOS = Long.MAX_VALUE / 2;
-    /** A joining node is asked this many times within the retry base, if no fallback can take its place. */
+    /** A joining node that no fallback can replace is asked this many times per retry base (normally one second). */
     private static final int JOINING_TRIES = 16;
     /**
-     * Owners are preferred to fallbacks for the retry base divided by this. A forwarding node waits twice as long.
+     * A write waits for slow primaries for the retry base divided by this, before it settles for fallbacks. A
+     * forwarding node waits twice as long for its coordinator.
      */
-    private static final int OWNERS_FIRST = 16;
+    private static final int PRIMARY_WAIT_DIVISOR = 16;
 
     private final StoredKey key;
     private final WriteCommand command;
     private final WritePlan plan;
     private final CompletableFuture<CoordinatedWrite> result;
+    // Null until the version is minted.
     private @Nullable Dot dot;
     private VersionSet set = VersionSet.EMPTY;
-    private CausalContext truncated = CausalContext.EMPTY;
-    // The owners for which fallbacks store hints. It only grows, so that a later fallback covers all of them.
+    private CausalContext truncated = CausalContext.EMPTY; // the entries dropped by clock truncation (§4.4)
+    // The primaries for which fallbacks store hints. It only grows, so that a later fallback covers all of them.
     private final Set<String> hintTargets = new TreeSet<>();
-    // The replica that must sync the write, in a store where one of N does (§6.1).
-    private @Nullable Peer syncing;
+    // The replica that must sync the write, if the store requires one sync among the N replicas (§6.1); else null.
+    private @Nullable Peer syncReplica;
+    // The local commit may end before or after this node's call is created; the later event completes the call.
     private @Nullable ReplicaCall selfCall;
     private boolean isLocalDone;
     private @Nullable String localFailure;
@@ -97,12 +101,13 @@ final class WriteRequest extends QuorumRequest {
         return NO_HEDGE_NANOS;
     }
 
-    /** Returns whether enough replicas are linked. If not, the write fails before anything is minted. */
+    /** Returns whether enough replicas are connected. If not, the write fails before anything is minted. */
     boolean canReachEnough() {
-        return reachable(quorum::isOwner) >= quorum.requiredOwners() && reachable(peer -> true) >= quorum.required();
+        return countConnected(quorum::isPrimary) >= quorum.requiredPrimaries()
+                && countConnected(peer -> true) >= quorum.required();
     }
 
-    private int reachable(Predicate<Peer> among) {
+    private int countConnected(Predicate<Peer> among) {
         int reachable = 0;
         for (Peer peer : replicaPlan()) {
             reachable += peer.isLinked() && among.test(peer) ? 1 : 0;
@@ -131,26 +136,27 @@ final class WriteRequest extends QuorumRequest {
     }
 
     /** Mints the version, stores it, and sends it to the other replicas. */
-    void begin() {
-        syncing = chooseSyncReplica();
+    void mintAndSend() {
+        syncReplica = chooseSyncReplica();
         Replica.Minted minted = coordinator
                 .replica()
                 .mint(
                         key,
                         withTombstoneMetadata(),
                         policy(),
-                        coordinator.owners().role(key),
-                        this::localDone);
+                        coordinator.primaries().role(key),
+                        this::onLocalCommit);
         truncated = minted.truncated();
         if (!truncated.isEmpty()) {
-            coordinator.stats().truncated();
+            coordinator.stats().recordTruncation();
         }
         replicate(minted.dot(), minted.set());
     }
 
     /**
-     * Lets a delete without tombstone metadata inherit the longest that it replaces. Otherwise a delete by token would
-     * undo an earlier delete by key (ADR 0045).
+     * Returns the command to mint. Tombstone metadata records which CRDT content a delete has removed. A delete that
+     * has none inherits the longest metadata of the tombstones that it replaces, so that the content which they removed
+     * does not come back (ADR 0045).
      */
     private WriteCommand withTombstoneMetadata() {
         if (command.value() != null || command.tombstoneMetadata() != null) {
@@ -158,13 +164,13 @@ final class WriteRequest extends QuorumRequest {
         }
         return coordinator.replica().peek(key).tombstoneMetadataSeenBy(command.seen()).stream()
                 .max(Comparator.comparingInt(tombstoneMetadata -> tombstoneMetadata.length))
-                .map(command::leaving)
+                .map(command::withTombstoneMetadata)
                 .orElse(command);
     }
 
     /** Sends the version that an earlier attempt has minted, merged with the versions found, and mints nothing. */
     void retry(Dot earlier, VersionSet found) {
-        syncing = chooseSyncReplica();
+        syncReplica = chooseSyncReplica();
         set = coordinator.replica().peek(key).merge(found);
         coordinator
                 .replica()
@@ -173,8 +179,8 @@ final class WriteRequest extends QuorumRequest {
                         set,
                         CausalContext.EMPTY,
                         policy(),
-                        coordinator.owners().role(key),
-                        this::localDone);
+                        coordinator.primaries().role(key),
+                        this::onLocalCommit);
         replicate(earlier, set);
     }
 
@@ -188,10 +194,10 @@ final class WriteRequest extends QuorumRequest {
     }
 
     @Override
-    String detail(ReplicaCall call) {
+    String traceDetail(ReplicaCall call) {
         String version = call.peer.isSelf() ? "version " + dot : "";
         String entries = version.isEmpty() || truncated.isEmpty() ? "" : ", forgot " + truncated.entries() + " entries";
-        return version + entries + (call.peer == syncing ? (version.isEmpty() ? "" : ", ") + "must sync it" : "");
+        return version + entries + (call.peer == syncReplica ? (version.isEmpty() ? "" : ", ") + "must sync it" : "");
     }
 
     private RecordPolicy policy() {
@@ -199,32 +205,35 @@ final class WriteRequest extends QuorumRequest {
     }
 
     /**
-     * Returns whether a replica must sync the write. With the option {@code durable} all of them do. One of N is not
-     * enough while the partition moves either, as the end of the change or an abort may delete that copy.
+     * Returns whether a replica must sync the write. All of them must with the option {@code durable}. All must also
+     * sync instead of one while the partition moves, because the one synced copy may be deleted when the move ends.
      */
     private boolean isSyncedBy(Peer peer) {
-        return plan.durable() > 0 || (store.syncsOne() && coordinator.owners().isMoving(key)) || peer == syncing;
+        return plan.durable() > 0
+                || (store.syncsOne() && coordinator.primaries().isMoving(key))
+                || peer == syncReplica;
     }
 
-    private void localDone(@Nullable Exception failure) {
+    private void onLocalCommit(@Nullable Exception failure) {
         isLocalDone = true;
         localFailure = failure == null ? null : String.valueOf(failure.getMessage());
         ReplicaCall call = selfCall;
         if (call != null) {
-            complete(call, localFailure);
+            completeSelfCall(call, localFailure);
         }
     }
 
     @Override
     void askSelf(ReplicaCall call) {
-        call.hintFor = call.isOwner ? List.of() : coordinator.owners().ids(key);
+        call.hintFor = call.isPrimary ? List.of() : coordinator.primaries().ids(key);
         if (call != quorum.callTo(call.peer)) {
+            // This node is asked a second time, now as a fallback.
             storeHint(call);
             return;
         }
         selfCall = call;
         if (isLocalDone) {
-            complete(call, localFailure);
+            completeSelfCall(call, localFailure);
         }
     }
 
@@ -232,18 +241,19 @@ final class WriteRequest extends QuorumRequest {
         try {
             coordinator
                     .handoffs()
-                    .store(key, set, call.hintFor, coordinator.runtime().wallMillis())
-                    .await(failure -> complete(call, failure == null ? null : String.valueOf(failure.getMessage())));
+                    .storeHint(key, set, call.hintFor, coordinator.runtime().wallMillis())
+                    .whenEnded(failure ->
+                            completeSelfCall(call, failure == null ? null : String.valueOf(failure.getMessage())));
         } catch (NoRoomException | StorageException e) {
-            refused(call, String.valueOf(e.getMessage()));
+            onRefused(call, String.valueOf(e.getMessage()));
         }
     }
 
-    private void complete(ReplicaCall call, @Nullable String failure) {
+    private void completeSelfCall(ReplicaCall call, @Nullable String failure) {
         if (failure == null) {
-            accepted(call, stored(call));
+            onAccepted(call, successStatus(call));
         } else {
-            refused(call, failure);
+            onRefused(call, failure);
         }
     }
 
@@ -254,93 +264,99 @@ final class WriteRequest extends QuorumRequest {
 
     @Override
     Message.Request message(ReplicaCall call) {
-        if (!call.isOwner && call.hintFor.isEmpty()) {
-            call.hintFor = missing();
+        if (!call.isPrimary && call.hintFor.isEmpty()) {
+            call.hintFor = primariesToHintFor();
         }
         return new PutReplicaRequest(store.name(), key.key(), set, isSyncedBy(call.peer), truncated, call.hintFor);
     }
 
     /**
-     * Returns the owners for which a fallback is to store a hint: those that have not acknowledged the write and are
-     * overdue, unreachable or down. Each fallback stores the hint for all of them, as another fallback may fail. While the
-     * partition moves, the others are targets too: the hint may be needed for a quorum of which no owner is missing yet.
+     * Returns the primaries for which a fallback is to store a hint: those that have not acknowledged the write and are
+     * overdue, unreachable or down. Each fallback stores the hint for all of them, as another fallback may fail. While
+     * the partition moves, all primaries that have not acknowledged are returned, because either quorum may need the
+     * hint.
      */
-    private List<String> missing() {
-        List<String> open = new ArrayList<>(3);
-        for (Peer peer : coordinator.owners().of(key)) {
+    private List<String> primariesToHintFor() {
+        List<String> unacknowledged = new ArrayList<>(3);
+        for (Peer peer : coordinator.primaries().findAll(key)) {
             if (!quorum.hasAcknowledged(peer)) {
                 ReplicaCall call = quorum.callTo(peer);
-                open.add(peer.id());
+                unacknowledged.add(peer.id());
                 if (!peer.isUp() || (call != null && (call.isOverdue || call.status == Status.UNREACHABLE))) {
                     hintTargets.add(peer.id());
                 }
             }
         }
-        List<String> missing = open.stream().filter(hintTargets::contains).toList();
-        // Empty if an owner that was down when the request began is up by now.
-        return missing.isEmpty() || coordinator.owners().isMoving(key) ? open : missing;
+        List<String> missing =
+                unacknowledged.stream().filter(hintTargets::contains).toList();
+        // Empty if a primary that was down when the request began is up by now.
+        return missing.isEmpty() || coordinator.primaries().isMoving(key) ? unacknowledged : missing;
     }
 
-    /** Owners are asked for hints when a quorum lacks answers, and the missing owners are down or overdue. */
+    /**
+     * Returns the nodes that have stored the record, and should store a hint too so that they count in the other quorum
+     * of a moving partition. This is needed when that quorum lacks answers from primaries that are down or overdue.
+     */
     @Override
-    List<Peer> ownersNeededAsFallbacks() {
-        boolean isTime = quorum.isJoint() && (!isOwnerExpected() || elapsedNanos() >= resendNanos);
-        PreferenceList unmet = isTime && coordinator.owners().isMoving(key) ? quorum.unmetList() : null;
+    List<Peer> primariesNeededAsFallbacks() {
+        boolean isDue = quorum.isJoint() && (!isPrimaryExpected() || elapsedNanos() >= resendNanos);
+        PreferenceList unmet = isDue && coordinator.primaries().isMoving(key) ? quorum.unmetList() : null;
         if (unmet == null || quorum.hasEnoughAnswers(unmet)) {
             return List.of();
         }
         // Only the preference list used for reads has fallbacks: a joining or leaving node may be gone before it
         // delivers its hints.
         return Arrays.stream(coordinator.routing().preferenceList(key.partition()))
-                .filter(peer -> quorum.hasAcknowledged(peer) && !unmet.isOwner(peer))
-                .filter(peer -> calls.stream().noneMatch(call -> call.peer == peer && !call.isOwner))
+                .filter(peer -> quorum.hasAcknowledged(peer) && !unmet.isPrimary(peer))
+                .filter(peer -> calls.stream().noneMatch(call -> call.peer == peer && !call.isPrimary))
                 .toList();
     }
 
     /**
-     * Fallbacks count once all owners that are up have answered, or after a moment. So while W owners are up, they have
-     * the write, and the next read finds it.
+     * Lets a quorum that relies on fallbacks succeed only when all healthy primaries have answered, or after a short
+     * wait. So as long as W primaries are healthy, they have the write, and the next read finds it.
      */
     @Override
-    boolean isEnough() {
-        return quorum.isMetByOwners() || !isOwnerExpected() || elapsedNanos() >= maxWaitNanos();
+    boolean maySucceed() {
+        return quorum.isMetByPrimaries() || !isPrimaryExpected() || elapsedNanos() >= maxWaitNanos();
     }
 
-    private boolean isOwnerExpected() {
-        return quorum.anyCall(call -> call.isOwner && call.isOpen() && call.peer.isUp());
+    private boolean isPrimaryExpected() {
+        return quorum.anyCall(call -> call.isPrimary && call.isOpen() && call.peer.isUp());
     }
 
     @Override
     long maxWaitNanos() {
         for (ReplicaCall call : calls) {
-            if (!call.isOwner) {
-                return retryBaseNanos / OWNERS_FIRST + awaitedDistanceNanos();
+            if (!call.isPrimary) {
+                return retryBaseNanos / PRIMARY_WAIT_DIVISOR + awaitedDistanceNanos();
             }
         }
         return 0;
     }
 
     /**
-     * A cluster with fewer than W members cannot reach a quorum of the next owners without the joining nodes. So a
-     * write that has the quorum of its first list waits within its timeout until these nodes have opened.
+     * Keeps asking while only the quorum of the future primaries is missing. A cluster with fewer than W members cannot
+     * reach that quorum without its joining nodes, so the write waits, within its timeout, until they have started.
      */
     @Override
-    long retryNanos() {
+    long askAgainNanos() {
         boolean isWaiting = quorum.isJoint() && quorum.isMetIn(quorum.firstList()) && !quorum.isMet();
         return isWaiting && localFailure == null ? retryBaseNanos / JOINING_TRIES : 0;
     }
 
     @Override
     @Nullable
-    Status take(ReplicaCall call, Message.Response response) {
-        // A repeated acknowledgement of an owner's record says nothing about its hint.
+    Status recordResponse(ReplicaCall call, Message.Response response) {
+        // A node may be asked to store both a record and a hint, so the response must be of the kind that this call
+        // asked for. Otherwise a duplicate response to one call would count for the other.
         return response instanceof PutReplicaResponse put && put.isHint() != call.hintFor.isEmpty()
-                ? stored(call)
+                ? successStatus(call)
                 : null;
     }
 
-    private static Status stored(ReplicaCall call) {
-        return call.isOwner ? Status.ACKNOWLEDGED : Status.HINTED;
+    private static Status successStatus(ReplicaCall call) {
+        return call.isPrimary ? Status.ACKNOWLEDGED : Status.HINTED;
     }
 
     @Override
@@ -349,7 +365,7 @@ final class WriteRequest extends QuorumRequest {
         if (minted == null) {
             throw new IllegalStateException("a write cannot be acknowledged before it is minted");
         }
-        written(key);
+        recordWrite(key);
         recordLoad(quorum.longest(ReplicaCall::isOk, Peer::distanceNanos));
         result.complete(new CoordinatedWrite(
                 minted, timestamp(), coordinator.self().id(), quorum.answers(elapsedNanos()), trace()));
@@ -362,19 +378,19 @@ final class WriteRequest extends QuorumRequest {
     @Override
     void fail() {
         if (command.attempt() == Attempt.ANONYMOUS) {
-            remember(command.id());
+            rememberWriteId(command.id());
         }
         Outcome outcome = dot == null ? Outcome.NOT_APPLIED : Outcome.UNKNOWN;
         QuorumException failure = quorum.failure(describe(), outcome, command.id(), elapsedNanos());
-        failed(key, failure);
+        recordFailure(key, failure);
         result.completeExceptionally(failure);
     }
 
     @Override
-    void remember(WriteId id) {
+    void rememberWriteId(WriteId id) {
         Dot minted = dot;
         if (minted != null && id.equals(command.id())) {
-            coordinator.replica().remember(key, id, minted);
+            coordinator.replica().storeWriteId(key, id, minted);
         }
     }
 
@@ -387,16 +403,16 @@ final class WriteRequest extends QuorumRequest {
             }
         }
         int all = quorum.required();
-        boolean lacksOwners = reachable(peer -> true) >= all;
-        int needed = lacksOwners ? quorum.requiredOwners() : all;
-        String operation = describe() + (lacksOwners ? " with pw = " + needed : "") + " was not started, as only "
-                + (lacksOwners
-                        ? reachable(quorum::isOwner) + " of its owners"
-                        : reachable(peer -> true) + " of its replicas")
+        boolean lacksPrimaries = countConnected(peer -> true) >= all;
+        int needed = lacksPrimaries ? quorum.requiredPrimaries() : all;
+        String operation = describe() + (lacksPrimaries ? " with pw = " + needed : "") + " was not started, as only "
+                + (lacksPrimaries
+                        ? countConnected(quorum::isPrimary) + " of its owners"
+                        : countConnected(peer -> true) + " of its replicas")
                 + " can be reached";
         QuorumException failure =
                 new QuorumException(operation, Outcome.NOT_APPLIED, needed, 0, unreachable, command.id());
-        failed(key, failure);
+        recordFailure(key, failure);
         emitDone(command.operation(), key, command.id());
         result.completeExceptionally(failure);
     }
@@ -406,7 +422,7 @@ final class WriteRequest extends QuorumRequest {
     }
 
     @Override
-    void finished() {
+    void onFinished() {
         if (dot != null && localFailure == null) {
             syncUnlessSynced(dot);
             recordMissedWrites();
@@ -416,11 +432,11 @@ final class WriteRequest extends QuorumRequest {
 
     /** Syncs the write on this node if the replica chosen for that has not acknowledged it. */
     private void syncUnlessSynced(Dot minted) {
-        Peer chosen = syncing;
+        Peer chosen = syncReplica;
         ReplicaCall call = chosen == null || chosen.isSelf() ? null : quorum.callTo(chosen);
-        boolean isOpen = chosen != null && !chosen.isSelf() && (call == null || !call.isOk() || call.isLost());
-        // If this node was a fallback, it may have handed the write off by now, which syncs it as well.
-        if (isOpen && mayStillStore(minted)) {
+        boolean isUnsynced = chosen != null && !chosen.isSelf() && (call == null || !call.isOk() || call.hasLostData());
+        // If this node was a fallback, it may have handed the write off and deleted it. Handoff has then synced it.
+        if (isUnsynced && mayStillStore(minted)) {
             coordinator
                     .replica()
                     .merge(
@@ -428,7 +444,7 @@ final class WriteRequest extends QuorumRequest {
                             set,
                             CausalContext.EMPTY,
                             store.policy().synced(),
-                            coordinator.owners().role(key),
+                            coordinator.primaries().role(key),
                             ignored -> {});
         }
     }
@@ -442,24 +458,24 @@ final class WriteRequest extends QuorumRequest {
         }
     }
 
-    /** Records a missed write for each owner that has not acknowledged it, unless a fallback stores a hint for it. */
+    /** Schedules a later delivery (a missed write) to each primary that has not acknowledged and has no hint. */
     private void recordMissedWrites() {
-        if (!coordinator.owners().owns(key)) {
+        if (!coordinator.primaries().owns(key)) {
             return;
         }
         List<String> missed = new ArrayList<>(0);
-        for (Peer owner : coordinator.owners().of(key)) {
-            if (!owner.isSelf() && !quorum.hasAcknowledged(owner) && !quorum.isHintedFor(owner)) {
-                missed.add(owner.id());
+        for (Peer primary : coordinator.primaries().findAll(key)) {
+            if (!primary.isSelf() && !quorum.hasAcknowledged(primary) && !quorum.isHintedFor(primary)) {
+                missed.add(primary.id());
             }
         }
         if (!missed.isEmpty()) {
-            coordinator.handoffs().missed(key, missed);
+            coordinator.handoffs().recordMissedWrite(key, missed);
             missed.forEach(target -> coordinator.handoffs().emitStored(key, target));
         }
     }
 
-    /** Waits briefly for slow replicas before missed writes are recorded. Does not wait for suspected ones. */
+    /** Waits briefly for slow but healthy replicas before their writes are recorded as missed. */
     @Override
     boolean awaitsStragglers() {
         return quorum.awaitsHealthyReplica();

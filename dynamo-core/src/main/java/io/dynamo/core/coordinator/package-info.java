@@ -10,11 +10,11 @@
  *   ASKING ---- its Quorum is met ---------------> SUCCEEDED --> FINISHED
  *     |  \----- no replica left, or timeout -----> FAILED -----> FINISHED
  *     +-> ASKING: a replica fails or is slow: ask the next one of the preference list
- *     +-> ASKING: the owners changed meanwhile: a quorum of the new owners is needed, too
+ *     +-> ASKING: the primaries changed meanwhile: a quorum of the new primaries is needed, too
  *
  *   FINISHED follows the wait for late answers: a get repairs stale replicas, a put records missed writes.
  *
- * ForwardRequest: put on a node that is not an owner of the key
+ * ForwardRequest: put on a node that is not a primary of the key
  *
  *   SENT ------ success, or a final refusal -----> DONE
  *     +-> SENT: no answer for 1/8 of the timeout: send it to the same coordinator once more

@@ -2,9 +2,7 @@ package io.dynamo.core.datadir;
 
 import java.nio.ByteBuffer;
 
-/**
- * Identifies a data directory: 128 random bits, drawn when the directory is first used. Sorts like its bytes, unsigned.
- */
+/** Identifies a data directory by 128 random bits, chosen at its first use. Ids sort like their unsigned bytes. */
 public record DirectoryId(long high, long low) implements Comparable<DirectoryId> {
 
     public static final int BYTES = 16;
@@ -18,10 +16,10 @@ public record DirectoryId(long high, long low) implements Comparable<DirectoryId
         if (bytes.length != BYTES) {
             throw new IllegalArgumentException("a directory id has " + BYTES + " bytes, not " + bytes.length);
         }
-        return take(ByteBuffer.wrap(bytes));
+        return readFrom(ByteBuffer.wrap(bytes));
     }
 
-    public static DirectoryId take(ByteBuffer in) {
+    public static DirectoryId readFrom(ByteBuffer in) {
         return new DirectoryId(in.getLong(), in.getLong());
     }
 
@@ -29,7 +27,7 @@ public record DirectoryId(long high, long low) implements Comparable<DirectoryId
         return ByteBuffer.allocate(BYTES).putLong(high).putLong(low).array();
     }
 
-    public void put(ByteBuffer out) {
+    public void writeTo(ByteBuffer out) {
         out.putLong(high).putLong(low);
     }
 

@@ -10,7 +10,7 @@ public record MetaKey(String name) {
     /** The format, node and cluster of the data directory, and its random id. */
     public static final MetaKey IDENTITY = new MetaKey("identity");
 
-    /** The latest incarnation of this node. */
+    /** The latest incarnation of this node: the identity of one run, under which it creates versions. */
     public static final MetaKey INCARNATION = new MetaKey("incarnation");
 
     /** The {@link StartupCheckpoint}, until all members have acknowledged it. */
@@ -28,10 +28,10 @@ public record MetaKey(String name) {
     /** Exists once this node was removed from its cluster. */
     public static final MetaKey REMOVED = new MetaKey("removed");
 
-    /** Exists until a new directory in an existing cluster has adopted the purge numbers of all members. */
+    /** Exists until a new directory in an existing cluster has adopted all members' {@link PurgeProgress}. */
     public static final MetaKey NEW_DIRECTORY = new MetaKey("new-directory");
 
-    /** Exists once the directory is known to have forgotten a purge, until an operator accepts it. */
+    /** Exists once the directory is known to predate a purge (removal) of tombstones, until an operator accepts it. */
     public static final MetaKey REFUSED_SNAPSHOT = new MetaKey("refused-snapshot");
 
     /** This node's Paxos vote on the next cluster state. */
@@ -46,19 +46,19 @@ public record MetaKey(String name) {
     /** By store: the mode and N of its definition. They are part of the key, so writes may arrive in any order. */
     public static final MetaKey STORE = new MetaKey("store/");
 
-    /** By member: the data directory with which this node has linked. */
+    /** By member: the data directory that it had when this node connected to it. */
     public static final MetaKey LINKED_DIRECTORY = new MetaKey("directory/");
 
     /** The address at which the cluster knew this node before it first moved; absent if it has never moved. */
     public static final MetaKey FIRST_ADDRESS = new MetaKey("first-address");
 
-    /** By member: the address at which this node, after it moved, has last linked with it. */
+    /** By member: its address when this node last connected to it. Stored only after this node has moved. */
     public static final MetaKey LINKED_ADDRESS = new MetaKey("address/");
 
     /** By member: the latest known state of its data directory. */
     public static final MetaKey HIGH_WATER_MARK = new MetaKey("seen/");
 
-    /** By partition: the {@link PurgeProgress} as of the last round in which this node took part. */
+    /** By partition: the {@link PurgeProgress} as of the last purge round in which this node took part. */
     public static final MetaKey PURGE_PROGRESS = new MetaKey("purge-progress/");
 
     /** By partition: the {@link PurgeProgress} that this node has adopted from other members. */
@@ -67,7 +67,7 @@ public record MetaKey(String name) {
     /** By partition: the tombstones that were purged last. */
     public static final MetaKey PURGED = new MetaKey("purged/");
 
-    /** Never stored: deleting it makes a commit that changes nothing. */
+    /** Never stored. Deleting it tests the disk with a commit that changes nothing. */
     public static final MetaKey NOTHING = new MetaKey("nothing");
 
     /** Returns the key for one member or store. */

@@ -19,7 +19,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * Stores which node and cluster a data directory belongs to, and checks it at every start. A random directory id
- * distinguishes a wiped or copied directory from the one that the cluster knows (traps T5).
+ * distinguishes a wiped or copied directory from the one that the cluster knows, so that lost data is noticed.
  */
 public final class NodeIdentity {
 
@@ -39,29 +39,30 @@ public final class NodeIdentity {
      *     belongs to another node or cluster, or if data is lost and there is no other member to copy it from
      */
     public static CompletableFuture<byte[]> claim(StorageEngine engine, NodeRuntime runtime, NodeSettings settings) {
-        return identify(engine, runtime, settings)
-                .thenCompose(directory -> RolledBackStorage.note(engine, settings, directory));
+        return readOrCreate(engine, runtime, settings)
+                .thenCompose(directory -> RolledBackStorage.recordIfDetected(engine, settings, directory));
     }
 
-    private static CompletableFuture<byte[]> identify(
+    private static CompletableFuture<byte[]> readOrCreate(
             StorageEngine engine, NodeRuntime runtime, NodeSettings settings) {
         MetaStore meta = new MetaStore(engine);
         try {
             byte[] stored = meta.get(MetaKey.IDENTITY);
             if (stored != null) {
-                CompletableFuture<byte[]> known = compare(meta, settings, parse(stored));
+                CompletableFuture<byte[]> verifiedId = verify(meta, settings, parse(stored));
                 boolean isUsed = meta.contains(MetaKey.CLUSTER_STATE)
                         || meta.contains(MetaKey.INCARNATION)
                         || engine.detectedRollback().isPresent();
-                // An unused directory gets a new id: it may be an early copy of one that has acknowledged writes since.
-                if (isUsed || known.isCompletedExceptionally()) {
-                    return known;
+                // An unused directory falls through and gets a new id. It may be an early copy of a directory that has
+                // since stored writes, and with the same id the cluster would assume that it has them.
+                if (isUsed || verifiedId.isCompletedExceptionally()) {
+                    return verifiedId;
                 }
             }
         } catch (StorageException e) {
             return CompletableFuture.failedFuture(e);
         }
-        byte[] directory = drawDirectory(runtime.random("directory"));
+        byte[] directory = randomDirectoryId(runtime.random("directory"));
         return meta.sync(put(new WriteBatch(), settings, directory)).thenApply(stored -> directory);
     }
 
@@ -71,8 +72,7 @@ public final class NodeIdentity {
         return stored != null && nodeId.equals(parse(stored).get("node.id"));
     }
 
-    /** Returns the id for a new directory. */
-    public static byte[] drawDirectory(RandomGenerator random) {
+    public static byte[] randomDirectoryId(RandomGenerator random) {
         return ByteBuffer.allocate(DirectoryId.BYTES)
                 .putLong(random.nextLong())
                 .putLong(random.nextLong())
@@ -81,13 +81,13 @@ public final class NodeIdentity {
 
     /** Adds the identity of a new directory to a batch. */
     public static WriteBatch put(WriteBatch batch, NodeSettings settings, byte[] directory) {
-        Map<String, String> identity = configured(settings);
+        Map<String, String> identity = configuredIdentity(settings);
         identity.put(DIRECTORY, HexFormat.of().formatHex(directory));
         identity.put(FORMAT, CURRENT_FORMAT);
         return MetaKey.IDENTITY.put(batch, format(identity).getBytes(StandardCharsets.UTF_8));
     }
 
-    private static Map<String, String> configured(NodeSettings settings) {
+    private static Map<String, String> configuredIdentity(NodeSettings settings) {
         Map<String, String> values = new TreeMap<>();
         values.put("cluster.name", settings.cluster().name());
         values.put("cluster.partitions", Integer.toString(settings.cluster().partitions()));
@@ -96,15 +96,14 @@ public final class NodeIdentity {
         return values;
     }
 
-    private static CompletableFuture<byte[]> compare(
-            MetaStore meta, NodeSettings settings, Map<String, String> stored) {
+    private static CompletableFuture<byte[]> verify(MetaStore meta, NodeSettings settings, Map<String, String> stored) {
         String format = stored.getOrDefault(FORMAT, "(not set)");
         if (!format.equals(CURRENT_FORMAT)) {
             return refuse("the data directory has format " + format + "; allowed: " + CURRENT_FORMAT
                     + ". Start the version that wrote it, or use an empty directory");
         }
         List<String> differences = new ArrayList<>();
-        configured(settings).forEach((name, value) -> {
+        configuredIdentity(settings).forEach((name, value) -> {
             String before = stored.getOrDefault(name, "(not set)");
             if (!before.equals(value)) {
                 differences.add(name + " = " + value + " is configured, the data directory has " + before);
@@ -115,8 +114,11 @@ public final class NodeIdentity {
         }
         ClusterState state = meta.contains(MetaKey.CLUSTER_STATE) ? StoredClusterState.read(meta) : null;
         int n = settings.storeDefaults().n();
-        // The configured N counts only until it is changed on the running cluster.
-        if (state != null && n != state.firstN() && !state.latest().replicas().containsKey("")) {
+        // Compare the configured N with the cluster's initial N, unless an operator has changed the default N since.
+        // Such a change is stored under the empty store name.
+        if (state != null
+                && n != state.firstN()
+                && !state.latestPlacement().replicas().containsKey("")) {
             return refuse("the data directory was written with a different replication factor: quorum.n = " + n
                     + " is configured, the data directory has " + state.firstN()
                     + ". Editing the configuration does not move data, so acknowledged writes would not"
@@ -126,8 +128,8 @@ public final class NodeIdentity {
         return CompletableFuture.completedFuture(HexFormat.of().parseHex(stored.getOrDefault(DIRECTORY, "")));
     }
 
-    private static CompletableFuture<byte[]> refuse(String why) {
-        return CompletableFuture.failedFuture(new StorageException(why, null));
+    private static CompletableFuture<byte[]> refuse(String reason) {
+        return CompletableFuture.failedFuture(new StorageException(reason, null));
     }
 
     private static String format(Map<String, String> values) {

@@ -8,10 +8,15 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * Keeps the purge numbers of all partitions. A purge round commits only after every member has synced its number. So a
- * directory whose last vote is below another member's last commit is either new or a snapshot (ADR 0033).
+ * Keeps the numbers of the latest purge rounds of all partitions. They reveal a data directory that has missed a purge
+ * (the permanent removal of tombstones), and could therefore bring deleted values back.
  *
- * <p>Thread-safe. A partition's lane and the control lane write different keys, so neither lowers the other's numbers.
+ * <p>Tombstones are purged in numbered rounds. A member <em>votes</em> for a round by syncing its number, and the round
+ * <em>commits</em> only after every member has voted. So a directory whose last vote is below another member's last
+ * commit is either new or a snapshot (ADR 0033).
+ *
+ * <p>Thread-safe. Two serial executors write the numbers: the partition's lane stores this node's own, and the control
+ * lane stores those adopted from other members. They use different keys, so neither overwrites a higher number.
  */
 public final class PurgeHistory {
 
@@ -40,7 +45,7 @@ public final class PurgeHistory {
         return byPartition.getOrDefault(partition, new PurgeProgress(partition, 0, 0));
     }
 
-    /** Returns whether another member lacks its vote for a round that has committed. */
+    /** Returns whether a round has committed here for which another member's numbers show no vote. */
     public boolean hasCommitMissingFrom(List<PurgeProgress> theirs) {
         Map<Integer, Long> votes = new TreeMap<>();
         theirs.forEach(one -> votes.put(one.partition(), one.voted()));
@@ -52,10 +57,10 @@ public final class PurgeHistory {
         byPartition.merge(progress.partition(), progress, PurgeProgress::max);
     }
 
-    /** Notes a commit in memory, unless this directory lacks its vote for that round. */
-    public void noteCommit(int partition, long epoch) {
-        if (epoch > 0 && epoch <= of(partition).voted()) {
-            raise(new PurgeProgress(partition, epoch, epoch));
+    /** Records in memory that a round has committed, unless this directory has not voted for it. */
+    public void recordCommit(int partition, long round) {
+        if (round > 0 && round <= of(partition).voted()) {
+            raise(new PurgeProgress(partition, round, round));
         }
     }
 

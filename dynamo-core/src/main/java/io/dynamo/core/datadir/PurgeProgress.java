@@ -1,9 +1,9 @@
 package io.dynamo.core.datadir;
 
 /**
- * The purge numbers of one partition, as one node knows them.
+ * The latest rounds of tombstone removal in a partition, as one node knows their numbers (see {@link PurgeHistory}).
  *
- * @param voted the highest number of a round that the node has answered or adopted
+ * @param voted the highest number of a round that the node has voted for, or adopted from another member
  * @param committed the highest number of a round that it knows to have committed
  */
 public record PurgeProgress(int partition, long voted, long committed) {

@@ -16,9 +16,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks the partitions whose data may be incomplete after disk loss. Reads of these partitions are rejected until
- * recovery is done. The state is stored, so that a crash during recovery does not end it. See the package for the
- * states.
+ * Tracks the partitions whose data may be incomplete, after disk loss or because this node has only just gained them.
+ * Their reads are rejected until they are <em>recovered</em>, that is, copied from the other replicas. A new data
+ * directory starts as UNKNOWN, and the members' answers make it FIRST_START or DATA_LOST. Any state can change to
+ * ROLLED_BACK. DATA_LOST and ROLLED_BACK end in COMPLETE once no incomplete partition is left.
+ *
+ * <p>The state is stored, so that recovery survives a crash. A change first goes into {@code latest}, which is written
+ * in the background. Reads consult {@code published}, which errs on the safe side: a partition becomes incomplete there
+ * at once, but complete only when that is on disk.
  *
  * <p>Thread-safe.
  */
@@ -31,7 +36,7 @@ public final class RecoveryState {
     public enum State {
         /** The directory is new. No member has said yet whether the node had another one before. */
         UNKNOWN(0),
-        /** The node had another directory before, or a damaged one: its data has to be copied from the other replicas. */
+        /** The node had another directory before, or a damaged one. It must copy its data from the other replicas. */
         DATA_LOST(1),
         /** No member knows an earlier directory: there is nothing to recover. */
         FIRST_START(2),
@@ -39,7 +44,7 @@ public final class RecoveryState {
         COMPLETE(3),
         /**
          * The directory is an old copy of itself. It lacks newer writes, and may contain records that the other
-         * replicas have purged.
+         * replicas have deleted, and whose tombstones they have purged (removed).
          */
         ROLLED_BACK(4);
 
@@ -55,8 +60,8 @@ public final class RecoveryState {
 
         static final Progress DONE = new Progress(State.COMPLETE, new BitSet());
 
-        /** Returns the progress with other incomplete partitions. If there are none, recovery is complete. */
-        Progress with(BitSet incomplete) {
+        /** Replaces the incomplete partitions. If none is left after a loss or rollback, the state becomes COMPLETE. */
+        Progress withIncomplete(BitSet incomplete) {
             boolean isRepaired = incomplete.isEmpty() && (state == State.DATA_LOST || state == State.ROLLED_BACK);
             return isRepaired ? DONE : new Progress(state, incomplete);
         }
@@ -68,24 +73,24 @@ public final class RecoveryState {
         Progress without(int partition) {
             BitSet rest = (BitSet) partitions.clone();
             rest.clear(partition);
-            return with(rest);
+            return withIncomplete(rest);
         }
 
-        boolean includesRollback(BitSet more) {
-            BitSet rest = (BitSet) more.clone();
+        boolean includesRollback(BitSet added) {
+            BitSet rest = (BitSet) added.clone();
             rest.andNot(partitions);
             return state == State.ROLLED_BACK && rest.isEmpty();
         }
 
-        Progress rolledBack(BitSet more) {
+        Progress withRollback(BitSet added) {
             BitSet all = (BitSet) partitions.clone();
-            all.or(more);
+            all.or(added);
             return all.isEmpty() ? DONE : new Progress(State.ROLLED_BACK, all);
         }
 
-        Progress damaged(BitSet more) {
+        Progress withDamage(BitSet added) {
             BitSet all = (BitSet) partitions.clone();
-            all.or(more);
+            all.or(added);
             return new Progress(state == State.UNKNOWN || state == State.ROLLED_BACK ? state : State.DATA_LOST, all);
         }
 
@@ -112,12 +117,11 @@ public final class RecoveryState {
 
     private final NodeRuntime runtime;
     private final MetaStore meta;
-    // The state that reads depend on: a partition counts as recovered only when that is on disk.
     private volatile Progress published;
-    private final AtomicReference<Progress> reached;
+    private final AtomicReference<Progress> latest;
     private final AtomicBoolean isWriting = new AtomicBoolean();
     private final AtomicInteger uncheckedLosses = new AtomicInteger();
-    private volatile boolean isStored = true;
+    private volatile boolean isStored = true; // false while a loss or an ownership change is not yet on disk
     private volatile boolean wasRolledBack;
     private volatile boolean isPaused;
     private volatile Runnable startRecovery = () -> {};
@@ -134,13 +138,13 @@ public final class RecoveryState {
         Progress stored = bytes == null ? new Progress(State.FIRST_START, new BitSet()) : Progress.parse(bytes);
         this.published = stored;
         this.wasRolledBack = stored.state() == State.ROLLED_BACK;
-        this.reached = new AtomicReference<>(stored);
+        this.latest = new AtomicReference<>(stored);
         uncheckedLosses.set(wasRolledBack || stored.state() == State.DATA_LOST ? 1 : 0);
     }
 
     /**
      * Adds the state {@link State#UNKNOWN} to the first batch of a new directory. Otherwise, after a crash, the
-     * directory would pass for one that needs no recovery.
+     * directory would appear to need no recovery.
      *
      * @param gained the partitions that the node has to copy in any case
      */
@@ -148,8 +152,8 @@ public final class RecoveryState {
         return MetaKey.RECOVERY.put(batch, new Progress(State.UNKNOWN, gained).bytes());
     }
 
-    private Progress reached() {
-        return Objects.requireNonNull(reached.get());
+    private Progress latest() {
+        return Objects.requireNonNull(latest.get());
     }
 
     public State state() {
@@ -161,30 +165,19 @@ public final class RecoveryState {
         return published.lacks(partition);
     }
 
-    /**
-     * Returns whether incomplete partitions may lack data that this node had before, and not only data that it is
-     * gaining.
-     */
+    /** Returns whether the node may have lost data that it once had, as opposed to only lacking newly gained data. */
     public boolean isAfterLoss() {
         State state = published.state();
         return state != State.FIRST_START && state != State.COMPLETE;
     }
 
-    /**
-     * Returns the number of incomplete partitions.
-     *
-     * @param all the number of partitions of the cluster
-     */
-    public int count(int all) {
+    /** Returns the number of incomplete partitions, which is {@code partitionCount} while the state is unknown. */
+    public int incompleteCount(int partitionCount) {
         Progress now = published;
-        return now.state() == State.UNKNOWN ? all : now.partitions().cardinality();
+        return now.state() == State.UNKNOWN ? partitionCount : now.partitions().cardinality();
     }
 
-    /**
-     * Sets the task that starts recovery.
-     *
-     * @param work runs now or as soon as recovery is needed; may run more than once
-     */
+    /** Sets the task that starts recovery. It runs now or as soon as recovery is needed, and may run more than once. */
     public void onRecoveryNeeded(Runnable work) {
         startRecovery = work;
         if (isRecovering()) {
@@ -204,19 +197,19 @@ public final class RecoveryState {
      * @param gained the ones that it does not own yet
      * @return whether the state is on disk; only then may other nodes learn of it
      */
-    public boolean ownersChange(BitSet owned, BitSet gained) {
+    public boolean recordOwnershipChange(BitSet owned, BitSet gained) {
         while (true) {
-            Progress before = reached();
+            Progress before = latest();
             BitSet incomplete = (BitSet) before.partitions().clone();
             incomplete.or(gained);
             incomplete.and(owned);
             if (incomplete.equals(before.partitions())) {
                 return isStored;
             }
-            if (reached.compareAndSet(before, before.with(incomplete))) {
+            if (latest.compareAndSet(before, before.withIncomplete(incomplete))) {
                 isStored = false;
-                published = reached();
-                write();
+                published = latest();
+                storeLatest();
                 return isStored;
             }
         }
@@ -229,9 +222,9 @@ public final class RecoveryState {
      * @param batch receives the change; if it is lost, the members are asked again
      */
     public WriteBatch putFirstStart(WriteBatch batch) {
-        Progress before = reached();
+        Progress before = latest();
         Progress first = new Progress(State.FIRST_START, before.partitions());
-        if (before.state() != State.UNKNOWN || !reached.compareAndSet(before, first)) {
+        if (before.state() != State.UNKNOWN || !latest.compareAndSet(before, first)) {
             return batch;
         }
         published = first;
@@ -239,22 +232,22 @@ public final class RecoveryState {
     }
 
     /**
-     * Starts recovery because a member knows an earlier directory of this node. Does nothing if recovery was already
-     * done once.
+     * Starts recovery because a member knows an earlier directory of this node. Does nothing unless the state is
+     * UNKNOWN or FIRST_START, so that repeated reports do not restart recovery.
      *
-     * @return whether the state is on disk; only then may the node link to that member
+     * @return whether the state is on disk; only then may the node accept a connection with that member
      */
     public boolean markDataLost(BitSet partitions) {
-        Progress before = reached();
+        Progress before = latest();
         if (before.state() == State.UNKNOWN || before.state() == State.FIRST_START) {
             BitSet all = (BitSet) partitions.clone();
             all.or(before.partitions());
-            Progress lost = new Progress(State.DATA_LOST, all).with(all);
-            if (reached.compareAndSet(before, lost)) {
+            Progress lost = new Progress(State.DATA_LOST, all).withIncomplete(all);
+            if (latest.compareAndSet(before, lost)) {
                 uncheckedLosses.incrementAndGet();
                 isStored = false;
                 published = lost;
-                write();
+                storeLatest();
             }
         }
         return isStored;
@@ -265,17 +258,17 @@ public final class RecoveryState {
      * state, and adds to the partitions that are already incomplete.
      */
     public void markRolledBack(BitSet partitions) {
-        Progress before = reached();
+        Progress before = latest();
         if (!before.includesRollback(partitions)) {
-            while (!reached.compareAndSet(before, before.rolledBack(partitions))) {
-                before = reached();
+            while (!latest.compareAndSet(before, before.withRollback(partitions))) {
+                before = latest();
             }
             isStored = false;
             wasRolledBack = true;
             uncheckedLosses.incrementAndGet();
             // Reject reads at once, before the state is on disk.
-            published = reached();
-            write();
+            published = latest();
+            storeLatest();
         }
     }
 
@@ -283,15 +276,15 @@ public final class RecoveryState {
      * Starts recovery because a rebuild of the storage drops damaged records. No partition counts as recovered until
      * {@link #resume}.
      *
-     * @param rebuilt receives the state, so that the new storage never passes for a complete one
+     * @param rebuilt the new storage; the state is written into it, so that it never appears complete after a crash
      */
     public void markDamagedAndPause(BitSet partitions, StorageEngine.Sink rebuilt) {
         isPaused = true;
-        Progress damaged = Objects.requireNonNull(reached.updateAndGet(before -> before.damaged(partitions)));
+        Progress damaged = Objects.requireNonNull(latest.updateAndGet(before -> before.withDamage(partitions)));
         uncheckedLosses.incrementAndGet();
         isStored = false;
         published = damaged;
-        write();
+        storeLatest();
         rebuilt.put(KeySpace.META, MetaKey.RECOVERY.bytes(), damaged.bytes());
     }
 
@@ -309,13 +302,13 @@ public final class RecoveryState {
         return wasRolledBack;
     }
 
-    /** Returns the number of losses after which the owners have yet to compare all partitions. It is not stored. */
+    /** Returns the number of data losses after which anti-entropy has yet to check all partitions. Not stored. */
     public int uncheckedLosses() {
         return uncheckedLosses.get();
     }
 
-    /** Records that the owners have compared all partitions after some losses. */
-    public void checked(int losses) {
+    /** Records that anti-entropy has compared all partitions since the given number of losses. */
+    public void markLossesChecked(int losses) {
         uncheckedLosses.addAndGet(-losses);
     }
 
@@ -325,49 +318,50 @@ public final class RecoveryState {
     }
 
     /**
-     * Returns a batch that stores {@link State#ROLLED_BACK} for the owned partitions, before the node starts. Otherwise,
-     * after a crash, the directory would pass for a complete one.
+     * Returns a batch that stores {@link State#ROLLED_BACK} for the owned partitions, before the node starts.
+     * Otherwise, after a crash, the directory would appear complete.
      */
     static WriteBatch putRolledBack(BitSet owned) {
         return MetaKey.RECOVERY.put(new Progress(State.ROLLED_BACK, owned).bytes());
     }
 
     /**
-     * Marks a partition as recovered, after it was compared with all its other owners. Its reads are answered as soon
-     * as that is on disk.
+     * Marks a partition as recovered, after it was compared with all its other primaries. Its reads are answered as
+     * soon as that is on disk.
      */
-    public void recovered(int partition) {
+    public void markRecovered(int partition) {
         if (isPaused) {
             return;
         }
-        Progress before = reached();
-        while (before.partitions().get(partition) && !reached.compareAndSet(before, before.without(partition))) {
-            before = reached();
+        Progress before = latest();
+        while (before.partitions().get(partition) && !latest.compareAndSet(before, before.without(partition))) {
+            before = latest();
         }
-        if (reached() != published) {
-            write();
+        if (latest() != published) {
+            storeLatest();
         }
     }
 
-    /** Writes the latest state. One write at a time; later changes go with the next one. */
-    private void write() {
+    /** Stores the latest state, unless a write is running. That write starts another if the state has changed. */
+    private void storeLatest() {
         if (!isWriting.compareAndSet(false, true)) {
             return;
         }
-        Progress next = reached();
-        meta.sync(MetaKey.RECOVERY.put(next.bytes()), () -> written(next), this::retryLater);
+        Progress next = latest();
+        meta.sync(MetaKey.RECOVERY.put(next.bytes()), () -> onWritten(next), this::retryLater);
     }
 
     private void retryLater(StorageException failure) {
         LOG.warn("cannot store the progress of recovery, will retry in 1 s: {}", failure.getMessage());
         runtime.schedule(RETRY_NANOS, () -> {
             isWriting.set(false);
-            write();
+            storeLatest();
         });
     }
 
-    private void written(Progress progress) {
-        boolean isLatest = reached() == progress;
+    private void onWritten(Progress progress) {
+        boolean isLatest = latest() == progress;
+        // If a newer loss is not on disk yet, publishing this older progress would allow reads of lost partitions.
         if (isStored || isLatest) {
             published = progress;
         }
@@ -378,8 +372,8 @@ public final class RecoveryState {
             }
         }
         isWriting.set(false);
-        if (reached() != progress) {
-            write();
+        if (latest() != progress) {
+            storeLatest();
         }
     }
 }

@@ -18,11 +18,12 @@ public final class RolledBackStorage {
     /**
      * Stores that recovery is needed, and only then lets the engine clear its rollback report. Fails if there is no
      * other member to copy the lost data from. If the cluster state is lost too, call this again once a seed has sent
-     * it.
+     * it. The result is always {@code directory}, the directory id, for the next step of the startup.
      */
-    public static CompletableFuture<byte[]> note(StorageEngine engine, NodeSettings settings, byte[] directory) {
-        String found = engine.detectedRollback().orElse("");
-        if (found.isEmpty()) {
+    public static CompletableFuture<byte[]> recordIfDetected(
+            StorageEngine engine, NodeSettings settings, byte[] directory) {
+        String rollback = engine.detectedRollback().orElse("");
+        if (rollback.isEmpty()) {
             return CompletableFuture.completedFuture(directory);
         }
         MetaStore meta = new MetaStore(engine);
@@ -32,17 +33,18 @@ public final class RolledBackStorage {
                 : settings.cluster().seeds().stream().allMatch(settings.self().address()::equals);
         if (isAlone) {
             return CompletableFuture.failedFuture(new StorageException(
-                    found + "; there is no other member to copy it from: restore the missing files or a backup", null));
+                    rollback + "; there is no other member to copy it from: restore the missing files or a backup",
+                    null));
         }
         LOG.warn(
                 "node {}: {}; the lost data is copied from the other replicas; until then, reads of the affected"
                         + " partitions are rejected",
                 settings.nodeId(),
-                found);
+                rollback);
         if (!hasCluster) {
             return CompletableFuture.completedFuture(directory);
         }
-        BitSet owned = StoredClusterState.read(meta).ownedBy(settings.nodeId(), settings::replicasMax);
+        BitSet owned = StoredClusterState.read(meta).primaryPartitions(settings.nodeId(), settings::replicasMax);
         return meta.sync(RecoveryState.putRolledBack(owned)).thenApply(stored -> {
             engine.acknowledgeRollback();
             return directory;

@@ -7,22 +7,24 @@ import io.dynamo.spi.WriteBatch;
 import java.nio.ByteBuffer;
 
 /**
- * Describes the state of the data directory when the process started. A member that has seen a later state of the
- * directory concludes that it was replaced by an old copy. The checkpoint stays on disk until every member has
- * acknowledged it. Otherwise a second restart would hide that the disk is an old copy.
+ * Records the position of the data directory when the process started. A <em>position</em> is the start time of the
+ * last incarnation (run of the node) on the directory, and its number of synced commits. A member that has seen a later
+ * position concludes that the directory was replaced by an old copy.
+ *
+ * <p>A second restart would hide this, because it gives the old copy a recent position. So the first checkpoint stays
+ * on disk until every member has acknowledged it, and later processes report it as their <em>earlier</em> position.
  *
  * @param startedMillis when the last incarnation on the directory had started; 0 if there was none
- * @param commits the synced commits up to then, as {@link StorageEngine#durableSequence} counts them
- * @param earlierMillis the {@code startedMillis} of an earlier process whose checkpoint was not acknowledged by all
- *     members; 0 if there is none
- * @param sinceMillis when that earlier process started: states that members have seen since then are no sign of an old
- *     copy
+ * @param commits the synced commits, as {@link StorageEngine#durableSequence} counts them
+ * @param earlierMillis the {@code startedMillis} of the earlier position
+ * @param earlierCommits the {@code commits} of the earlier position
+ * @param sinceMillis when the process that stored the earlier position started; 0 if there is no earlier position
  */
 public record StartupCheckpoint(
         long startedMillis, long commits, long earlierMillis, long earlierCommits, long sinceMillis) {
 
     /** No checkpoint: not read yet, or acknowledged by all members. */
-    public static final StartupCheckpoint NOTHING = new StartupCheckpoint(0, 0, 0, 0, 0);
+    public static final StartupCheckpoint NONE = new StartupCheckpoint(0, 0, 0, 0, 0);
 
     private static final int BYTES = 3 * Long.BYTES;
 
@@ -62,7 +64,7 @@ public record StartupCheckpoint(
     }
 
     /** Deletes the stored checkpoint, after all members have acknowledged it. */
-    public static WriteBatch acknowledged(WriteBatch batch) {
+    public static WriteBatch deleteStored(WriteBatch batch) {
         return MetaKey.CHECKPOINT.delete(batch);
     }
 }

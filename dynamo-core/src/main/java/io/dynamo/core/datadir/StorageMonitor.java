@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Determines the {@link StorageState} of a node from the commits of all its lanes (ADR 0073).
+ * Determines the {@link StorageState} of a node from its commits, the batches that it writes (ADR 0073).
  *
  * <p>A disk is <em>stalled</em> if commits are waiting and it has completed none for ten seconds. A slow disk keeps
  * completing commits, however long its queue is. Time is counted in calls of {@link #everySecond}, so that a pause of
@@ -18,12 +18,13 @@ public final class StorageMonitor {
     private static final int STALL_SECONDS = 10;
     private static final int PROBE_SECONDS = 5;
 
-    // New writes are refused first, so that the queue has room for those that other nodes have already begun.
+    // The fill levels of the engine's write queue at which writes are refused. The node first stops coordinating new
+    // writes, which leaves room for those that other nodes have already begun.
     private static final double COORDINATOR_FILL_MAX = 0.5;
     private static final double REPLICA_FILL_MAX = 0.75;
 
     private final StorageEngine engine;
-    private final IncarnationStore incarnations;
+    private final IncarnationStore incarnations; // knows the last failed commit, until a write succeeds again
     private final AtomicInteger pendingCommits = new AtomicInteger();
     // The seconds since the disk last completed a commit, or was given one while it was idle.
     private final AtomicInteger quietSeconds = new AtomicInteger();
@@ -49,14 +50,14 @@ public final class StorageMonitor {
         pendingCommits.decrementAndGet();
     }
 
-    /** Advances the time. An idle disk gets a small write, or its failure would show only when it is needed. */
+    /** Counts one second. Probes an idle disk with an empty write, so that a failure shows before a client hits it. */
     public void everySecond() {
         if (quietSeconds.incrementAndGet() >= PROBE_SECONDS && pendingCommits.get() == 0 && !engine.isInMemory()) {
             WriteBatch nothing = new WriteBatch();
             MetaKey.NOTHING.delete(nothing);
             commitStarted();
             new MetaStore(engine).sync(nothing, () -> commitEnded(null), failure -> {
-                incarnations.end(failure);
+                incarnations.endCurrent(failure);
                 commitEnded(failure);
             });
         }
@@ -67,15 +68,15 @@ public final class StorageMonitor {
         return pendingCommits.get() > 0 && quietSeconds.get() > STALL_SECONDS;
     }
 
-    /** Returns whether the storage has failed in a way that a restart may cure. A restart would erase a memory engine. */
+    /** Returns whether a restart may cure a storage failure. Never for an in-memory engine, which it would erase. */
     public boolean needsRestart() {
         StorageException failure = incarnations.failure();
         return failure != null && !failure.isOverload() && !engine.isInMemory();
     }
 
     /**
-     * Returns whether the node must coordinate no new writes until the queue is shorter. This also holds during a stall,
-     * because a saturated engine may itself pause writes for that long.
+     * Returns whether the node must coordinate no new writes until the queue is shorter. It may return true during a
+     * stall too, because an engine that is merely saturated may itself pause writes for that long.
      */
     public boolean isOverloaded() {
         StorageException failure = incarnations.failure();
@@ -101,7 +102,7 @@ public final class StorageMonitor {
         return switch (state()) {
             case WRITABLE -> "";
             case OVERLOADED -> "writes arrive faster than its disk completes them";
-            case FULL -> "its storage is full: " + engine.whyFull();
+            case FULL -> "its storage is full: " + engine.fullReason();
             case FAILED ->
                 isStalled()
                         ? "its disk has not completed a write for more than " + STALL_SECONDS + " s"

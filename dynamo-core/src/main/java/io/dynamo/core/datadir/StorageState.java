@@ -1,6 +1,6 @@
 package io.dynamo.core.datadir;
 
-/** Whether a node's storage accepts writes, from best to worst. Heartbeats carry the index, so never reorder. */
+/** Whether a node's storage accepts writes, from best to worst. Heartbeats carry the ordinal, so never reorder. */
 public enum StorageState {
     /** The storage accepts all writes. */
     WRITABLE,
@@ -11,7 +11,7 @@ public enum StorageState {
     /** The storage accepts no writes, because a write has failed or is overdue. */
     FAILED;
 
-    /** Returns whether the node would fail to store its copy of new data, however slowly that arrives. */
+    /** Returns whether the node cannot store new data, even at a low write rate. */
     public boolean rejectsNewData() {
         return this == FULL || this == FAILED;
     }

@@ -25,16 +25,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the mode and N of all stores of the cluster (ADR 0044). This node decides only what it knows to be undecided,
- * and merges what other nodes have decided.
+ * Keeps the definitions of all stores of the cluster (ADR 0044). A definition consists of a mode (keep siblings, or
+ * last write wins) and N. The first node that uses or configures a store fills in the parts that are still undecided.
+ * Definitions spread with heartbeats, and each node merges those that it receives. Thread-safe.
  *
- * <p>Thread-safe.
+ * <p>Dropping (deleting) a store raises its <em>generation</em>, which starts at 0, so that the name can be defined
+ * anew. The <em>placement</em> is the cluster's agreed assignment of partitions; it also lists each store's N and
+ * generation, and the quorums that an operator has changed.
  */
 public final class StoreDefinitions {
 
     private static final Logger LOG = LoggerFactory.getLogger(StoreDefinitions.class);
 
-    /** All definitions have to fit into one handshake. */
+    /** All definitions have to fit into one heartbeat. */
     private static final int STORES_MAX = 5_000;
 
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -44,9 +47,10 @@ public final class StoreDefinitions {
     private final MetaStore meta;
     private final ConcurrentMap<String, StoreDefinition> known = new ConcurrentSkipListMap<>();
     private final AtomicLong digest = new AtomicLong();
-    // Until it has heard from a member, this node may lack the definition of a store that is in use.
-    private volatile boolean isInformed;
-    // The generations of the data on this node. A definition may be ahead, as it can arrive before the cluster state.
+    // False until a member has sent its definitions. Until then, this node leaves the defaults (siblings, default N)
+    // undecided, because in a merge they would override what the cluster has already defined.
+    private volatile boolean hasPeerDefinitions;
+    // The generation of each store's data on this node. A definition's may be higher: it can arrive before the drop.
     private volatile Map<String, Long> generations = Collections.emptyMap();
     private volatile Set<String> dropping = Collections.emptySet();
     private volatile BiConsumer<String, StoreDefinition> onDefined = (name, definition) -> {};
@@ -61,6 +65,7 @@ public final class StoreDefinitions {
         this.runtime = runtime;
         this.meta = meta;
         for (String key : meta.getAll(MetaKey.STORE).keySet()) {
+            // The key is name/mode/N, followed by /generation unless that is 0.
             String[] parts = key.split("/", -1);
             long generation = parts.length > 3 ? Long.parseLong(parts[3]) : 0;
             StoreMode mode = StoreMode.valueOf(parts[1]);
@@ -69,7 +74,7 @@ public final class StoreDefinitions {
         settings.stores().forEach((name, store) -> define(name, store.definition()));
     }
 
-    /** Sets the listener for this node's own decisions. It runs before the store is used. */
+    /** Sets the listener for definitions that this node makes itself. It runs before the store is used. */
     public void onDefined(BiConsumer<String, StoreDefinition> listener) {
         onDefined = listener;
     }
@@ -78,7 +83,6 @@ public final class StoreDefinitions {
         return known.getOrDefault(name, StoreDefinition.NONE);
     }
 
-    /** Returns a copy of all definitions. */
     public SortedMap<String, StoreDefinition> all() {
         return new TreeMap<>(known);
     }
@@ -91,12 +95,12 @@ public final class StoreDefinitions {
     /**
      * Fills in a store's undecided mode and N from the configuration, the caller or the defaults, in that order.
      *
-     * @param expected the mode that the user needs; {@code UNDECIDED} for any
+     * @param expected the mode that the caller needs; {@code UNDECIDED} for any
      * @throws IllegalArgumentException if the store has another mode, or there are too many stores
      */
-    public void use(String name, StoreMode expected) {
-        StoreDefinition now = of(name);
-        if (now.mode() == StoreMode.UNDECIDED || now.n() == StoreDefinition.UNDECIDED_N) {
+    public void ensureDefined(String name, StoreMode expected) {
+        StoreDefinition current = of(name);
+        if (current.mode() == StoreMode.UNDECIDED || current.n() == StoreDefinition.UNDECIDED_N) {
             if (!known.containsKey(name) && known.size() >= STORES_MAX) {
                 throw new IllegalArgumentException("cannot create store " + name + ": the limit is " + STORES_MAX
                         + " stores, dropped ones included");
@@ -106,10 +110,10 @@ public final class StoreDefinitions {
             define(
                     name,
                     settings.store(name).definition().orElse(new StoreDefinition(mode, StoreDefinition.DEFAULT_N)));
-            now = of(name);
+            current = of(name);
         }
-        if (expected != StoreMode.UNDECIDED && now.mode() != StoreMode.UNDECIDED && expected != now.mode()) {
-            throw new IllegalArgumentException("store " + name + " is defined with mode = " + text(now.mode())
+        if (expected != StoreMode.UNDECIDED && current.mode() != StoreMode.UNDECIDED && expected != current.mode()) {
+            throw new IllegalArgumentException("store " + name + " is defined with mode = " + text(current.mode())
                     + (expected == StoreMode.LWW ? ", so its reconciler cannot be" : ", so its reconciler must be")
                     + " Reconciler.lastWriteWins()"
                     + settings.store(name)
@@ -119,18 +123,18 @@ public final class StoreDefinitions {
         }
     }
 
-    /** Defines the stores of the configuration, and warns of contradictions. Call it after hearing from all members. */
+    /** Defines the configured stores, and warns of contradictions. Call it once all members have responded. */
     public void defineConfigured(Placement placement) {
-        isInformed = true;
+        hasPeerDefinitions = true;
         settings.stores().forEach((name, store) -> {
             define(name, store.definition());
             ignoredReconciler(name)
                     .or(() -> contradiction(name, placement))
-                    .ifPresent(why -> LOG.warn("node {}: ignores a setting: {}", settings.nodeId(), why));
+                    .ifPresent(reason -> LOG.warn("node {}: ignores a setting: {}", settings.nodeId(), reason));
         });
     }
 
-    /** Describes how the configured reconciler contradicts the mode of a store. Remote clients then follow the mode. */
+    /** Describes how the configured reconciler contradicts a store's mode, if it does. Remote clients use the mode. */
     public Optional<String> ignoredReconciler(String name) {
         StoreMode mode = of(name).mode();
         return settings.store(name)
@@ -139,7 +143,7 @@ public final class StoreDefinitions {
                 .map(one -> contradiction(name, "reconciler = " + one, "mode = " + text(mode)));
     }
 
-    /** Describes how the configuration of a store contradicts its definition. A command overrides any configured N. */
+    /** Describes how a store's settings contradict its definition, if they do. An N set by command always wins. */
     public Optional<String> contradiction(String name, Placement placement) {
         StoreDefinition stated = settings.store(name).definition();
         StoreDefinition defined = of(name).orElse(stated);
@@ -147,12 +151,13 @@ public final class StoreDefinitions {
             return Optional.of(contradiction(name, "mode = " + text(stated.mode()), text(defined.mode()))
                     + ", or use a new store");
         }
-        Integer own = placement.replicas().getOrDefault(name, defined.hasOwnN() ? defined.n() : null);
-        int n = own == null ? settings.storeDefaults().n() : own;
-        boolean isChanged = placement.quorums().stream()
+        // ownN is null if the store uses the default N. In a quorum, the empty store name stands for that default.
+        Integer ownN = placement.replicas().getOrDefault(name, defined.hasOwnN() ? defined.n() : null);
+        int n = ownN == null ? settings.storeDefaults().n() : ownN;
+        boolean isSetByCommand = placement.quorums().stream()
                 .anyMatch(quorum -> quorum.store().equals(name)
-                        || (own == null && quorum.store().isEmpty()));
-        return stated.hasOwnN() && stated.n() != n && !isChanged
+                        || (ownN == null && quorum.store().isEmpty()));
+        return stated.hasOwnN() && stated.n() != n && !isSetByCommand
                 ? Optional.of(
                         contradiction(name, "n = " + stated.n(), n) + ", or change N with the command dynamo quorum")
                 : Optional.empty();
@@ -178,10 +183,10 @@ public final class StoreDefinitions {
         return missing;
     }
 
-    /** Merges the definitions of another member; none if this node is the only one. */
+    /** Merges the definitions of another member. The only member of a cluster passes an empty map. */
     public void learn(Map<String, StoreDefinition> theirs) {
         theirs.forEach(this::learn);
-        isInformed = true;
+        hasPeerDefinitions = true;
     }
 
     private void learn(String name, StoreDefinition definition) {
@@ -190,7 +195,7 @@ public final class StoreDefinitions {
         }
     }
 
-    /** Closes the stores that a placement drops, until {@link #follow}, and returns their names (ADR 0057). */
+    /** Closes the stores that a placement drops, until {@link #finishDrop}, and returns their names (ADR 0057). */
     public Set<String> beginDrop(Placement next) {
         Set<String> names = new TreeSet<>(next.generations().keySet());
         names.removeIf(name -> next.generations().getOrDefault(name, 0L) <= generation(name));
@@ -206,16 +211,16 @@ public final class StoreDefinitions {
     /**
      * Forgets the definitions of the stores that a placement has dropped, and opens them again.
      *
-     * @param wasAway whether the others may have defined them anew without this node
+     * @param wasAway whether other members may have redefined these stores while this node was away
      */
-    public void follow(Placement placement, boolean wasAway) {
+    public void finishDrop(Placement placement, boolean wasAway) {
         if (wasAway && !dropping.isEmpty()) {
-            isInformed = false;
+            hasPeerDefinitions = false;
         }
         placement
                 .generations()
-                .forEach((name, at) ->
-                        learn(name, new StoreDefinition(StoreMode.UNDECIDED, StoreDefinition.UNDECIDED_N, at)));
+                .forEach((name, generation) ->
+                        learn(name, new StoreDefinition(StoreMode.UNDECIDED, StoreDefinition.UNDECIDED_N, generation)));
         generations = placement.generations();
         dropping = Collections.emptySet();
     }
@@ -232,17 +237,17 @@ public final class StoreDefinitions {
     }
 
     private void define(String name, StoreDefinition wanted) {
-        if (update(name, before -> before.orElse(isInformed ? wanted : wanted.yielding()))) {
+        if (update(name, before -> before.orElse(hasPeerDefinitions ? wanted : wanted.withDefaultsUndecided()))) {
             persist(name);
             onDefined.accept(name, of(name));
         }
     }
 
-    /** Returns whether the definition has changed. */
-    private boolean update(String name, UnaryOperator<StoreDefinition> how) {
+    /** Applies a change to a definition atomically, updates the digest, and returns whether anything has changed. */
+    private boolean update(String name, UnaryOperator<StoreDefinition> change) {
         while (true) {
             StoreDefinition before = of(name);
-            StoreDefinition after = how.apply(before);
+            StoreDefinition after = change.apply(before);
             if (after.equals(before)) {
                 return false;
             }
@@ -254,7 +259,7 @@ public final class StoreDefinitions {
         }
     }
 
-    /** Synced, as an engine need not make a buffered write durable with a later one from another thread. */
+    /** Stores a definition and syncs it at once, because a later sync by another thread might not include it. */
     private void persist(String name) {
         meta.sync(
                 MetaKey.STORE.of(key(name, of(name))).put(new byte[0]),

@@ -6,7 +6,7 @@ import io.dynamo.spi.StorageException;
 import io.dynamo.spi.WriteBatch;
 import java.nio.ByteBuffer;
 
-/** The cluster state in a data directory. */
+/** Reads and writes the cluster state (the numbered list of members and their partitions) in a data directory. */
 public final class StoredClusterState {
 
     private StoredClusterState() {}
@@ -35,7 +35,7 @@ public final class StoredClusterState {
     }
 
     /** Returns a batch that records that unowned data was deleted in the state with this number. */
-    public static WriteBatch clean(long number) {
+    public static WriteBatch markClean(long number) {
         return MetaKey.CLEAN_SINCE.put(
                 ByteBuffer.allocate(Long.BYTES).putLong(number).array());
     }

@@ -3,7 +3,7 @@
  * backup.
  *
  * <p>{@link io.dynamo.core.datadir.RecoveryState} knows which partitions may be incomplete. Their reads are rejected,
- * writes are accepted. Recovery compares each of them with all its other owners.
+ * writes are accepted. Recovery compares each of them with all its other primaries.
  *
  * <pre>
  * new directory ──► UNKNOWN ── no member knows an earlier directory ──► FIRST_START
@@ -19,8 +19,8 @@
  * or by another member's purge numbers ({@link io.dynamo.core.datadir.PurgeHistory}). In the last case,
  * the node stops unless an operator has accepted the snapshot. Reasons: ADR 0024, ADR 0033.
  *
- * <p>Start with {@link io.dynamo.core.datadir.MetaKey}, which lists all that is stored here. May use {@code config}, {@code merkle}, {@code ring} and
- * {@code versioning}. Called from any thread.
+ * <p>Start with {@link io.dynamo.core.datadir.MetaKey}, which lists all that is stored here. May use {@code config},
+ * {@code merkle}, {@code ring} and {@code versioning}. Called from any thread.
  */
 @NullMarked
 package io.dynamo.core.datadir;

@@ -17,20 +17,23 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Gathers one page of a scan from the pages of partitions. A scan within a group reads one page of one partition. Any
- * other scan visits the partitions in turn, until its page is full or an eighth of the timeout has passed.
+ * Assembles one page of a scan from the pages of partitions, called <em>parts</em> here. A scan within a key group
+ * (keys that share a prefix in braces, and thus a partition) reads one part. Any other scan visits the partitions in
+ * order, until its page is full or an eighth of the timeout has passed. To save round trips, it requests the next
+ * partitions ahead, in parallel. A parallel scan divides the partitions into <em>slices</em>, each read separately.
  *
  * <p>A position between pages is a {@link ScanPosition}. Not thread-safe.
  */
 final class ClusterPage {
-    /** A page reads further partitions for the timeout divided by this. */
+    /** A page stops requesting further partitions once the timeout divided by this number has passed. */
     private static final int FILLING_DIVISOR = 8;
 
-    /** A page makes a second round trip if the first took less than the timeout divided by this. */
+    /** A page may still read ahead once if its first part took less than the timeout divided by this number. */
     private static final int SECOND_TRIP_DIVISOR = 3;
 
     private static final int PARTITIONS_AT_ONCE = 16;
     private static final int LARGE_RECORD_BYTES = LocalPage.BYTES_MAX / 4;
+    private static final int NO_SHARE = 0;
     private static final byte[] NONE = {};
 
     final List<PartitionPage.Entry> entries = new ArrayList<>();
@@ -45,14 +48,15 @@ final class ClusterPage {
     private final ReadPlan plan;
     private final long startNanos;
     private final ScanPosition start;
-    private final int first;
-    private final int last;
+    private final int firstPartition;
+    private final int lastPartition;
     private long bytes;
-    // Grows with each partition, and starts again after a large record: a replica has to load one to learn its size.
+    // The maximum number of partitions to read ahead. It grows by one with each part. A large record resets it to 0,
+    // because a replica has to load such a record just to learn that it does not fit.
     private int window;
     private boolean isFirstPart = true;
-    // The first pages of the next partitions.
-    private final Map<Integer, CompletableFuture<PartitionPage>> ahead = new TreeMap<>();
+    // The first part of each partition that was requested ahead.
+    private final Map<Integer, CompletableFuture<PartitionPage>> prefetched = new TreeMap<>();
 
     /**
      * Prepares a page.
@@ -70,43 +74,50 @@ final class ClusterPage {
         this.startNanos = node.runtime().nanoTime();
         boolean isGroup = KeyGroups.of(prefix) != null;
         int partitions = isGroup ? 1 : node.partitions();
+        // A new scan has one slice and no read-ahead yet, and skips the partitions before that of the key 'after'.
         this.start = position.length > 0
                 ? ScanPosition.parse(position, partitions)
                 : new ScanPosition(0, 1, isGroup || after.length == 0 ? 0 : partitionOf(after), 0, after);
         this.window = start.window();
-        this.first = isGroup ? partitionOf(prefix) : start.offset(partitions);
-        this.last = first + start.size(partitions) - 1;
+        this.firstPartition = isGroup ? partitionOf(prefix) : start.offset(partitions);
+        this.lastPartition = firstPartition + start.size(partitions) - 1;
     }
 
     CompletableFuture<ClusterPage> read() {
-        return last < first ? CompletableFuture.completedFuture(this) : gather(first + start.finished(), start.after());
+        return lastPartition < firstPartition // an empty slice
+                ? CompletableFuture.completedFuture(this)
+                : readFrom(firstPartition + start.finished(), start.after());
     }
 
-    private CompletableFuture<ClusterPage> gather(int partition, byte[] after) {
-        return Objects.requireNonNullElseGet(ahead.remove(partition), () -> scan(partition, after, 0))
-                .thenComposeAsync(part -> add(partition, part), node.runtime().answers());
+    private CompletableFuture<ClusterPage> readFrom(int partition, byte[] after) {
+        return Objects.requireNonNullElseGet(prefetched.remove(partition), () -> scan(partition, after, NO_SHARE))
+                .thenComposeAsync(
+                        part -> addPart(partition, part), node.runtime().answers());
     }
 
+    /** Requests one part. {@code shareBytes} limits the size of a read-ahead; other reads pass {@code NO_SHARE}. */
     private CompletableFuture<PartitionPage> scan(int partition, byte[] after, int shareBytes) {
         return node.scan(new ScanRequest(store, partition, prefix, after, detail, shareBytes), plan);
     }
 
     /**
-     * Asks for the next partitions at once: as many as the page has room for, if they are like this one. They may be
-     * much larger, so they share twice that room. A partition that exceeds its share is read again in its turn.
+     * Requests the next partitions in parallel: as many as would fit in the page if they were the size of this one.
+     * They may be much larger, so each gets a size limit, and the limits add up to twice the remaining space. A
+     * partition that exceeds its limit is read again when the scan reaches it.
      */
     private void readAhead(int partition, int partEntries, long partBytes) {
-        long room = Math.min(
+        long partsThatFit = Math.min(
                 (LocalPage.RECORDS_MAX - entries.size()) / (partEntries + 1),
                 (LocalPage.BYTES_MAX - bytes) / (partBytes + 1));
-        long end = Math.min(last, partition + Math.min(room, window));
+        long end = Math.min(lastPartition, partition + Math.min(partsThatFit, window));
         for (int following = partition + 1; following <= end; following++) {
             int shareBytes = (int) (2 * (LocalPage.BYTES_MAX - bytes) / (end - partition));
-            ahead.put(following, scan(following, NONE, shareBytes));
+            prefetched.put(following, scan(following, NONE, shareBytes));
         }
     }
 
-    private CompletableFuture<ClusterPage> add(int partition, PartitionPage part) {
+    /** Adds a part to the page. Then reads the next part, or ends the page and records where the next one begins. */
+    private CompletableFuture<ClusterPage> addPart(int partition, PartitionPage part) {
         long bytesBefore = bytes;
         window = Math.min(window + 1, PARTITIONS_AT_ONCE - 1);
         for (PartitionPage.Entry entry : part.entries()) {
@@ -115,21 +126,23 @@ final class ClusterPage {
             bytes += size;
             window = size > LARGE_RECORD_BYTES ? 0 : window;
         }
+        // part.after() is the key after which this partition continues, or null if it has been read completely.
         int following = part.after() == null ? partition + 1 : partition;
         byte[] after = Objects.requireNonNullElse(part.after(), NONE);
-        if (following <= last) {
+        if (following <= lastPartition) {
             boolean hasRoom = entries.size() < LocalPage.RECORDS_MAX && bytes < LocalPage.BYTES_MAX;
             long spentNanos = node.runtime().nanoTime() - startNanos;
             boolean hasTime = spentNanos < plan.timeoutNanos() / FILLING_DIVISOR;
             boolean fitsASecondTrip = isFirstPart && spentNanos < plan.timeoutNanos() / SECOND_TRIP_DIVISOR;
-            if (ahead.isEmpty() && following > partition && (hasTime || fitsASecondTrip)) {
+            if (prefetched.isEmpty() && following > partition && (hasTime || fitsASecondTrip)) {
                 readAhead(partition, part.entries().size(), bytes - bytesBefore);
             }
             isFirstPart = false;
-            if (first < last && hasRoom && (hasTime || ahead.containsKey(following))) {
-                return gather(following, after);
+            // A scan of one partition returns one part per page. A prefetched part is used even if time is up.
+            if (firstPartition < lastPartition && hasRoom && (hasTime || prefetched.containsKey(following))) {
+                return readFrom(following, after);
             }
-            next = new ScanPosition(start.slice(), start.slices(), following - first, window, after).bytes();
+            next = new ScanPosition(start.slice(), start.slices(), following - firstPartition, window, after).bytes();
         }
         return CompletableFuture.completedFuture(this);
     }

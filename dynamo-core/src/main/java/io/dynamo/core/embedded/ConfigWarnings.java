@@ -11,24 +11,17 @@ final class ConfigWarnings {
 
     private ConfigWarnings() {}
 
-    /**
-     * Returns the warnings for a node.
-     *
-     * @param isInMemory whether its storage engine has no disk
-     */
-    static List<String> of(NodeSettings settings, boolean isInMemory) {
+    static List<String> find(NodeSettings settings, boolean isInMemory) {
         List<String> warnings = new ArrayList<>();
 
         if (isInMemory) {
-            settings.stores().forEach((name, store) -> durability(name, store, warnings));
+            settings.stores().forEach((name, store) -> checkDurability(name, store, warnings));
         }
         return warnings;
     }
 
-    /**
-     * Warns if a store asks for synced writes. This is not an error, as one configuration may serve several engines.
-     */
-    private static void durability(String name, StoreSettings store, List<String> warnings) {
+    /** Warns if a store asks for synced writes. It is no error: one configuration may serve several engines. */
+    private static void checkDurability(String name, StoreSettings store, List<String> warnings) {
         String chosen = store.durability()
                 .filter(durability -> durability != StoreDurability.BUFFERED)
                 .map(durability -> ".durability = " + (durability == StoreDurability.SYNC ? "sync" : "one-of-n"))

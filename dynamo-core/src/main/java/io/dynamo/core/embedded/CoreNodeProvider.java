@@ -27,6 +27,7 @@ public final class CoreNodeProvider implements NodeProvider {
         NodeSettings.Cluster cluster = opener.settings().cluster();
         EmbeddedNode node = opener.open(opener.bind(), opener.settings());
         try {
+            // A node with seeds may be joining, so it waits for all other members. Otherwise a majority is enough.
             if (cluster.seeds().isEmpty()) {
                 Readiness.await(
                         node,

@@ -43,7 +43,7 @@ final class EmbeddedClientService implements ClientService {
 
     @Override
     public void countShed() {
-        core.limit().countShed();
+        core.limit().countRejected();
     }
 
     @Override
@@ -72,7 +72,7 @@ final class EmbeddedClientService implements ClientService {
         // The digest is read first, so that a client fetches the ring again if it changes meanwhile.
         long digest = ringDigest();
         List<ClusterState.Member> current = core.membership().state().members().stream()
-                .filter(member -> member.standing() != ClusterState.Standing.REMOVED && !member.isExpected())
+                .filter(member -> member.standing() != ClusterState.Standing.REMOVED && !member.awaitsFirstStart())
                 .toList();
         List<String> ids = current.stream().map(ClusterState.Member::id).toList();
         RoutingTable routing = core.routing();
@@ -92,7 +92,7 @@ final class EmbeddedClientService implements ClientService {
                 core.settings().requests().idTtl(),
                 members,
                 List.copyOf(lists),
-                routing.quorum("").n());
+                routing.quorum("").n()); // the default N
     }
 
     @Override

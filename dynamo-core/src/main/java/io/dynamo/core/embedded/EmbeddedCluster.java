@@ -5,14 +5,14 @@ import io.dynamo.api.DynamoConfig.Setting;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.LocalCluster;
 import io.dynamo.api.admin.Health;
-import io.dynamo.api.admin.MemberChange;
+import io.dynamo.api.admin.MembershipChange;
 import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.config.NodeSettings.Member;
 import io.dynamo.core.config.SettingsReader;
 import io.dynamo.core.link.PeerLink;
 import io.dynamo.core.node.BoundTransport;
-import io.dynamo.core.node.Founders;
+import io.dynamo.core.node.InitialMembers;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.storage.CloseShieldStorageEngine;
 import io.dynamo.core.storage.MemoryStorageProvider;
@@ -39,21 +39,22 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * Runs a whole cluster in one JVM. All transports are bound before the first node starts, so that each node knows the
- * addresses of the others. Thread-safe.
+ * Runs a whole cluster in one JVM. Its nodes are named a, b, c and so on, and numbered from 0. All transports are bound
+ * before the first node starts, so that each node knows the addresses of the others. Thread-safe.
  */
 final class EmbeddedCluster implements LocalCluster {
 
     private static final int NODES_MAX = 26;
-    private static final Duration CHANGE_LIMIT = Duration.ofMinutes(10);
-    private static final Duration READY_LIMIT = Duration.ofSeconds(10);
+    private static final Duration CHANGE_TIMEOUT = Duration.ofMinutes(10);
+    private static final Duration READY_TIMEOUT = Duration.ofSeconds(10);
 
     private final DynamoConfig config;
     private final UnaryOperator<String> zones;
     private final InProcessNetwork network = new InProcessNetwork();
     private final List<Member> members = new CopyOnWriteArrayList<>();
-    // The open engines that no node will close: those in memory, and those of nodes that are about to start.
-    private final Map<String, StorageEngine> kept = new TreeMap<>();
+    // The open engines that this class must close: in-memory engines, which outlive their node so that a restart keeps
+    // the data, and the engines of nodes that have not started yet.
+    private final Map<String, StorageEngine> ownedEngines = new TreeMap<>();
     private final Map<String, EmbeddedNode> running = new ConcurrentSkipListMap<>();
     private final Set<String> removed = new ConcurrentSkipListSet<>();
     private final List<List<String>> isolatedGroups = new CopyOnWriteArrayList<>();
@@ -115,8 +116,9 @@ final class EmbeddedCluster implements LocalCluster {
 
     @Override
     public void isolate(String... ids) {
-        isolatedGroups.add(
-                Stream.of(Objects.requireNonNull(ids, "ids")).map(this::known).toList());
+        isolatedGroups.add(Stream.of(Objects.requireNonNull(ids, "ids"))
+                .map(this::requireKnownId)
+                .toList());
     }
 
     @Override
@@ -124,47 +126,52 @@ final class EmbeddedCluster implements LocalCluster {
         isolatedGroups.clear();
         for (EmbeddedNode node : running.values()) {
             try {
-                Readiness.poll(node, node.runtime(), READY_LIMIT, any -> isReconnected(node));
+                Readiness.poll(node, node.runtime(), READY_TIMEOUT, any -> isReconnected(node));
             } catch (InterruptedException e) {
                 throw new IllegalStateException("interrupted while node " + node.id() + " was reconnecting", e);
             }
         }
     }
 
-    /** A link that has been silent for long does not count, because it may still time out. */
+    /**
+     * Returns whether a node has a recent heartbeat from the current run (incarnation) of each other live node. Being
+     * connected is not enough: a connection whose last heartbeat predates the healing may still time out.
+     */
     private boolean isReconnected(EmbeddedNode node) {
         return running.values().stream()
                 .filter(other -> other != node && other.health().live())
                 .allMatch(other -> !(node.core().membership().peer(other.id()) instanceof PeerLink link)
                         || (link.incarnationId() == other.core().membership().incarnationId()
-                                && node.runtime().nanoTime() - link.heardNanos() < PeerLink.SILENCE_NANOS / 2));
+                                && node.runtime().nanoTime() - link.lastHeartbeatNanos()
+                                        < PeerLink.HEARTBEAT_TIMEOUT_NANOS / 2));
     }
 
     private static Member member(NodeOpener opener, BoundTransport endpoint) {
         Member self = opener.settings().self();
-        return new Member(self.id(), endpoint.address(), 1, self.zone());
+        return new Member(self.id(), endpoint.address(), /* weight= */ 1, self.zone());
     }
 
-    /** Founds a cluster if all directories are empty. Otherwise the nodes with data start first, and admit the others. */
+    /** Bootstraps a cluster if all directories are empty. Otherwise starts the nodes with data before the others. */
     private void startAll(List<NodeOpener> openers, List<BoundTransport> endpoints) {
         List<NodeOpener> empty = new ArrayList<>();
         for (NodeOpener opener : openers) {
             StorageEngine engine = opener.openEngine();
-            kept.put(opener.settings().nodeId(), engine);
+            ownedEngines.put(opener.settings().nodeId(), engine);
             if (opener.isNew(engine)) {
                 empty.add(opener);
             } else {
-                checkFounders(start(opener, endpoints.get(openers.indexOf(opener))));
+                checkInitialMembers(start(opener, endpoints.get(openers.indexOf(opener))));
             }
         }
         if (running.isEmpty()) {
-            Founders founders = openers.get(0).founders(members);
-            openers.forEach(opener -> opener.found(founders));
+            InitialMembers initialMembers = openers.get(0).initialMembers(members);
+            openers.forEach(opener -> opener.bootstrap(initialMembers));
         }
         empty.forEach(opener -> start(opener, endpoints.get(openers.indexOf(opener))));
     }
 
-    private void checkFounders(EmbeddedNode node) {
+    /** Refuses stored data of a larger cluster, unless its membership has changed since the first state (0). */
+    private void checkInitialMembers(EmbeddedNode node) {
         ClusterState state = node.core().membership().state();
         if (state.number() == 0 && state.currentIds().size() > members.size()) {
             throw new IllegalArgumentException(
@@ -175,19 +182,19 @@ final class EmbeddedCluster implements LocalCluster {
 
     private EmbeddedNode start(NodeOpener opener, BoundTransport endpoint) {
         String id = opener.settings().nodeId();
-        opener.use(() -> storage(id, opener));
+        opener.useEngine(() -> storage(id, opener));
         EmbeddedNode node = opener.open(endpoint, withSeeds(opener.settings()));
         running.put(id, node);
         return node;
     }
 
-    /** Opens the storage of a node, unless it is open already. */
+    /** Returns a node's storage, opening it if necessary. The node is kept from closing an in-memory engine. */
     private StorageEngine storage(String id, NodeOpener opener) {
-        StorageEngine engine = Objects.requireNonNullElseGet(kept.remove(id), opener::openEngine);
+        StorageEngine engine = Objects.requireNonNullElseGet(ownedEngines.remove(id), opener::openEngine);
         if (!engine.isInMemory()) {
             return engine;
         }
-        kept.put(id, engine);
+        ownedEngines.put(id, engine);
         return new CloseShieldStorageEngine(engine);
     }
 
@@ -196,7 +203,7 @@ final class EmbeddedCluster implements LocalCluster {
         Member self = members.get(numberOf(settings.nodeId()));
         List<Address> seeds = members.stream()
                 .filter(member -> member != self && !removed.contains(member.id()))
-                // A node without data asks its seeds in this order.
+                // Running nodes come first, because a node without data asks its seeds in this order.
                 .sorted(Comparator.comparing(member -> !running.containsKey(member.id())))
                 .map(Member::address)
                 .toList();
@@ -220,7 +227,7 @@ final class EmbeddedCluster implements LocalCluster {
         // An empty path stays empty, so that the node refuses it.
         String parent = config.get(path).orElse("data");
         return isInMemory()
-                ? withMemory(own, nodes)
+                ? withMemoryLimit(own, nodes)
                 : own.with(path, parent.isBlank() ? parent : parent + "/" + id, originOf(path));
     }
 
@@ -229,16 +236,13 @@ final class EmbeddedCluster implements LocalCluster {
         return given == null ? PluginConfig.LOCAL_CLUSTER : given.origin();
     }
 
-    /** All nodes are in one heap. */
-    private static DynamoConfig withMemory(DynamoConfig own, int nodes) {
+    /** Divides the default limit of the memory engine among the nodes, because they share one heap. */
+    private static DynamoConfig withMemoryLimit(DynamoConfig own, int nodes) {
         String max = "storage.memory.max-bytes";
-        return own.get(max).isPresent() ? own : own.with(max, MemoryStorageProvider.defaultOfEach(nodes));
+        return own.get(max).isPresent() ? own : own.with(max, MemoryStorageProvider.defaultBytesMaxPerNode(nodes));
     }
 
-    /**
-     * Returns the port of a node once it is bound. Before that: the configured first port plus its number, or 0 for
-     * any.
-     */
+    /** Returns a node's port if it is bound; otherwise the configured port plus its number, or 0 for any free port. */
     private int portOf(int number) {
         if (number < members.size()) {
             return members.get(number).address().port();
@@ -272,7 +276,7 @@ final class EmbeddedCluster implements LocalCluster {
     @Override
     public DynamoNode node(String id) {
         Objects.requireNonNull(id, "id");
-        String name = currentId(id);
+        String name = requireMemberId(id);
         EmbeddedNode node = running.get(name);
         if (node == null) {
             throw new IllegalStateException("node " + name + " is killed; restart it first");
@@ -288,10 +292,10 @@ final class EmbeddedCluster implements LocalCluster {
     @Override
     public void kill(String id) {
         Objects.requireNonNull(id, "id");
-        EmbeddedNode node = running.get(known(id));
+        EmbeddedNode node = running.get(requireKnownId(id));
         if (node != null) {
             node.kill();
-            // Only now: kill() throws on the node's own threads, and the node then keeps running.
+            // Remove it afterwards: on the node's own threads kill() throws, and the node keeps running.
             running.remove(node.id(), node);
         }
     }
@@ -299,7 +303,7 @@ final class EmbeddedCluster implements LocalCluster {
     @Override
     public DynamoNode restart(String id) {
         Objects.requireNonNull(id, "id");
-        String name = currentId(id);
+        String name = requireMemberId(id);
         if (running.containsKey(name)) {
             throw new IllegalStateException("node " + name + " is running; kill it first");
         }
@@ -313,20 +317,21 @@ final class EmbeddedCluster implements LocalCluster {
     }
 
     /**
-     * Waits until a node is ready. While other nodes are stopped or isolated it cannot be ready, so this waits only
-     * until it serves. If it reaches too few nodes for a quorum, it does not wait at all.
+     * Waits until a node is ready, that is, connected to all members and caught up. That is impossible while others are
+     * stopped or isolated, so then it waits only until the node can serve, and not at all if it lacks a quorum.
      */
     private void awaitReady(EmbeddedNode node) {
-        int current = members.size() - removed.size();
+        int memberCount = members.size() - removed.size();
         long reachable = running.keySet().stream()
                 .filter(other -> areConnected(node.id(), other))
                 .count();
-        int missingMax = reachable == 1 ? Integer.MAX_VALUE : current - 2;
-        StoreQuorum quorum = node.core().routing().quorum("");
+        // If another member is reachable, at least one of the memberCount - 1 others must be connected.
+        int missingMax = reachable == 1 ? Integer.MAX_VALUE : memberCount - 2;
+        StoreQuorum quorum = node.core().routing().quorum(""); // the default N, R and W
         boolean cannotServe = reachable < Math.max(quorum.r(), quorum.w());
         Predicate<Health> enough =
                 health -> cannotServe || (health.serving() && health.missing().size() <= missingMax);
-        Readiness.await(node, node.runtime(), READY_LIMIT, reachable == current ? Health::ready : enough);
+        Readiness.await(node, node.runtime(), READY_TIMEOUT, reachable == memberCount ? Health::ready : enough);
     }
 
     private void checkHealed() {
@@ -336,15 +341,15 @@ final class EmbeddedCluster implements LocalCluster {
         }
     }
 
-    private String currentId(String id) {
-        String name = known(id);
+    private String requireMemberId(String id) {
+        String name = requireKnownId(id);
         if (removed.contains(name)) {
             throw new IllegalStateException("node " + name + " was removed; add() starts a new one, with another id");
         }
         return name;
     }
 
-    private String known(String id) {
+    private String requireKnownId(String id) {
         String name = id.toLowerCase(Locale.ROOT);
         if (members.stream().noneMatch(member -> member.id().equals(name))) {
             throw new IllegalArgumentException("no node '" + id + "'; known nodes: "
@@ -369,14 +374,14 @@ final class EmbeddedCluster implements LocalCluster {
         BoundTransport endpoint = bind(opener);
         members.add(member(opener, endpoint));
         EmbeddedNode node = start(opener, endpoint);
-        Readiness.awaitAllLinks(node, node.runtime(), READY_LIMIT);
+        Readiness.awaitAllLinks(node, node.runtime(), READY_TIMEOUT);
         return node;
     }
 
     @Override
     public void remove(String id) {
         checkHealed();
-        String name = known(Objects.requireNonNull(id, "id"));
+        String name = requireKnownId(Objects.requireNonNull(id, "id"));
         boolean isRunning = running.containsKey(name);
         EmbeddedNode other = running.values().stream()
                 .filter(node -> !node.id().equals(name))
@@ -386,14 +391,14 @@ final class EmbeddedCluster implements LocalCluster {
             other.runtime()
                     .await(
                             other.admin()
-                                    .change((isRunning ? MemberChange.leave(name) : MemberChange.remove(name))
+                                    .change((isRunning ? MembershipChange.leave(name) : MembershipChange.remove(name))
                                             .forced()),
-                            CHANGE_LIMIT.toNanos());
+                            CHANGE_TIMEOUT.toNanos());
         } catch (InterruptedException e) {
             throw new IllegalStateException("interrupted while node " + name + " was leaving; it is still leaving", e);
         } catch (TimeoutException e) {
             throw new IllegalStateException(
-                    "node " + name + " has not left within " + CHANGE_LIMIT + "; it is still leaving", e);
+                    "node " + name + " has not left within " + CHANGE_TIMEOUT + "; it is still leaving", e);
         }
         removed.add(name);
         kill(name);
@@ -401,10 +406,10 @@ final class EmbeddedCluster implements LocalCluster {
 
     @Override
     public void close() {
-        // The calls of the last node need the others for their quorum.
+        // Finish all calls before closing any node, because they need the other nodes for their quorum.
         running.values().forEach(EmbeddedNode::finishCalls);
         running.values().forEach(EmbeddedNode::close);
         running.clear();
-        kept.values().forEach(StorageEngine::close);
+        ownedEngines.values().forEach(StorageEngine::close);
     }
 }

@@ -48,15 +48,13 @@ public final class EmbeddedNode implements DynamoNode, Inspectable {
     private final EmbeddedAdmin admin;
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
-    /**
-     * @param release closes its storage, transport and threads
-     */
+    /** Creates a node. {@code release} closes its storage, transport and threads. */
     public EmbeddedNode(NodeCore core, Runnable release) {
         this.core = core;
         this.release = release;
 
         this.tokens = new ContextTokens(
-                core.cluster(), core.membership().state().origin().tokenKey());
+                core.cluster(), core.membership().state().clusterIdentity().tokenKey());
         this.stores = new Stores(core.runtime(), core.limit(), core.clock()::millis, LOG::warn, this::open);
         this.admin = new EmbeddedAdmin(core, (name, answers) -> serve(name, StoreMode.UNDECIDED, answers));
     }
@@ -70,7 +68,7 @@ public final class EmbeddedNode implements DynamoNode, Inspectable {
     public <V> Store<V> store(String name, Codec<V> codec, Reconciler<V> reconciler) {
         Objects.requireNonNull(name, "name");
         Objects.requireNonNull(reconciler, "reconciler");
-        // Before the check of the store's mode, whose message cannot name the caller's reconciler.
+        // Opening the store would also detect some conflicts, but its error message could not name the reconciler.
         core.settings()
                 .store(name)
                 .reconciler()
@@ -78,20 +76,23 @@ public final class EmbeddedNode implements DynamoNode, Inspectable {
         return stores.open(name, codec, reconciler);
     }
 
+    /** Opens a store for the local application. Fails if its settings contradict the cluster's definition of it. */
     private ByteStore open(String name, StoreMode mode) {
-        core.stores().contradiction(name, core.membership().state().latest()).ifPresent(why -> {
-            throw new IllegalArgumentException(why);
-        });
-        return new NodeByteStore(core, name, mode, tokens, false);
+        core.stores()
+                .contradiction(name, core.membership().state().latestPlacement())
+                .ifPresent(reason -> {
+                    throw new IllegalArgumentException(reason);
+                });
+        return new NodeByteStore(core, name, mode, tokens, /* isForClient= */ false);
     }
 
-    /** Opens a store for a remote client. The cluster's definition counts, whatever this node has configured. */
+    /** Opens a store for a remote client. The cluster's definition of the store overrides this node's configuration. */
     public ByteStore serve(String name, StoreMode mode, Executor answers) {
         Stores.checkName(name);
-        return stores.serve(name, new NodeByteStore(core, name, mode, tokens, true), answers);
+        return stores.serve(name, new NodeByteStore(core, name, mode, tokens, /* isForClient= */ true), answers);
     }
 
-    /** Returns the number of watches that were opened on this node and have a problem. */
+    /** Returns the number of key watches that were opened on this node and currently report a problem. */
     public int failingWatches() {
         return stores.failingWatches();
     }
@@ -150,23 +151,19 @@ public final class EmbeddedNode implements DynamoNode, Inspectable {
         return core.stats();
     }
 
-    /** Returns the number of hints and missed writes, by target. */
+    /** Returns the number of writes that this node has yet to deliver to other members, per member. */
     public HintQuota.Stats hints() {
         return core.hints();
     }
 
-    /**
-     * Returns the statistics of the storage engine.
-     *
-     * @return the values by name, in dotted lower case
-     */
+    /** Returns the statistics of the storage engine, by names such as {@code records.estimated}. */
     public Map<String, Long> storageStats() {
         return core.engine().statistics();
     }
 
     /** Returns whether the other members refuse this node because another node with its id may still run. */
-    boolean isTaken() {
-        return core.membership().isTaken();
+    boolean isIdInUse() {
+        return core.membership().isOwnIdInUse();
     }
 
     /** Returns for each member the number of partitions in which tombstones cannot be purged until it answers. */
@@ -175,7 +172,7 @@ public final class EmbeddedNode implements DynamoNode, Inspectable {
     }
 
     /** Returns the ids of the other members. */
-    public List<String> members() {
+    public List<String> otherMembers() {
         return core.membership().state().currentIds().stream()
                 .filter(member -> !member.equals(id()))
                 .toList();
@@ -191,14 +188,14 @@ public final class EmbeddedNode implements DynamoNode, Inspectable {
 
     @Override
     public void close() {
-        if (end(closeLimitNanos())) {
+        if (shutDown(closeLimitNanos())) {
             LOG.info("node {}: closed", id());
         }
     }
 
     /** Refuses new calls and finishes the accepted ones, but still serves the other nodes. */
     void finishCalls() {
-        refuseOwnThreads();
+        checkNotOnNodeThread();
         stores.close(closeLimitNanos());
     }
 
@@ -206,13 +203,14 @@ public final class EmbeddedNode implements DynamoNode, Inspectable {
         return core.settings().storeDefaults().defaults().timeout().toNanos();
     }
 
-    /** Stops at once, as if the process had died. Pending calls fail, as there is no connection that could break. */
+    /** Stops at once, as if the process had died. Pending calls are failed, as no broken connection would end them. */
     void kill() {
-        end(0);
+        shutDown(/* limitNanos= */ 0);
     }
 
-    private boolean end(long limitNanos) {
-        refuseOwnThreads();
+    /** Closes the node, waiting up to the limit for pending requests. Returns false if it was already closed. */
+    private boolean shutDown(long limitNanos) {
+        checkNotOnNodeThread();
         if (!isClosed.compareAndSet(false, true)) {
             return false;
         }
@@ -220,10 +218,10 @@ public final class EmbeddedNode implements DynamoNode, Inspectable {
         stores.close(limitNanos);
         long leftNanos = Math.max(0, endNanos - core.runtime().nanoTime());
         try {
-            core.runtime().await(core.drain(leftNanos), CallerTimeout.beyond(leftNanos));
+            core.runtime().await(core.drain(leftNanos), CallerTimeout.withGrace(leftNanos));
         } catch (InterruptedException e) {
             // Fail the pending requests now, because the timer stops with the node.
-            core.runtime().awaitUninterruptibly(core.drain(0), CallerTimeout.beyond(0));
+            core.runtime().awaitUninterruptibly(core.drain(0), CallerTimeout.withGrace(0));
             LOG.warn("node {}: interrupted while closing; pending requests were abandoned", id());
         } catch (TimeoutException e) {
             LOG.warn("node {}: pending requests did not end in time, closing without their results", id());
@@ -234,10 +232,10 @@ public final class EmbeddedNode implements DynamoNode, Inspectable {
     }
 
     /**
-     * Throws on the node's own threads, which must not wait. Called first, as a half-closed node could not be closed
-     * again.
+     * Throws if called on one of the node's own threads, which must not block; {@code await} makes that check. Call it
+     * before closing anything, because a half-closed node could not be closed again.
      */
-    private void refuseOwnThreads() {
+    private void checkNotOnNodeThread() {
         try {
             core.runtime().await(CompletableFuture.completedFuture(id()), 0);
         } catch (InterruptedException | TimeoutException e) {

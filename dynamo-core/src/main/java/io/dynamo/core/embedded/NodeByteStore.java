@@ -52,7 +52,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
-/** Translates between the keys, contexts and options of one store and the requests of the coordinator. Thread-safe. */
+/**
+ * Implements one store on a node: translates keys, contexts and options into coordinator requests, and their results
+ * back. Thread-safe.
+ *
+ * <p>A store's <em>generation</em> changes when the store is dropped. Each context is bound to a <em>scope</em>, the
+ * store's name and generation, so that a value read before a drop cannot be written back after it. A <em>session</em>
+ * is a context whose writes a read must wait for. A watch learns of new versions from a primary, which
+ * <em>announces</em> them, and then reads them with such a session. A <em>low watermark</em> is a time before which no
+ * more CRDT updates are made, so that older CRDT metadata can be dropped.
+ */
 final class NodeByteStore implements ByteStore {
 
     private final NodeCore node;
@@ -61,12 +70,12 @@ final class NodeByteStore implements ByteStore {
     private final ContextTokens tokens;
     private final RequestOptionResolver resolver;
     private final SessionTokens sessions;
-    private final StoreMode expected;
-    private final Expiry expiry;
+    private final StoreMode expectedMode;
+    private final Expiry defaultExpiry;
     private final long openedGeneration;
     private final boolean isForClient;
 
-    /** {@code expected} is the mode that the caller needs; with {@code UNDECIDED}, only a write defines a new store. */
+    /** {@code expected} is the conflict mode that the caller needs (siblings or LWW), or {@code UNDECIDED} for any. */
     NodeByteStore(NodeCore node, String store, StoreMode expected, ContextTokens tokens, boolean isForClient) {
         this.node = node;
         this.settings = node.settings();
@@ -78,18 +87,18 @@ final class NodeByteStore implements ByteStore {
                 settings,
                 tokens,
                 node.clock()::millis,
-                node.services().incarnations().runs());
-        this.expected = expected;
+                node.services().incarnations().knownIncarnations());
+        this.expectedMode = expected;
         this.openedGeneration = node.stores().generation(store);
-        this.expiry = new Expiry(
-                settings.store(store).expiresAfter().map(Duration::toMillis).orElse(0L), 0);
+        this.defaultExpiry = new Expiry(
+                settings.store(store).expiresAfter().map(Duration::toMillis).orElse(0L), /* atMillis= */ 0);
         checkMode();
     }
 
-    /** Runs for each request, as another node may have defined the store differently since it was opened. */
+    /** Checks the mode, and defines the store if it is new. Runs per request: another node may have redefined it. */
     private void checkMode() {
-        if (expected != StoreMode.UNDECIDED) {
-            node.stores().use(store, expected);
+        if (expectedMode != StoreMode.UNDECIDED) {
+            node.stores().ensureDefined(store, expectedMode);
         }
     }
 
@@ -118,32 +127,33 @@ final class NodeByteStore implements ByteStore {
     @Override
     public CompletableFuture<Siblings> getAnnounced(
             String key, Context announced, RequestOptions options, long leftNanos) {
-        byte[] keyBytes = bytes(key);
+        byte[] keyBytes = encodeKey(key);
         String scope = scope(store, node.stores().generation(store));
-        ContextTokens.Seen news = tokens.open(announced, scope, keyBytes);
-        Context seen = options.session().isNone() ? news : SessionTokens.unwrap(options.session(), false);
-        Context session = joined(scope, keyBytes, tokens.open(seen, scope, keyBytes), news.causal());
+        ContextTokens.Seen change = tokens.verify(announced, scope, keyBytes);
+        Context seen = options.session().isNone() ? change : SessionTokens.unwrap(options.session(), false);
+        Context session = joinedSession(scope, keyBytes, tokens.verify(seen, scope, keyBytes), change.causal());
         return read(key, session, options, leftNanos);
     }
 
     private CompletableFuture<Siblings> read(String key, Context token, RequestOptions options, long leftNanos) {
-        byte[] keyBytes = bytes(key);
+        byte[] keyBytes = encodeKey(key);
         checkMode();
         long generation = node.stores().generation(store);
         SessionGuarantee session =
-                token.isNone() ? SessionGuarantee.NONE : sessions.of(token, store, generation, keyBytes);
+                token.isNone() ? SessionGuarantee.NONE : sessions.guaranteeOf(token, store, generation, keyBytes);
         ReadPlan plan = resolver.read(options, leftNanos, session);
-        return converted(node.get(store, keyBytes, plan), read -> siblings(generation, keyBytes, read), () -> {});
+        return convertResult(node.get(store, keyBytes, plan), read -> siblings(generation, keyBytes, read), () -> {});
     }
 
+    /** Reads a key from every member, not just a quorum, which shows what CRDT metadata is safe to drop. */
     @Override
     public CompletableFuture<CompleteRead> getComplete(String key, long leftNanos) {
-        byte[] keyBytes = bytes(key);
+        byte[] keyBytes = encodeKey(key);
         checkMode();
         long generation = node.stores().generation(store);
         long beforeMillis = node.lowWatermark().completeMillis();
-        return converted(
-                node.getComplete(store, keyBytes, leftNanos).whenComplete((read, failure) -> {
+        return convertResult(
+                node.getFromAll(store, keyBytes, leftNanos).whenComplete((read, failure) -> {
                     node.lowWatermark().countRead(failure != null);
                     node.membership().advanceLowWatermark();
                 }),
@@ -151,21 +161,18 @@ final class NodeByteStore implements ByteStore {
                 () -> {});
     }
 
-    /**
-     * {@code generation} is the store's generation when the read began, so that its result cannot be written back after
-     * a drop.
-     */
+    /** Converts the result of a read. {@code generation} is the store's generation when the read began. */
     private Siblings siblings(long generation, byte[] key, CoordinatedRead read) {
         StoreMode mode =
-                expected == StoreMode.UNDECIDED ? node.stores().of(store).mode() : expected;
+                expectedMode == StoreMode.UNDECIDED ? node.stores().of(store).mode() : expectedMode;
         VersionSet visible = mode == StoreMode.LWW ? read.set().lastWriteOnly() : read.set();
         List<Sibling> values = new ArrayList<>(1);
-        long endMillis = visible.expiresAtMillis();
+        long expiryMillis = visible.expiresAtMillis();
         for (Version version : visible.asOf(node.clock().earliestMillis()).distinctWrites()) {
             Slice value = version.content();
             if (value != null) {
                 ByteBuffer bytes = ByteBuffer.wrap(value.array(), value.from(), value.length());
-                values.add(new Sibling(bytes, endMillis == Long.MAX_VALUE ? 0 : endMillis));
+                values.add(new Sibling(bytes, expiryMillis == Long.MAX_VALUE ? 0 : expiryMillis));
             }
         }
         Context context = tokens.context(
@@ -181,33 +188,38 @@ final class NodeByteStore implements ByteStore {
                 visible.tombstoneMetadataSeenBy(visible.context()));
     }
 
+    /** Waits until a key has versions that {@code seen} lacks. Returns a session for reading them, or {@code seen}. */
     @Override
     public CompletableFuture<Context> awaitChange(String key, Context seen, long nanos) {
-        byte[] keyBytes = bytes(key);
+        byte[] keyBytes = encodeKey(key);
         String scope = scope(store, node.stores().generation(store));
-        ContextTokens.Seen known = tokens.open(SessionTokens.unwrap(seen, false), scope, keyBytes);
-        CompletableFuture<CausalContext> wait = node.awaitChange(store, keyBytes, known.causal(), nanos, isForClient);
+        ContextTokens.Seen known = tokens.verify(SessionTokens.unwrap(seen, /* isWrite= */ false), scope, keyBytes);
+        CompletableFuture<CausalContext> longPoll =
+                node.awaitChange(store, keyBytes, known.causal(), nanos, isForClient);
         return Failures.cancelling(
-                wait, wait.thenApply(news -> news.isEmpty() ? seen : joined(scope, keyBytes, known, news)));
+                longPoll,
+                longPoll.thenApply(newer -> newer.isEmpty() ? seen : joinedSession(scope, keyBytes, known, newer)));
     }
 
-    /** Returns the session of a read that must include both what a watch has seen and what an owner has announced. */
-    private Context joined(String scope, byte[] key, ContextTokens.Seen known, CausalContext news) {
-        // A young session makes the read insist on it. That is futile if the owner has purged a part of it.
+    /** Returns the session of a read that must include both what a watch has seen and what a primary has announced. */
+    private Context joinedSession(String scope, byte[] key, ContextTokens.Seen known, CausalContext announced) {
+        // A read waits for a session's writes only if its timestamp is recent, so normally use the current time. But if
+        // the primary lacks writes that the watch has seen, they may be gone for good, so keep the old timestamp.
         long timestamp =
-                news.covers(known.causal()) ? HybridClock.at(node.clock().micros()) : known.highestTimestamp();
-        return tokens.context(scope, key, news.join(known.causal()), timestamp);
+                announced.covers(known.causal()) ? HybridClock.at(node.clock().micros()) : known.highestTimestamp();
+        return tokens.context(scope, key, announced.join(known.causal()), timestamp);
     }
 
+    /** Waits for changes in a group (keys that share a prefix in braces) since the position {@code cursor}. */
     @Override
     public CompletableFuture<GroupChanges> awaitGroup(String prefix, int rank, long cursor, long nanos) {
-        if (KeyGroups.of(bytes(prefix)) == null) {
+        if (KeyGroups.of(encodeKey(prefix)) == null) {
             throw new IllegalArgumentException("prefix '" + prefix + "' must begin with a group, such as {room-7}");
         }
         sessions.checkSupported(store);
         String scope = scope(store, node.stores().generation(store));
-        var wait = node.awaitGroup(node.place(store, bytes(prefix)), rank, cursor, nanos, isForClient);
-        return Failures.cancelling(wait, wait.thenApply(page -> {
+        var longPoll = node.awaitGroup(node.storedKeyOf(store, encodeKey(prefix)), rank, cursor, nanos, isForClient);
+        return Failures.cancelling(longPoll, longPoll.thenApply(page -> {
             Map<String, Context> contexts = new LinkedHashMap<>();
             for (GroupChangesResponse.Change change : page.changes()) {
                 byte[] key = change.key().getBytes(StandardCharsets.UTF_8);
@@ -219,17 +231,17 @@ final class NodeByteStore implements ByteStore {
 
     @Override
     public CompletableFuture<WriteResult> write(String key, Write write, RequestOptions options, long leftNanos) {
-        byte[] keyBytes = bytes(key);
+        byte[] keyBytes = encodeKey(key);
         WritePlan plan = resolver.write(options, leftNanos);
-        check(key, write);
+        checkWrite(key, write);
         long generation = node.stores().generation(store);
         WriteCommand command = command(generation, keyBytes, write, options);
-        node.stores().use(store, expected);
+        node.stores().ensureDefined(store, expectedMode);
         CompletableFuture<CoordinatedWrite> sent = node.put(store, generation, keyBytes, command, plan);
-        return converted(sent, done -> receipt(generation, keyBytes, command, done), () -> {
-            // Its caller learns the id from an exception, and may retry.
+        return convertResult(sent, done -> writeResult(generation, keyBytes, command, done), () -> {
+            // A generated write id is normally not stored. But a caller that gives up learns it, and may retry with it.
             if (command.attempt() == Attempt.ANONYMOUS) {
-                node.remember(store, keyBytes, command.id(), sent);
+                node.rememberWriteId(store, keyBytes, command.id(), sent);
             }
         });
     }
@@ -237,18 +249,18 @@ final class NodeByteStore implements ByteStore {
     private WriteCommand command(long generation, byte[] keyBytes, Write write, RequestOptions options) {
         ContextTokens.Seen seen = write.seen().isNone()
                 ? null
-                : tokens.open(SessionTokens.unwrap(write.seen(), true), scope(store, generation), keyBytes);
-        // Tombstone metadata above the limit is dropped, so that a key can always be deleted.
+                : tokens.verify(SessionTokens.unwrap(write.seen(), true), scope(store, generation), keyBytes);
+        // A delete may carry CRDT metadata for its tombstone. If that is too large, drop it rather than fail.
         byte[] tombstoneMetadata = write.tombstoneMetadata();
         boolean keepsTombstoneMetadata = tombstoneMetadata != null
                 && tombstoneMetadata.length <= settings.limits().valueBytesMax();
         return new WriteCommand(
                 write.id(),
                 seen == null ? CausalContext.EMPTY : seen.causal(),
-                seen == null,
+                /* blind= */ seen == null,
                 seen == null ? 0 : seen.highestTimestamp(),
                 write.value(),
-                Objects.requireNonNullElse(write.expiry(), expiry),
+                Objects.requireNonNullElse(write.expiry(), defaultExpiry),
                 write.attempt(),
                 options.restored(),
                 write.sinceMillis(),
@@ -258,8 +270,9 @@ final class NodeByteStore implements ByteStore {
     @Override
     public CompletableFuture<List<Optional<Head>>> readBatch(
             List<String> keys, boolean withValues, RequestOptions options, long leftNanos) {
-        List<StoredKey> placed =
-                keys.stream().map(key -> node.place(store, bytes(key))).toList();
+        List<StoredKey> placed = keys.stream()
+                .map(key -> node.storedKeyOf(store, encodeKey(key)))
+                .toList();
         checkMode();
         long generation = node.stores().generation(store);
         return node.batches()
@@ -280,18 +293,19 @@ final class NodeByteStore implements ByteStore {
         long generation = node.stores().generation(store);
         List<Map.Entry<StoredKey, WriteCommand>> commands = new ArrayList<>();
         for (Put put : puts) {
-            byte[] key = bytes(put.key());
-            check(put.key(), put.write());
-            commands.add(Map.entry(node.place(store, key), command(generation, key, put.write(), options)));
+            byte[] key = encodeKey(put.key());
+            checkWrite(put.key(), put.write());
+            commands.add(Map.entry(node.storedKeyOf(store, key), command(generation, key, put.write(), options)));
         }
-        node.stores().use(store, expected);
+        node.stores().ensureDefined(store, expectedMode);
         return node.batches().write(store, generation, commands, plan);
     }
 
-    private void check(String key, Write write) {
+    /** Refuses a value that is too large, and a caller's write id (idempotency key) whose time is out of range. */
+    private void checkWrite(String key, Write write) {
         int valueMax = settings.limits().valueBytesMax();
         if (write.value() != null && write.value().length > valueMax) {
-            String obstacle = Document.isEncoded(write.value()) ? node.routing().obstacle() : "";
+            String obstacle = Document.isEncoded(write.value()) ? node.routing().completeReadObstacle() : "";
             throw new IllegalArgumentException("the value of " + store + "/" + key + " has " + write.value().length
                     + " bytes; limits.value is " + valueMax + " bytes"
                     + (obstacle.isEmpty() ? "" : "; a document cannot compact its metadata while " + obstacle));
@@ -302,7 +316,7 @@ final class NodeByteStore implements ByteStore {
         long age = node.clock().millis() - write.id().epochMillis();
         long retentionMillis = settings.requests().idTtl().toMillis();
         long skewMillis = settings.requests().clockSkewMax().toMillis();
-        // The coordinator judges the age of a retry, as it may know the first attempt.
+        // An old retry is not refused here: the coordinator may still know its first attempt, and return that result.
         if (-age > skewMillis || (age > retentionMillis && !write.attempt().isRetry())) {
             throw new WriteIdException(
                     "write id " + write.id() + " is " + age + " ms old; allowed: up to write-id.retention = "
@@ -312,8 +326,8 @@ final class NodeByteStore implements ByteStore {
         }
     }
 
-    /** The context of a receipt is the caller's plus the new dot, without other versions that the coordinator knows. */
-    private WriteResult receipt(long generation, byte[] key, WriteCommand command, CoordinatedWrite done) {
+    /** The result's context is the caller's plus the new version's id (dot), so it covers no unseen sibling. */
+    private WriteResult writeResult(long generation, byte[] key, WriteCommand command, CoordinatedWrite done) {
         Context context = tokens.context(
                 scope(store, generation),
                 key,
@@ -326,7 +340,7 @@ final class NodeByteStore implements ByteStore {
             if (isHinted) {
                 hinted.add(answer.node());
             }
-            // An owner answers twice if it also stores a hint.
+            // A primary answers twice if it also stores a hint.
             if ((isHinted || answer.status() == ReplicaAnswer.Status.ACKNOWLEDGED)
                     && !acknowledged.contains(answer.node())) {
                 acknowledged.add(answer.node());
@@ -338,7 +352,7 @@ final class NodeByteStore implements ByteStore {
     @Override
     public CompletableFuture<Page<String>> keys(byte[] page, RequestOptions options, long leftNanos) {
         ReadPlan plan = resolver.read(options, leftNanos, SessionGuarantee.NONE);
-        return converted(
+        return convertResult(
                 new ClusterPage(node, store, new byte[0], Detail.KEYS, plan, page, new byte[0]).read(),
                 read -> new Page<>(read.entries.stream().map(NodeByteStore::key).toList(), read.next),
                 () -> {});
@@ -349,8 +363,9 @@ final class NodeByteStore implements ByteStore {
         checkMode();
         ReadPlan plan = resolver.read(options, leftNanos, SessionGuarantee.NONE);
         long generation = node.stores().generation(store);
-        return converted(
-                new ClusterPage(node, store, bytes(prefix), Detail.VALUES, plan, page, bytes(options.after())).read(),
+        return convertResult(
+                new ClusterPage(node, store, encodeKey(prefix), Detail.VALUES, plan, page, encodeKey(options.after()))
+                        .read(),
                 read -> new Page<>(scanned(generation, read.entries), read.next),
                 () -> {});
     }
@@ -367,14 +382,17 @@ final class NodeByteStore implements ByteStore {
         return new String(entry.key(), StandardCharsets.UTF_8);
     }
 
-    /** Converts a result. A request whose caller gives up continues, and still counts towards the limit of the node. */
-    private <T, R> CompletableFuture<R> converted(
-            CompletableFuture<T> request, Function<T, R> convert, Runnable abandoned) {
+    /**
+     * Converts the result of a request. If the caller cancels the returned future, {@code onCancel} runs. The request
+     * itself continues, and still counts towards the node's in-flight limit.
+     */
+    private <T, R> CompletableFuture<R> convertResult(
+            CompletableFuture<T> request, Function<T, R> convert, Runnable onCancel) {
         CompletableFuture<R> result = new CompletableFuture<>() {
             @Override
             public boolean cancel(boolean mayInterrupt) {
                 node.limit().keepUntil(request);
-                abandoned.run();
+                onCancel.run();
                 return super.cancel(mayInterrupt);
             }
         };
@@ -388,7 +406,7 @@ final class NodeByteStore implements ByteStore {
         return result;
     }
 
-    private byte[] bytes(String key) {
+    private byte[] encodeKey(String key) {
         byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
         int max = settings.limits().keyBytesMax();
         if (bytes.length > max) {

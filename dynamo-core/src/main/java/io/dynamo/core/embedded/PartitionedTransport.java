@@ -6,7 +6,7 @@ import io.dynamo.spi.Frame;
 import io.dynamo.spi.Transport;
 import java.util.function.Predicate;
 
-/** Refuses the frames of a local cluster's node that would cross a network partition. Clients are still served. */
+/** Simulates network partitions in a local cluster by refusing frames to unreachable nodes. Clients are unaffected. */
 record PartitionedTransport(Transport inner, Predicate<Address> reachable) implements Transport {
 
     @Override

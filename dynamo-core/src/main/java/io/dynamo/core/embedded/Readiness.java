@@ -13,15 +13,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Waits until a new node can reach a quorum, and is linked to a majority of the members, counting itself. A node that
- * lost its data must not serve reads before another member could report the loss, and a minority of wrong clocks must
- * not decide what has expired.
+ * Delays the end of opening a node until it can reach a quorum, and is connected to a majority of the members, counting
+ * itself. The majority matters for two reasons. Only other members can tell a node that it has lost its data, and it
+ * must not serve reads before that. And expiry is judged by the members' clocks, so a few wrong ones must be outvoted.
  *
- * <p>After the time limit the node serves anyway, as the first node of a stopped cluster finds no other. It fails only
- * if the cluster refused it, for example because another node with its id may still run.
+ * <p>After the time limit the node opens anyway, because the first node of a stopped cluster finds no other. Opening
+ * fails only if the cluster refused the node, for example because another node with its id may still run.
  *
- * <p>The node may serve long before it is ready, which means that the next node may be stopped. That is logged when it
- * happens.
+ * <p>A node is <em>serving</em> when it can answer requests. It is <em>ready</em> when a rolling restart may stop the
+ * next node, which can be much later. This class logs when the node becomes ready.
  */
 public final class Readiness {
 
@@ -46,8 +46,8 @@ public final class Readiness {
     }
 
     /**
-     * Waits until a joining node has a link to every member. Without a link to an owner, it would accept another node's
-     * "not found" as the result.
+     * Waits until a joining node is connected to every member. If it could not reach a key's primaries yet, its reads
+     * would go to fallback nodes, and return their "not found" for a key that exists.
      */
     static void awaitAllLinks(EmbeddedNode node, NodeRuntime runtime, Duration limit) {
         await(
@@ -57,7 +57,7 @@ public final class Readiness {
                 health -> health.serving() && health.missing().isEmpty());
     }
 
-    /** Waits in the same way until a condition holds. */
+    /** Waits until the health satisfies {@code enough} or the time limit has passed, and logs the outcome. */
     static void await(EmbeddedNode node, NodeRuntime runtime, Duration limit, Predicate<Health> enough) {
         Health health;
         try {
@@ -66,12 +66,12 @@ public final class Readiness {
             node.close();
             throw new IllegalStateException("interrupted while node " + node.id() + " was opening", e);
         }
-        if (!health.live() || node.isTaken()) {
+        if (!health.live() || node.isIdInUse()) {
             node.close();
             throw new UnavailableException("node " + node.id() + " was refused: " + health.problem());
         }
         if (health.ready()) {
-            LOG.info("node {}: open and {}", node.id(), ready(node));
+            LOG.info("node {}: open and {}", node.id(), readyMessage(node));
             return;
         }
         if (enough.test(health)) {
@@ -90,37 +90,38 @@ public final class Readiness {
     static Health poll(EmbeddedNode node, NodeRuntime runtime, Duration limit, Predicate<Health> enough)
             throws InterruptedException {
         CompletableFuture<Health> decided = new CompletableFuture<>();
-        check(node, runtime, runtime.nanoTime() + limit.toNanos(), enough, decided);
+        pollAsync(node, runtime, runtime.nanoTime() + limit.toNanos(), enough, decided);
         try {
-            return runtime.await(decided, CallerTimeout.beyond(limit.toNanos()));
+            return runtime.await(decided, CallerTimeout.withGrace(limit.toNanos()));
         } catch (TimeoutException e) {
             return node.health();
         }
     }
 
-    private static void check(
+    private static void pollAsync(
             EmbeddedNode node,
             NodeRuntime runtime,
             long deadlineNanos,
             Predicate<Health> enough,
             CompletableFuture<Health> decided) {
         Health health = node.health();
+        // Also wait until this node has deleted any store that the other members report as dropped.
         boolean isEnough = enough.test(health) && !node.core().stores().isDropPending();
         if (isEnough || !health.live() || runtime.nanoTime() >= deadlineNanos) {
             decided.complete(health);
         } else {
-            runtime.schedule(CHECK_NANOS, () -> check(node, runtime, deadlineNanos, enough, decided));
+            runtime.schedule(CHECK_NANOS, () -> pollAsync(node, runtime, deadlineNanos, enough, decided));
         }
     }
 
-    private static String ready(EmbeddedNode node) {
-        return node.members().isEmpty() ? "ready" : "ready: the next node may be stopped";
+    private static String readyMessage(EmbeddedNode node) {
+        return node.otherMembers().isEmpty() ? "ready" : "ready: the next node may be stopped";
     }
 
     /** Logs once that the node is ready. The runtime cancels this when the node is closed. */
     private static void logWhenReady(EmbeddedNode node, NodeRuntime runtime) {
         if (node.health().ready()) {
-            LOG.info("node {}: {}", node.id(), ready(node));
+            LOG.info("node {}: {}", node.id(), readyMessage(node));
         } else {
             runtime.schedule(CHECK_READY_NANOS, () -> logWhenReady(node, runtime));
         }

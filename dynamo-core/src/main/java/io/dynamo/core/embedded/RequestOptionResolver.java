@@ -15,51 +15,52 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves the options of a request to a quorum and a timeout (Dynamo §4.5). An option overrides
- * the store's settings and then the node's. Thread-safe.
+ * Resolves the options of a request to a quorum and a timeout (Dynamo §4.5). An option takes precedence over the
+ * store's settings, and those over the node's. PR and PW say how many of the R or W replicas must be primaries, and
+ * {@code durable} how many must sync to disk. Thread-safe.
  */
 final class RequestOptionResolver {
     private final NodeCore node;
     private final NodeSettings settings;
     private final String store;
-    private final RequestDefaults ofStore;
+    private final RequestDefaults storeDefaults;
 
     RequestOptionResolver(NodeCore node, String store) {
         this.node = node;
         this.settings = node.settings();
         this.store = store;
-        this.ofStore = settings.store(store).defaults();
+        this.storeDefaults = settings.store(store).defaults();
     }
 
     long timeoutNanos(RequestOptions options, boolean isWrite) {
         if (isWrite) {
             options.checkWriteTimeout(settings.requests().idTtl());
         }
-        return options.timeoutNanos(ofStore.timeout());
+        return options.timeoutNanos(storeDefaults.timeout());
     }
 
     ReadPlan read(RequestOptions options, long timeoutNanos, SessionGuarantee session) {
         RoutingTable routing = node.routing();
         StoreQuorum quorum = routing.quorum(store);
-        int members = routing.preferenceList(0).length;
-        int r = count("r", 1, options.r(), quorum.r(), quorum.n(), members);
+        int members = routing.preferenceList(0).length; // every preference list contains all members
+        int r = replicaCount("r", 1, options.r(), quorum.r(), quorum.n(), members);
         int prMin = options.needsPrimary() ? 1 : 0;
-        int pr = Math.max(prMin, count("pr", 0, options.pr(), ofStore.pr(), quorum.n(), members));
-        boolean askAll = options.askAll() || ofStore.askAll();
+        int pr = Math.max(prMin, replicaCount("pr", 0, options.pr(), storeDefaults.pr(), quorum.n(), members));
+        boolean askAll = options.askAll() || storeDefaults.askAll();
         return new ReadPlan(Math.max(r, pr), pr, askAll, timeoutNanos, options.trace(), session);
     }
 
-    /** While the owners change, a write needs the larger W: it counts for both the current and the next owners. */
+    /** While the cluster moves to a new N or W, a write must satisfy both quorums, so it uses the larger values. */
     WritePlan write(RequestOptions options, long timeoutNanos) {
         RoutingTable routing = node.routing();
         StoreQuorum now = routing.quorum(store);
         StoreQuorum next = routing.movingQuorum(store);
         int n = Math.max(now.n(), next.n());
-        int members = routing.preferenceList(0).length;
-        int w = count("w", 1, options.w(), Math.max(now.w(), next.w()), n, members);
-        int pw = count("pw", 0, options.pw(), ofStore.pw(), n, members);
+        int members = routing.preferenceList(0).length; // every preference list contains all members
+        int w = replicaCount("w", 1, options.w(), Math.max(now.w(), next.w()), n, members);
+        int pw = replicaCount("pw", 0, options.pw(), storeDefaults.pw(), n, members);
         Integer synced = options.durable();
-        int durable = count("durable", 0, synced, ofStore.durable(), n, members);
+        int durable = replicaCount("durable", 0, synced, storeDefaults.durable(), n, members);
         if (synced != null && durable > 0 && node.engine().isInMemory()) {
             throw new IllegalArgumentException(
                     "option durable = " + durable + " for store " + store
@@ -68,14 +69,17 @@ final class RequestOptionResolver {
         return new WritePlan(Math.max(w, pw), pw, durable, timeoutNanos, options.trace());
     }
 
-    /** Checks a number of replicas. A configured one shrinks with the cluster; one that the request names does not. */
-    private int count(String name, int least, @Nullable Integer named, int configured, int n, int members) {
-        int count = named == null ? Math.min(configured, n) : named;
-        if (count < least || count > n) {
+    /**
+     * Returns the requested number of replicas or, if that is null, the configured one, capped at N. Only a requested
+     * number is refused if the cluster has too few members; a configured one shrinks with the cluster.
+     */
+    private int replicaCount(String name, int min, @Nullable Integer requested, int configured, int n, int members) {
+        int count = requested == null ? Math.min(configured, n) : requested;
+        if (count < min || count > n) {
             throw new IllegalArgumentException(
-                    name + " = " + count + " for store " + store + "; allowed: " + least + " to n = " + n);
+                    name + " = " + count + " for store " + store + "; allowed: " + min + " to n = " + n);
         }
-        if (named != null && count > members) {
+        if (requested != null && count > members) {
             String operation = name + " = " + count + " for store " + store + " cannot be met by a cluster of "
                     + members + (members == 1 ? " member" : " members") + "; nothing was read or written";
             throw new QuorumException(operation, Outcome.NOT_APPLIED, count, 0, List.of(), null);

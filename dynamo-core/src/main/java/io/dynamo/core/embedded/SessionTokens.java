@@ -26,18 +26,19 @@ final class SessionTokens {
     }
 
     /**
-     * Returns the guarantee of a token. A token is as old as the newest write that it has seen. After
-     * {@code session.lifetime} that write may be purged, so a read could wait for it forever. In a younger token, only
-     * entries of ended incarnations may have been pruned.
+     * Returns the guarantee that a read with this token must meet: to include the writes that the token has seen. The
+     * age of a token is that of its newest write. A token older than {@code session.lifetime} is expired: its writes
+     * may have been deleted without a trace, so a read could wait for them forever. Even for a younger token, replicas
+     * may have pruned the version vector entries of past incarnations (runs) of a node, so the read is told which are
+     * running.
      */
-    SessionGuarantee of(Context token, String store, long generation, byte[] key) {
+    SessionGuarantee guaranteeOf(Context token, String store, long generation, byte[] key) {
         checkSupported(store);
-        ContextTokens.Seen seen = tokens.open(unwrap(token, false), ContextTokens.scope(store, generation), key);
+        ContextTokens.Seen seen = tokens.verify(unwrap(token, false), ContextTokens.scope(store, generation), key);
         long lifetimeStartMillis =
                 wallMillis.getAsLong() - settings.requests().sessionLifetime().toMillis();
         long newestMillis = HybridClock.millis(seen.highestTimestamp());
-        // A timestamp from a wrong clock gives no age, and a read must not wait for such a token after its writes may
-        // have been purged.
+        // A token from the future has an unknown age, so its writes may have been purged too: treat it as expired.
         boolean isFromTheFuture = newestMillis
                 > wallMillis.getAsLong() + settings.requests().clockSkewMax().toMillis();
         boolean isExpired = (newestMillis != 0 && newestMillis < lifetimeStartMillis) || isFromTheFuture;
@@ -54,7 +55,11 @@ final class SessionTokens {
         }
     }
 
-    /** Selects a part of an {@link OverwrittenContext}. A context that this process has made is not encoded for that. */
+    /**
+     * Some contexts are a pair ({@link OverwrittenContext}), with one part for writes and one for reads. Returns the
+     * part that applies, or any other context as it is. An already decoded context is never a pair, and skips the
+     * check.
+     */
     static Context unwrap(Context context, boolean isWrite) {
         return context instanceof ContextTokens.Seen ? context : OverwrittenContext.unwrap(context, isWrite);
     }

@@ -14,17 +14,17 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes the log lines about events that an operator should know of.
  *
- * <p>Thread: the one that emits the event. Only the control lane emits member events.
+ * <p>Not thread-safe: all member events are emitted on one serial executor, the control lane.
  */
 public final class EventLog {
 
     private static final Logger LOG = LoggerFactory.getLogger(EventLog.class);
-    private static final long FLAPPING_NANOS = TimeUnit.MINUTES.toNanos(1);
-    private static final int FLAPPING = 3;
+    private static final long FLAPPING_WINDOW_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final int FLAPPING_SUSPICIONS = 3;
 
     private final NodeRuntime runtime;
-    // The latest suspicions of each member.
-    private final Map<String, Deque<Long>> latest = new TreeMap<>();
+    // For each member, the recent times at which the failure detector suspected it of being down.
+    private final Map<String, Deque<Long>> suspicionTimes = new TreeMap<>();
 
     /** Creates the log of a node; {@code runtime} provides the clock. */
     public EventLog(NodeRuntime runtime) {
@@ -33,32 +33,35 @@ public final class EventLog {
 
     /** Logs the events of the node from now on. */
     public void subscribeTo(EventSink events) {
-        events.subscribe(MemberChanged.class, this::memberChanged);
+        events.subscribe(MemberChanged.class, this::onMemberChanged);
     }
 
-    private void memberChanged(MemberChanged event) {
+    private void onMemberChanged(MemberChanged event) {
         if (event.from() == State.UP && event.to() == State.SUSPECTED) {
             LOG.info(
-                    "node {}: {} is suspected, so requests try it last: {}", event.node(), event.member(), event.why());
-            warnOfFlapping(event);
+                    "node {}: {} is suspected, so requests try it last: {}",
+                    event.node(),
+                    event.member(),
+                    event.reason());
+            warnIfFlapping(event);
         } else if ((event.from() == State.SUSPECTED || event.from() == State.PROBING) && event.to() == State.UP) {
             LOG.info("node {}: {} answers again", event.node(), event.member());
         }
     }
 
-    private void warnOfFlapping(MemberChanged event) {
+    private void warnIfFlapping(MemberChanged event) {
         long nowNanos = runtime.nanoTime();
-        Deque<Long> times = latest.computeIfAbsent(event.member(), id -> new ArrayDeque<>());
-        times.removeIf(time -> nowNanos - time > FLAPPING_NANOS);
+        Deque<Long> times = suspicionTimes.computeIfAbsent(event.member(), id -> new ArrayDeque<>());
+        times.removeIf(time -> nowNanos - time > FLAPPING_WINDOW_NANOS);
         times.add(nowNanos);
-        if (times.size() >= FLAPPING) {
+        if (times.size() >= FLAPPING_SUSPICIONS) {
             times.clear();
             LOG.warn(
                     "node {}: {} stopped responding {} times within a minute and came back each"
                             + " time: check it for long pauses, a slow disk or a bad network",
                     event.node(),
                     event.member(),
-                    FLAPPING);
+                    FLAPPING_SUSPICIONS);
         }
     }
 }

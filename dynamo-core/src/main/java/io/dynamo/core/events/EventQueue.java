@@ -21,10 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds the events for one listener until it takes them, one at a time. A listener that is too slow loses events and
- * receives their count.
- *
- * <p>Thread-safe.
+ * Queues the events for one listener, and calls it on an executor with one event at a time. While the queue is full,
+ * events are dropped; the listener later gets an {@link EventsLost} with their number. Thread-safe.
  */
 public final class EventQueue {
 
@@ -39,11 +37,13 @@ public final class EventQueue {
     private final EventSink sink;
     private final Consumer<NodeEvent> listener;
     private final Executor executor;
+    // If false, an event about a key is delivered only if that key is watched.
     private final boolean isForAllKeys;
     private final Queue<NodeEvent> waiting = new ConcurrentLinkedQueue<>();
-    private final AtomicInteger count = new AtomicInteger();
+    private final AtomicInteger waitingCount = new AtomicInteger();
     private final AtomicLong lost = new AtomicLong();
-    private final AtomicBoolean isRunning = new AtomicBoolean();
+    private final AtomicBoolean isDeliveryScheduled = new AtomicBoolean();
+    // The watched keys: from "store/key" to the key in the storage engine.
     private final Map<String, byte[]> watched = new ConcurrentSkipListMap<>();
     private volatile boolean isClosed;
 
@@ -64,14 +64,14 @@ public final class EventQueue {
         if (isClosed || (!isForAllKeys && isAboutOtherKey(event))) {
             return;
         }
-        if (count.get() >= WAITING_MAX) {
+        if (waitingCount.get() >= WAITING_MAX) {
             lost.incrementAndGet();
             return;
         }
-        emitLost();
-        count.incrementAndGet();
+        reportLostEvents();
+        waitingCount.incrementAndGet();
         waiting.add(event);
-        run();
+        scheduleDelivery();
     }
 
     private boolean isAboutOtherKey(NodeEvent event) {
@@ -82,38 +82,38 @@ public final class EventQueue {
                 || (event instanceof TombstoneRemoved removed && !watches(removed.store(), removed.key()));
     }
 
-    /** The listener learns of a loss where it happened: before the first event after it. */
-    private void emitLost() {
+    /** Queues an event with the number of dropped events, if any, at the position where they are missing. */
+    private void reportLostEvents() {
         long missed = lost.get() == 0 ? 0 : lost.getAndSet(0);
         if (missed > 0) {
-            count.incrementAndGet();
+            waitingCount.incrementAndGet();
             waiting.add(sink.make((node, at) -> new EventsLost(node, at, missed)));
         }
     }
 
-    private void run() {
-        if (isRunning.compareAndSet(false, true)) {
-            executor.execute(this::callListener);
+    private void scheduleDelivery() {
+        if (isDeliveryScheduled.compareAndSet(false, true)) {
+            executor.execute(this::deliverBatch);
         }
     }
 
-    private void callListener() {
+    private void deliverBatch() {
         for (int calls = 0; calls < CALLS_PER_TURN; calls++) {
             NodeEvent event = waiting.poll();
             if (event == null) {
-                emitLost();
+                reportLostEvents();
                 break;
             }
-            count.decrementAndGet();
-            call(event);
+            waitingCount.decrementAndGet();
+            deliver(event);
         }
-        isRunning.set(false);
+        isDeliveryScheduled.set(false);
         if (!waiting.isEmpty()) {
-            run();
+            scheduleDelivery();
         }
     }
 
-    private void call(NodeEvent event) {
+    private void deliver(NodeEvent event) {
         if (isClosed) {
             return;
         }
@@ -124,14 +124,9 @@ public final class EventQueue {
         }
     }
 
-    /**
-     * Watches a key.
-     *
-     * @param key the store's name, a slash and the key
-     * @param stored the key of its record in the storage
-     */
-    public void watch(String key, byte[] stored) {
-        watched.put(key, stored);
+    /** Watches a key, given both as {@code store/key} and as the bytes under which the storage engine keeps it. */
+    public void watch(String key, byte[] storageKey) {
+        watched.put(key, storageKey);
     }
 
     Stream<byte[]> watched() {
@@ -158,7 +153,7 @@ public final class EventQueue {
         return watched.containsKey(key);
     }
 
-    /** Stops calling the listener, except for an event that it is about to get. */
+    /** Stops calling the listener. An event whose delivery has already begun may still arrive. */
     public void close() {
         isClosed = true;
         sink.remove(this);

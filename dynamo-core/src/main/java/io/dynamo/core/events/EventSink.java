@@ -14,10 +14,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
- * Delivers the events of one node: directly to its own subscribers (counters and log lines), and through a queue to the
- * application's listeners. An event without a subscriber is never created.
- *
- * <p>Thread-safe.
+ * Delivers the events of one node. <em>Subscribers</em> are parts of the node (counters and log lines), and are called
+ * directly. <em>Listeners</em> get their events through an {@link EventQueue}, and may <em>watch</em> keys to get
+ * details about them. An event that nobody would receive is never created. Thread-safe.
  */
 public final class EventSink {
 
@@ -34,7 +33,7 @@ public final class EventSink {
 
     private record Subscriber<E extends NodeEvent>(Class<E> type, Consumer<E> consumer) {
 
-        void hear(NodeEvent event) {
+        void deliver(NodeEvent event) {
             if (type.isInstance(event)) {
                 consumer.accept(type.cast(event));
             }
@@ -54,29 +53,22 @@ public final class EventSink {
         subscribers.add(new Subscriber<>(type, subscriber));
     }
 
-    /**
-     * Returns whether events of a type have a subscriber. {@link #emit} checks this itself; call it only to avoid
-     * collecting data for an event.
-     */
-    public boolean isHeard(Class<? extends NodeEvent> type) {
+    /** Returns whether a type has a subscriber, or there is any listener. {@link #emit} checks this itself. */
+    public boolean hasSubscriber(Class<? extends NodeEvent> type) {
         // Every request calls this: avoid allocating an iterator.
         for (int i = 0; i < subscribers.size(); i++) {
             if (subscribers.get(i).type() == type) {
                 return true;
             }
         }
-        return !all().isEmpty();
+        return !listenerQueues().isEmpty();
     }
 
-    /**
-     * Returns whether a listener wants the traces of a key's requests.
-     *
-     * @param key its {@code toString} is the store's name, a slash and the key
-     */
+    /** Returns whether a listener wants to trace a key's requests. The key's {@code toString} is {@code store/key}. */
     public boolean isTraced(Object key) {
-        List<EventQueue> all = all();
-        for (int i = 0; i < all.size(); i++) {
-            EventQueue queue = all.get(i);
+        List<EventQueue> current = listenerQueues();
+        for (int i = 0; i < current.size(); i++) {
+            EventQueue queue = current.get(i);
             if (queue.isForAllKeys() || (queue.isWatching() && queue.watches(key.toString()))) {
                 return true;
             }
@@ -86,38 +78,30 @@ public final class EventSink {
 
     /** Returns whether any key is watched. */
     public boolean isWatching() {
-        return !all().isEmpty() && all().stream().anyMatch(EventQueue::isWatching);
+        return !listenerQueues().isEmpty() && listenerQueues().stream().anyMatch(EventQueue::isWatching);
     }
 
-    /** Returns the watched keys in a range of the storage, which excludes its end. */
+    /** Returns the watched keys in a range of storage keys, from {@code from} inclusive to {@code to} exclusive. */
     public NavigableSet<byte[]> watched(byte[] from, byte[] to) {
         NavigableSet<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
-        all().stream().flatMap(EventQueue::watched).forEach(keys::add);
+        listenerQueues().stream().flatMap(EventQueue::watched).forEach(keys::add);
         return keys.subSet(from, true, to, false);
     }
 
-    /**
-     * Emits an event to the subscribers of its type.
-     *
-     * @return whether there was a subscriber
-     */
+    /** Emits an event to the subscribers of its type and to all listeners. Returns false if there are none. */
     public <E extends NodeEvent> boolean emit(Class<E> type, Maker<E> event) {
-        if (!isHeard(type)) {
+        if (!hasSubscriber(type)) {
             return false;
         }
         E made = make(event);
-        subscribers.forEach(subscriber -> subscriber.hear(made));
-        all().forEach(queue -> queue.add(made));
+        subscribers.forEach(subscriber -> subscriber.deliver(made));
+        listenerQueues().forEach(queue -> queue.add(made));
         return true;
     }
 
-    /**
-     * Emits an event to the listeners that watch a key.
-     *
-     * @param key the store's name, a slash and the key
-     */
+    /** Emits an event to the listeners that watch a key, which is given as {@code store/key}. */
     public void emitToWatchers(String key, Maker<?> event) {
-        for (EventQueue queue : all()) {
+        for (EventQueue queue : listenerQueues()) {
             if (queue.watches(key)) {
                 queue.add(make(event));
             }
@@ -130,12 +114,12 @@ public final class EventSink {
 
     /** Adds a listener, which is called on a thread for application code. */
     public EventQueue listen(Consumer<NodeEvent> listener) {
-        return add(new EventQueue(this, listener, runtime.callbacks(), true));
+        return add(new EventQueue(this, listener, runtime.callbacks(), /* isForAllKeys= */ true));
     }
 
-    /** Adds a listener that does not block, and gets no events about keys that it does not watch. */
+    /** Adds a listener that must not block. Of the events about keys, it gets only those about its watched keys. */
     public EventQueue listenToWatchedKeys(Consumer<NodeEvent> listener) {
-        return add(new EventQueue(this, listener, runtime.answers(), false));
+        return add(new EventQueue(this, listener, runtime.answers(), /* isForAllKeys= */ false));
     }
 
     private EventQueue add(EventQueue queue) {
@@ -153,7 +137,7 @@ public final class EventSink {
                 .toList());
     }
 
-    private List<EventQueue> all() {
+    private List<EventQueue> listenerQueues() {
         return Objects.requireNonNull(queues.get());
     }
 }

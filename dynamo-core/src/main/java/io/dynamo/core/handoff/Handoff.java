@@ -28,11 +28,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delivers the hints and missed writes of one lane to owners that are reachable again (Dynamo §4.6). Works in rounds:
- * each round sends every record to each of its reachable targets, and deletes what they acknowledge. Idle while there
- * is nothing to deliver.
+ * Delivers hints and missed writes to their <em>targets</em>: primaries (the first N nodes of a key) that were
+ * unreachable (Dynamo §4.6). A <em>missed write</em> is a key, kept in memory, whose write a primary has not
+ * acknowledged and for which no node holds a hint.
  *
- * <p>Confined to the lane.
+ * <p>While there is anything to deliver, a <em>round</em> starts every second, unless one is running. A round:
+ *
+ * <ol>
+ *   <li>reads the pending records page by page ({@link HandoffScan});
+ *   <li>changes the targets of a hint if its key has other primaries now, or if it is older than {@code hints.max-age};
+ *   <li>sends each record to its reachable targets, within the rate limit and the limit on requests in flight;
+ *   <li>removes each target that acknowledges the record, and backs off from those that do not.
+ * </ol>
+ *
+ * <p>Each lane (a serial executor that owns some partitions) has one instance, which is confined to it.
  */
 public final class Handoff {
 
@@ -51,53 +60,52 @@ public final class Handoff {
     private final PendingHandoffs pending;
     private final BackgroundRateLimiter limiter;
     private final int window;
-    // From this age on, hints go to other owners if their target is unreachable.
+    // From this age on, hints go to other primaries if their target is unreachable.
     private final long ageMaxMillis;
-    private final List<HandoffRequest> open = new ArrayList<>();
-    private final Deque<Delivery> page = new ArrayDeque<>();
-    private @Nullable Page reading;
-    private final Map<String, Long> notBefore = new TreeMap<>();
+    private final List<HandoffRequest> inFlight = new ArrayList<>();
+    private final Deque<Delivery> queuedDeliveries = new ArrayDeque<>();
+    private @Nullable Page currentPage;
+    private final Map<String, Long> backOffUntilNanos = new TreeMap<>();
     private HandoffScan scan;
-    // The placement of the last complete round.
-    private long placement;
+    // The digests of the placement (the assignment of partitions to nodes) in the last complete round and in this one.
+    private long completedPlacement;
     private long roundPlacement;
     private boolean isIdle = true;
-    // Whether the round reads all records, whether their targets are reachable or not: the owners may have changed, or
-    // hints may be too old.
+    // Whether the round reads on even if no target is reachable, to redirect hints that are misplaced or too old.
     private boolean isFullRound;
     // The placement has changed since the last complete round.
     private boolean isNewPlacement;
     private long ageCheckedNanos;
-    private int redirected;
+    private int redirectedHints;
     private boolean isPaused;
-    private boolean isArmed;
+    private boolean isRoundScheduled;
     private boolean isClosed;
 
-    /** The records of one read, and their memory, which is released after the last delivery. */
+    /** The memory reserved for the records of one read. It is released when their last delivery has ended. */
     static final class Page {
 
         private final BackgroundMemory.Room room;
-        private int deliveries;
+        private int pendingDeliveries;
 
         private Page(BackgroundMemory.Room room) {
             this.room = room;
         }
 
         private void releaseIfDone() {
-            if (deliveries == 0) {
+            if (pendingDeliveries == 0) {
                 room.release();
             }
         }
 
-        void delivered() {
-            deliveries--;
+        void onDeliveryEnded() {
+            pendingDeliveries--;
             releaseIfDone();
         }
     }
 
     private record Delivery(HandoffItem item, Peer target, Page page) {}
 
-    /** {@code window} is the number of records that this lane may have in flight on a LAN. */
+    /** {@code window} is the number of records that may be in flight on a LAN; longer round trips multiply it. */
     public Handoff(LaneServices services, PendingHandoffs pending, BackgroundRateLimiter limiter, int window) {
         this.services = services;
         this.pending = pending;
@@ -111,65 +119,64 @@ public final class Handoff {
                 .orElse(Long.MAX_VALUE);
         this.ageCheckedNanos = services.runtime().nanoTime() - AGE_CHECK_NANOS;
         this.scan = pending.scan();
-        pending.whenNotEmpty(this::arm);
+        pending.whenNotEmpty(this::scheduleRound);
     }
 
     /** Starts a round at once, because a node is reachable again or has restarted. */
-    public void returned(Peer target) {
-        notBefore.remove(target.id());
-        begin();
+    public void onPeerReachable(Peer target) {
+        backOffUntilNanos.remove(target.id());
+        beginRound();
     }
 
-    /**
-     * Returns whether an earlier state of a key may still be sent: it is in a request, or in the page that was read.
-     */
-    public boolean mayHold(StoredKey key) {
-        return page.stream().anyMatch(delivery -> delivery.item().key().equals(key))
-                || open.stream().anyMatch(request -> request.item.key().equals(key));
+    /** Returns whether a key is queued or in flight, so that an outdated copy of its record may still be sent. */
+    public boolean maySendOldState(StoredKey key) {
+        return queuedDeliveries.stream()
+                        .anyMatch(delivery -> delivery.item().key().equals(key))
+                || inFlight.stream().anyMatch(request -> request.item.key().equals(key));
     }
 
-    /** Stops sending. Requests without an answer are repeated after the next start. */
+    /** Stops sending. Unanswered requests are sent again after the next start. */
     public void close() {
         isClosed = true;
-        page.clear();
-        open.forEach(HandoffRequest::onClose);
-        open.clear();
+        queuedDeliveries.clear();
+        inFlight.forEach(HandoffRequest::onClose);
+        inFlight.clear();
     }
 
-    /** Forgets the records that were read, as some belong to a dropped store. The next round reads the others again. */
+    /** Cancels all deliveries, because a store is being deleted. The next round reads the remaining records again. */
     public void abort() {
         abandonRound();
-        open.forEach(HandoffRequest::onClose);
-        open.forEach(request -> request.page.delivered());
-        open.clear();
+        inFlight.forEach(HandoffRequest::onClose);
+        inFlight.forEach(request -> request.page.onDeliveryEnded());
+        inFlight.clear();
     }
 
     RoutingTable routing() {
         return services.routing();
     }
 
-    private void arm() {
-        if (!isArmed && !isClosed) {
-            isArmed = true;
-            services.lane().schedule(ROUND_NANOS, this::round);
+    private void scheduleRound() {
+        if (!isRoundScheduled && !isClosed) {
+            isRoundScheduled = true;
+            services.lane().schedule(ROUND_NANOS, this::onRoundTimer);
         }
     }
 
-    private void round() {
-        isArmed = false;
+    private void onRoundTimer() {
+        isRoundScheduled = false;
         if (pending.count() > 0) {
-            begin();
-            arm();
+            beginRound();
+            scheduleRound();
         }
     }
 
-    /** Starts a round, unless one is running. */
-    private void begin() {
-        boolean isFullRoundDue = placement != routing().digest() || isAgeCheckDue();
+    /** Starts a round, unless one is running or it would have nothing to do. */
+    private void beginRound() {
+        boolean isFullRoundDue = completedPlacement != routing().digest() || isAgeCheckDue();
         if (isIdle && !isClosed && (isFullRoundDue || isAnyTargetReachable())) {
             isIdle = false;
             isFullRound = isFullRoundDue;
-            isNewPlacement = placement != routing().digest();
+            isNewPlacement = completedPlacement != routing().digest();
             ageCheckedNanos = services.runtime().nanoTime();
             scan = pending.scan();
             roundPlacement = routing().digest();
@@ -181,20 +188,18 @@ public final class Handoff {
         return services.runtime().nanoTime() - ageCheckedNanos >= AGE_CHECK_NANOS && isTooOld(pending.oldestMillis());
     }
 
+    /** Returns whether a hint stored at this time exceeds {@code hints.max-age}. A time of 0 means no hint. */
     private boolean isTooOld(long sinceMillis) {
         return sinceMillis != 0 && services.runtime().wallMillis() - sinceMillis > ageMaxMillis;
     }
 
-    /**
-     * Returns whether there is a reachable node with records to deliver, or there will be one because their target was
-     * removed.
-     */
+    /** Returns whether records are pending for a reachable node, or for a former member, which must be replaced. */
     private boolean isAnyTargetReachable() {
-        return members(this::isReachable).stream().anyMatch(target -> pending.countFor(target) > 0)
-                || pending.isAnyForOthersThan(members(peer -> true));
+        return memberIds(this::isReachable).stream().anyMatch(target -> pending.countFor(target) > 0)
+                || pending.isAnyForNonMember(memberIds(peer -> true));
     }
 
-    private Set<String> members(Predicate<Peer> among) {
+    private Set<String> memberIds(Predicate<Peer> among) {
         Set<String> ids = new TreeSet<>();
         for (Peer peer : routing().members()) {
             if (among.test(peer)) {
@@ -204,43 +209,40 @@ public final class Handoff {
         return ids;
     }
 
+    /** Sends queued deliveries and reads further pages, until a limit is reached or the round ends. */
     private void sendNext() {
         if (!isIdle && roundPlacement != routing().digest()) {
             abandonRound();
         }
-        while (!isClosed && !isPaused && open.size() < window * routing().windowFactor()) {
-            Delivery next = page.peek();
+        while (!isClosed && !isPaused && inFlight.size() < window * routing().windowFactor()) {
+            Delivery next = queuedDeliveries.peek();
             if (next == null) {
                 if (isIdle || !readPage()) {
                     return;
                 }
-                if (page.isEmpty()) {
+                if (queuedDeliveries.isEmpty()) {
                     pause(0);
                 }
-            } else if (!isReachable(next.target()) || isUnderWay(next)) {
-                page.remove();
-                next.page().delivered();
-            } else if (limiter.take(next.item().bytes())) {
-                page.remove();
+            } else if (!isReachable(next.target()) || isInFlight(next)) {
+                queuedDeliveries.remove();
+                next.page().onDeliveryEnded();
+            } else if (limiter.tryAcquire(next.item().bytes())) {
+                queuedDeliveries.remove();
                 send(next);
             } else {
-                pause(limiter.turnNanos(next.item().bytes()));
+                pause(limiter.reserveTurn(next.item().bytes()));
             }
         }
     }
 
-    /** The owners have changed during the round. Undelivered records wait for a round that knows the next owners. */
+    /** Ends the round early and drops its queued deliveries. The next round reads these records again. */
     private void abandonRound() {
-        page.forEach(delivery -> delivery.page().delivered());
-        page.clear();
+        queuedDeliveries.forEach(delivery -> delivery.page().onDeliveryEnded());
+        queuedDeliveries.clear();
         isIdle = true;
     }
 
-    /**
-     * Lets the lane's other tasks run first.
-     *
-     * @param nanos the pause that the rate limit demands
-     */
+    /** Suspends sending for the given time. With 0, it only lets the lane's other tasks run first. */
     private void pause(long nanos) {
         isPaused = true;
         services.lane().schedule(nanos, () -> {
@@ -256,21 +258,24 @@ public final class Handoff {
         HandoffRequest request =
                 new HandoffRequest(services.requests(), this, record, delivery.target(), isSynced, delivery.page());
         if (request.start()) {
-            open.add(request);
+            inFlight.add(request);
         } else {
-            delivery.page().delivered();
+            delivery.page().onDeliveryEnded();
             backOff(delivery.target());
         }
     }
 
-    /** After a delivery, removes the owner from the hint's targets, or removes the missed write. */
-    void ended(HandoffRequest request, boolean isDelivered) {
-        open.remove(request);
-        request.page.delivered();
+    /**
+     * Removes the target from the hint or missed write after a delivery, unless the placement has changed meanwhile.
+     */
+    void onRequestEnded(HandoffRequest request, boolean isDelivered) {
+        inFlight.remove(request);
+        request.page.onDeliveryEnded();
         if (!isDelivered) {
             emitRefused(request, "no answer, or a refusal");
             backOff(request.target);
-        } else if (request.placement == routing().digest() && pending.handedOver(request.item, request.target.id())) {
+        } else if (request.placement == routing().digest()
+                && pending.recordDelivery(request.item, request.target.id())) {
             emitDelivered(request);
         }
         sendNext();
@@ -281,8 +286,8 @@ public final class Handoff {
         services.events()
                 .emit(
                         HintDelivered.class,
-                        (node, at) ->
-                                new HintDelivered(node, at, key.store(), RecordEvents.text(key), request.target.id()));
+                        (node, at) -> new HintDelivered(
+                                node, at, key.store(), RecordEvents.keyText(key), request.target.id()));
     }
 
     private void emitRefused(HandoffRequest request, String reason) {
@@ -291,20 +296,20 @@ public final class Handoff {
                 .emit(
                         HintRefused.class,
                         (node, at) -> new HintRefused(
-                                node, at, key.store(), RecordEvents.text(key), request.target.id(), reason));
+                                node, at, key.store(), RecordEvents.keyText(key), request.target.id(), reason));
     }
 
     private void backOff(Peer target) {
-        notBefore.put(target.id(), services.runtime().nanoTime() + BACK_OFF_NANOS);
+        backOffUntilNanos.put(target.id(), services.runtime().nanoTime() + BACK_OFF_NANOS);
     }
 
     private boolean isReachable(Peer target) {
-        Long until = notBefore.get(target.id());
+        Long until = backOffUntilNanos.get(target.id());
         return target.isUp() && (until == null || services.runtime().nanoTime() - until >= 0);
     }
 
-    private boolean isUnderWay(Delivery delivery) {
-        return open.stream()
+    private boolean isInFlight(Delivery delivery) {
+        return inFlight.stream()
                 .anyMatch(request -> request.target == delivery.target()
                         && request.item.key().equals(delivery.item().key()));
     }
@@ -331,10 +336,10 @@ public final class Handoff {
     }
 
     private boolean readPage(Page next) {
-        reading = next;
+        currentPage = next;
         try {
-            Set<String> reachable = members(this::isReachable);
-            Set<String> members = members(peer -> true);
+            Set<String> reachable = memberIds(this::isReachable);
+            Set<String> members = memberIds(peer -> true);
             // The missed writes of a former member are read too, and dropped.
             List<HandoffItem> read =
                     scan.next(PAGE_ENTRIES, PAGE_BYTES, id -> reachable.contains(id) || !members.contains(id));
@@ -343,7 +348,7 @@ public final class Handoff {
                 return false;
             }
             read.forEach(item -> next.room.add(item.bytes()));
-            read.forEach(this::plan);
+            read.forEach(this::queueDeliveries);
             return true;
         } finally {
             next.releaseIfDone();
@@ -352,91 +357,96 @@ public final class Handoff {
 
     private void endRound() {
         isIdle = true;
-        // Not done earlier, because a round that failed to read must be repeated for the new placement.
-        placement = roundPlacement;
+        // Recorded only now, so that a round that could not read everything is repeated for the new placement.
+        completedPlacement = roundPlacement;
         logRedirected();
     }
 
-    private void plan(HandoffItem record) {
-        ReplicaLookup owners = services.owners();
+    /** Queues a delivery to each reachable target of a record, after correcting a hint's targets if necessary. */
+    private void queueDeliveries(HandoffItem record) {
+        ReplicaLookup primaries = services.primaries();
         if (record.isMissedWrite()) {
-            planMissedWrites(record);
+            queueMissedWrite(record);
             return;
         }
-        if (owners.owns(record.key())) {
-            pending.takeOver(record.key(), services.self().id());
+        if (primaries.owns(record.key())) {
+            pending.deliverToSelf(record.key(), services.self().id());
         }
-        // Another change may replace the next owners, and their successors copy from current owners only. If none is
-        // left, the hint keeps its removed targets, and so stays here until reads have switched.
-        boolean mustStay = owners.isOrphaned(record.key()) && owners.isListed(record.key());
+        // If all current primaries of the key were removed (it is orphaned) and this node is on its preference list,
+        // reads can find the write only in a hint. So the hint keeps the removed primaries as targets, and stays
+        // here until reads have switched to the next primaries. Delivering it to those is not enough: a further
+        // membership change could replace them, and their successors would copy only from the removed primaries.
+        boolean mustStay = primaries.isOrphaned(record.key()) && primaries.isListed(record.key());
         List<Peer> targets = new ArrayList<>(record.targets().size());
         for (String id : record.targets()) {
-            Peer owner = owners.owner(record.key(), id);
-            if (owner == null
-                    || (owner.isRemoved() && !mustStay)
-                    || (isNewPlacement && owners.isMoving(record.key()))) {
-                // The owners have changed, or soon will: all of them get the hint in the next round.
-                pending.keepFor(record.key(), mustStay ? owners.ids(record.key()) : remaining(record.key()));
+            Peer primary = primaries.primary(record.key(), id);
+            if (primary == null
+                    || (primary.isRemoved() && !mustStay)
+                    || (isNewPlacement && primaries.isMoving(record.key()))) {
+                // The primaries have changed, or soon will: all of them get the hint in the next round.
+                pending.setTargets(
+                        record.key(), mustStay ? primaries.ids(record.key()) : remainingPrimaryIds(record.key()));
                 return;
             }
-            if (!owner.isSelf() && !owner.isRemoved()) {
-                targets.add(owner);
+            if (!primary.isSelf() && !primary.isRemoved()) {
+                targets.add(primary);
             }
         }
-        List<Peer> others = isTooOld(record.sinceMillis()) ? othersThan(targets, record.key()) : List.of();
-        if (!mustStay && !others.isEmpty() && !targets.stream().allMatch(this::isReachable)) {
+        // An old hint stops waiting for unreachable targets, and goes to the reachable primaries instead.
+        List<Peer> substitutes =
+                isTooOld(record.sinceMillis()) ? reachablePrimariesExcept(targets, record.key()) : List.of();
+        if (!mustStay && !substitutes.isEmpty() && !targets.stream().allMatch(this::isReachable)) {
             targets.removeIf(target -> !isReachable(target));
-            targets.addAll(others);
-            pending.keepFor(record.key(), targets.stream().map(Peer::id).toList());
-            redirected++;
+            targets.addAll(substitutes);
+            pending.setTargets(record.key(), targets.stream().map(Peer::id).toList());
+            redirectedHints++;
         }
-        targets.forEach(target -> plan(record, target));
+        targets.forEach(target -> queueDeliveries(record, target));
     }
 
-    private List<String> remaining(StoredKey key) {
-        return services.owners().of(key).stream()
-                .filter(owner -> !owner.isRemoved())
+    private List<String> remainingPrimaryIds(StoredKey key) {
+        return services.primaries().findAll(key).stream()
+                .filter(primary -> !primary.isRemoved())
                 .map(Peer::id)
                 .toList();
     }
 
-    /** Returns the other reachable owners of a key that are not in a list. */
-    private List<Peer> othersThan(List<Peer> some, StoredKey key) {
-        return services.owners().of(key).stream()
-                .filter(peer -> !some.contains(peer) && !peer.isSelf() && isReachable(peer))
+    private List<Peer> reachablePrimariesExcept(List<Peer> excluded, StoredKey key) {
+        return services.primaries().findAll(key).stream()
+                .filter(peer -> !excluded.contains(peer) && !peer.isSelf() && isReachable(peer))
                 .toList();
     }
 
     private void logRedirected() {
-        if (redirected > 0) {
+        if (redirectedHints > 0) {
             LOG.info(
                     "node {}: {} hints are older than hints.max-age; they are delivered to the other"
                             + " replicas, and the unreachable replicas get them later by anti-entropy",
                     services.self().id(),
-                    redirected);
-            redirected = 0;
+                    redirectedHints);
+            redirectedHints = 0;
         }
     }
 
-    /** Plans to send a missed write. If this node or the target is no longer an owner, anti-entropy repairs the key. */
-    private void planMissedWrites(HandoffItem record) {
-        ReplicaLookup owners = services.owners();
-        boolean isOwn = owners.owns(record.key());
+    /** Queues a missed write. Drops it if this node or the target is no longer a primary: anti-entropy repairs it. */
+    private void queueMissedWrite(HandoffItem record) {
+        ReplicaLookup primaries = services.primaries();
+        boolean isOwn = primaries.owns(record.key());
         for (String id : record.targets()) {
-            Peer owner = isOwn ? owners.owner(record.key(), id) : null;
-            if (owner == null || owner.isRemoved()) {
+            Peer primary = isOwn ? primaries.primary(record.key(), id) : null;
+            if (primary == null || primary.isRemoved()) {
                 pending.forgetMissed(record.key(), id);
             } else {
-                plan(record, owner);
+                queueDeliveries(record, primary);
             }
         }
     }
 
-    private void plan(HandoffItem record, Peer target) {
-        Page from = reading;
+    private void queueDeliveries(HandoffItem record, Peer target) {
+        Page from = currentPage;
         if (from != null && isReachable(target)) {
-            from.deliveries++;
-            page.add(new Delivery(record, target, from));
+            from.pendingDeliveries++;
+            queuedDeliveries.add(new Delivery(record, target, from));
         }
     }
 }

@@ -8,7 +8,7 @@ import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
 import java.util.concurrent.TimeUnit;
 
-/** Sends one record to one of its owners, which merges it like any write, and waits for the acknowledgement. */
+/** Hands off one record to a primary replica, which merges it like any write. Resends it until the timeout. */
 final class HandoffRequest extends PendingRequest {
 
     static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -17,11 +17,12 @@ final class HandoffRequest extends PendingRequest {
     final PendingHandoffs.HandoffItem item;
     final Peer target;
     final Handoff.Page page;
-    /** The placement in which the target is an owner. In a later one, the next owners may need the record as well. */
+    /** A hash of the partition assignment at sending time. If that changes, new primaries may need the record too. */
     final long placement;
 
     private final Handoff handoff;
     private final boolean isSynced;
+    // A counter that changes if the target loses its data; an acknowledgement then no longer counts.
     private final int dataGeneration;
 
     HandoffRequest(
@@ -67,7 +68,7 @@ final class HandoffRequest extends PendingRequest {
     @Override
     protected void onWake(long nowNanos) {
         if (nowNanos >= deadlineNanos || !send()) {
-            end(false);
+            end(/* isDelivered= */ false);
         } else {
             wakeIn(RESEND_NANOS);
         }
@@ -75,6 +76,6 @@ final class HandoffRequest extends PendingRequest {
 
     private void end(boolean isDelivered) {
         requests.remove(this);
-        handoff.ended(this, isDelivered);
+        handoff.onRequestEnded(this, isDelivered);
     }
 }

@@ -12,8 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads all hints of a lane, page by page, and then all records whose latest write another owner missed. Confined to
- * the lane.
+ * Reads, page by page, what one lane (a serial executor that owns some partitions) has to hand off: first its hints,
+ * then its <em>missed writes</em>, the keys whose write a primary has not acknowledged and for which no hint exists.
+ * Confined to the lane.
  */
 public final class HandoffScan {
 
@@ -23,11 +24,11 @@ public final class HandoffScan {
     private final PendingHandoffs hints;
     private final LaneMissedWrites missedWrites;
     private byte[] position = PendingHandoffs.BEGINNING;
-    private boolean isThroughHints;
+    private boolean areHintsDone;
     private boolean isDone;
-    // Unreadable records of the last page, and the cause for one of them: a failing disk must not fill the log.
+    // The number of unreadable records in this page, and the last cause. They are logged once per page.
     private int unreadable;
-    private String why = "";
+    private String unreadableReason = "";
 
     HandoffScan(Replica replica, PendingHandoffs hints, LaneMissedWrites missed) {
         this.replica = replica;
@@ -40,18 +41,18 @@ public final class HandoffScan {
      *
      * @param entriesMax the maximum number of records
      * @param bytesMax the approximate maximum size; one record is returned in any case
-     * @param targets the owners that can be reached; missed writes of other owners are skipped
+     * @param targets accepts the ids of the nodes whose missed writes to return; it does not filter hints
      * @return the records; may be empty before the end, see {@link #isDone}
      * @throws StorageException if the storage cannot be read
      */
     public List<HandoffItem> next(int entriesMax, long bytesMax, Predicate<String> targets) {
-        if (!isThroughHints) {
+        if (!areHintsDone) {
             List<HandoffItem> items = hints.read(position, entriesMax, bytesMax);
             if (!items.isEmpty()) {
                 position = items.get(items.size() - 1).next();
                 return items;
             }
-            isThroughHints = true;
+            areHintsDone = true;
             position = PendingHandoffs.BEGINNING;
         }
         return nextMissedWrites(entriesMax, bytesMax, targets);
@@ -64,19 +65,19 @@ public final class HandoffScan {
 
     private List<HandoffItem> nextMissedWrites(int entriesMax, long bytesMax, Predicate<String> targets) {
         List<HandoffItem> items = new ArrayList<>();
-        long left = bytesMax;
+        long bytesLeft = bytesMax;
         unreadable = 0;
-        for (int looked = 0; looked < entriesMax && left > 0; looked++) {
+        for (int scanned = 0; scanned < entriesMax && bytesLeft > 0; scanned++) {
             LaneMissedWrites.MissedWrite missed = missedWrites.next(position, targets);
             if (missed == null) {
                 isDone = true;
                 break;
             }
             position = missed.key().bytes();
-            HandoffItem current = current(missed);
+            HandoffItem current = readCurrent(missed);
             if (current != null) {
                 items.add(current);
-                left -= current.bytes();
+                bytesLeft -= current.bytes();
             }
         }
         if (unreadable > 0) {
@@ -86,27 +87,28 @@ public final class HandoffScan {
                     "{} records cannot be read, so their latest writes are not sent to the replicas that missed them:"
                             + " {}",
                     unreadable,
-                    why);
+                    unreadableReason);
         }
         return items;
     }
 
     /**
-     * Returns the record as it is now. Returns null, and forgets the missed write, if the record does not exist or
-     * cannot be read: then the commit has failed, or anti-entropy has to repair it.
+     * Returns the record as it is now. Returns null and forgets the missed write if the record does not exist (its
+     * commit has failed) or cannot be read (anti-entropy has to repair it).
      */
-    private @Nullable HandoffItem current(LaneMissedWrites.MissedWrite missed) {
+    private @Nullable HandoffItem readCurrent(LaneMissedWrites.MissedWrite missed) {
         try {
-            StoredRecord record = replica.look(missed.key());
+            StoredRecord record = replica.loadUncached(missed.key());
             if (record.set().isEmpty()) {
                 forget(missed);
                 return null;
             }
             long bytes = missed.key().bytes().length + (long) record.set().encodedBytes();
-            return new HandoffItem(missed.key(), record.set(), missed.targets(), bytes, 0, missed.number());
+            return new HandoffItem(
+                    missed.key(), record.set(), missed.targets(), bytes, /* sinceMillis= */ 0, missed.number());
         } catch (StorageException e) {
             unreadable++;
-            why = String.valueOf(e.getMessage());
+            unreadableReason = String.valueOf(e.getMessage());
             forget(missed);
             return null;
         }

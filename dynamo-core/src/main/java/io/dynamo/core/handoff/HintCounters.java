@@ -14,10 +14,16 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the hints of one lane. A new hint counts as soon as it is staged. The space of a deleted hint becomes free
- * only when the deletion is durable, so the disk never exceeds {@code hints.bytes}.
+ * Counts the hints of one lane (a serial executor that owns some partitions), by partition and by <em>target</em>, the
+ * node that a hint is for. It also charges their size to the node's {@link HintQuota}. A new hint counts as soon as it
+ * is <em>staged</em>: written, but not yet committed. The space of a deleted hint becomes free only when the deletion
+ * is durable, so the hints on disk never exceed the setting {@code hints.bytes}.
  *
- * <p>Thread: the lane; any thread may read the counts.
+ * <p>It also tracks the time of each target's oldest hint, with 0 for none. Deleting a hint does not advance that time,
+ * because the next oldest is unknown; each complete delivery scan corrects it.
+ *
+ * <p>After a start, {@link HintRecount} gradually adds the hints on disk. Confined to the lane, but any thread may read
+ * the counts.
  */
 final class HintCounters {
 
@@ -31,27 +37,27 @@ final class HintCounters {
     private volatile long count;
     // The size of the counted hints.
     private long bytes;
-    private Runnable onFirst = () -> {};
-    private Runnable onDoubt = () -> {};
+    private Runnable onFirstHint = () -> {};
+    private Runnable onUncertain = () -> {};
 
     /** A change that is not durable yet, and the bytes that it frees. */
     private record Change(StoredKey key, StoredRecord before, StoredRecord after, long bytesFreed) {}
 
-    /** Counts the hints for one node. Written by the lane only. */
+    /** The number of hints for one node, and the time of the oldest. Written by the lane only. */
     private static final class Target {
         private volatile HintQuota.Waiting waiting = new HintQuota.Waiting(0, 0);
-        // The age of the oldest hint that the current scan has seen. Older ones have been delivered.
-        private long metMillis;
+        // When the oldest hint that the current scan has seen was stored; 0 if it has seen none.
+        private long oldestScannedMillis;
 
-        void add(int more, long sinceMillis) {
+        void add(int delta, long sinceMillis) {
             HintQuota.Waiting before = waiting;
-            long total = before.count() + more;
+            long total = before.count() + delta;
             long oldest = before.oldestMillis();
             if (total == 0) {
                 oldest = 0;
-            } else if (more > 0) {
+            } else if (delta > 0) {
                 oldest = earlier(oldest, sinceMillis);
-                metMillis = earlier(metMillis, sinceMillis);
+                oldestScannedMillis = earlier(oldestScannedMillis, sinceMillis);
             }
             waiting = new HintQuota.Waiting(total, oldest);
         }
@@ -61,12 +67,7 @@ final class HintCounters {
         }
     }
 
-    /**
-     * Starts at zero.
-     *
-     * @param recount has counted some of the hints from before the start
-     * @param reader reads the stored hint of a key after a failed commit
-     */
+    /** Creates counters that start at zero. The reader finds out what is on disk after a failed commit. */
     HintCounters(HintQuota quota, HintRecount recount, Reader reader) {
         this.quota = quota;
         this.recount = recount;
@@ -76,14 +77,12 @@ final class HintCounters {
 
     /** Sets a task that runs when the first hint is stored after there was none. */
     void whenNotEmpty(Runnable task) {
-        onFirst = task;
+        onFirstHint = task;
     }
 
-    /**
-     * Sets a task that runs when the counts become uncertain. Counts that are too low would leave hints undelivered.
-     */
-    void whenInDoubt(Runnable task) {
-        onDoubt = task;
+    /** Sets a task that runs when a commit has failed and the disk cannot be read, so the counts may be wrong. */
+    void whenCountsUncertain(Runnable task) {
+        onUncertain = task;
     }
 
     long count() {
@@ -101,7 +100,7 @@ final class HintCounters {
     }
 
     void addTo(Map<String, HintQuota.Waiting> byTarget) {
-        targets.forEach((id, target) -> byTarget.merge(id, target.waiting, HintQuota.Waiting::and));
+        targets.forEach((id, target) -> byTarget.merge(id, target.waiting, HintQuota.Waiting::plus));
     }
 
     Iterable<String> targets() {
@@ -124,7 +123,7 @@ final class HintCounters {
     }
 
     /** Returns the first partition with hints, starting at this one; -1 if there is none. */
-    int partitionFrom(int partition) {
+    int nextPartitionWithHints(int partition) {
         Integer found = partitions.ceilingKey(partition);
         return found == null ? -1 : found;
     }
@@ -134,26 +133,26 @@ final class HintCounters {
      *
      * @throws NoRoomException if there is no room for it
      */
-    void change(StoredKey key, StoredRecord before, StoredRecord after, CommitBatch batch) {
+    void recordChange(StoredKey key, StoredRecord before, StoredRecord after, CommitBatch batch) {
         boolean isCounted = recount.hasCounted(key);
-        long more = size(key, after) - (isCounted ? size(key, before) : 0);
+        long delta = size(key, after) - (isCounted ? size(key, before) : 0);
         if (size(key, after) <= size(key, before)) {
-            // A change that makes a hint smaller is never rejected.
-            quota.add(Math.max(0, more));
-        } else if (!quota.reserve(more)) {
+            // A hint that does not grow is never rejected. Its delta is positive only if it was not counted before.
+            quota.add(Math.max(0, delta));
+        } else if (!quota.reserve(delta)) {
             throw new NoRoomException(
                     "no room for another hint: the limit hints.bytes = " + quota.bytesMax() + " bytes is reached");
         }
-        recount.counted(key);
-        bytes += more;
+        recount.markCounted(key);
+        bytes += delta;
         count(key, isCounted ? before.hint() : Hint.NONE, after.hint());
-        Change change = new Change(key, before, after, Math.max(0, -more));
+        Change change = new Change(key, before, after, Math.max(0, -delta));
         staged.put(key, change);
-        batch.follow(hasFailed -> ended(change, hasFailed));
+        batch.addFollower(hasFailed -> onCommitEnded(change, hasFailed));
     }
 
     /** Counts a hint that was on disk when the node started. */
-    void found(StoredKey key, StoredRecord record) {
+    void countExisting(StoredKey key, StoredRecord record) {
         quota.add(size(key, record));
         bytes += size(key, record);
         count(key, Hint.NONE, record.hint());
@@ -168,28 +167,29 @@ final class HintCounters {
         targets.clear();
         partitions.clear();
         staged.forEach((key, change) -> {
-            recount.counted(key);
-            found(key, change.after());
+            recount.markCounted(key);
+            countExisting(key, change.after());
         });
     }
 
     /** Frees the space of a deleted hint, and corrects the counts if the commit has failed. */
-    private void ended(Change change, boolean hasFailed) {
+    private void onCommitEnded(Change change, boolean hasFailed) {
         quota.add(-change.bytesFreed());
         StoredKey key = change.key();
-        if (staged.get(key) != change) {
+        if (staged.get(key) != change) { // A later change of the key is staged, and its commit decides.
             return;
         }
         staged.remove(key);
         if (hasFailed) {
             StoredRecord read = reader.read(key);
-            // If the disk cannot be read, assume that the hint exists, so that scans look for it.
-            StoredRecord real = read != null ? read : change.after().hint().isNone() ? change.before() : change.after();
-            quota.add(size(key, real) - size(key, change.after()));
-            bytes += size(key, real) - size(key, change.after());
-            count(key, change.after().hint(), real.hint());
+            // If the disk cannot be read, assume whichever state has a hint, so that scans look for it.
+            StoredRecord onDisk =
+                    read != null ? read : change.after().hint().isNone() ? change.before() : change.after();
+            quota.add(size(key, onDisk) - size(key, change.after()));
+            bytes += size(key, onDisk) - size(key, change.after());
+            count(key, change.after().hint(), onDisk.hint());
             if (read == null) {
-                onDoubt.run();
+                onUncertain.run();
             }
         }
     }
@@ -201,51 +201,51 @@ final class HintCounters {
         StoredRecord read(StoredKey key);
     }
 
-    /** Starts a scan of all hints. */
-    void roundBegins() {
-        targets.values().forEach(target -> target.metMillis = 0);
-        // The scan may pass these before they are on disk.
-        staged.values().forEach(change -> met(change.after()));
+    /** Begins to recompute the time of the oldest hints, as a delivery scan starts. */
+    void onScanStarted() {
+        targets.values().forEach(target -> target.oldestScannedMillis = 0);
+        // The scan may miss staged hints, because they are not on disk yet.
+        staged.values().forEach(change -> recordScanned(change.after()));
     }
 
     /** Records the age of a hint that the scan has seen. */
-    void met(StoredRecord record) {
+    void recordScanned(StoredRecord record) {
         for (String id : record.hint().targets()) {
             Target target = targets.get(id);
             if (target != null) {
-                target.metMillis =
-                        Target.earlier(target.metMillis, record.hint().sinceMillis());
+                target.oldestScannedMillis =
+                        Target.earlier(target.oldestScannedMillis, record.hint().sinceMillis());
             }
         }
     }
 
     /** Ends a scan: the oldest hint it has seen is now the oldest of all. */
-    void roundEnds() {
+    void onScanEnded() {
         for (Target target : targets.values()) {
-            long waiting = target.waiting.count();
-            long oldest = target.metMillis == 0 ? target.waiting.oldestMillis() : target.metMillis;
-            target.waiting = new HintQuota.Waiting(waiting, waiting == 0 ? 0 : oldest);
+            long hints = target.waiting.count();
+            long oldest = target.oldestScannedMillis == 0 ? target.waiting.oldestMillis() : target.oldestScannedMillis;
+            target.waiting = new HintQuota.Waiting(hints, hints == 0 ? 0 : oldest);
         }
     }
 
     private void count(StoredKey key, Hint before, Hint after) {
-        before.targets().forEach(target -> target(target).add(-1, 0));
+        before.targets().forEach(target -> target(target).add(-1, /* sinceMillis= */ 0));
         after.targets().forEach(target -> target(target).add(1, after.sinceMillis()));
-        int more = (after.isNone() ? 0 : 1) - (before.isNone() ? 0 : 1);
-        if (more == 0) {
+        int delta = (after.isNone() ? 0 : 1) - (before.isNone() ? 0 : 1);
+        if (delta == 0) {
             return;
         }
-        int here = partitions.getOrDefault(key.partition(), 0) + more;
-        if (here == 0) {
+        int inPartition = partitions.getOrDefault(key.partition(), 0) + delta;
+        if (inPartition == 0) {
             partitions.remove(key.partition());
         } else {
-            partitions.put(key.partition(), here);
+            partitions.put(key.partition(), inPartition);
         }
         boolean isFirst = count == 0;
-        long total = count + more;
+        long total = count + delta;
         count = total;
         if (isFirst) {
-            onFirst.run();
+            onFirstHint.run();
         }
     }
 

@@ -12,10 +12,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Limits the hints of all lanes of this node to {@code hints.bytes}, keys included. When the limit is reached, new
- * hints are rejected; stored hints are never dropped. Also counts missed writes, which take no space on disk.
+ * Limits the total size of this node's hints, keys included, to the setting {@code hints.bytes}. When the limit is
+ * reached, new hints are rejected; stored hints are never dropped. Thread-safe.
  *
- * <p>Thread-safe.
+ * <p>It also sums up the counts of all lanes (the serial executors that own the partitions). These include <em>missed
+ * writes</em>: keys, kept in memory, whose write a primary has not acknowledged and for which no hint exists.
  */
 public final class HintQuota {
 
@@ -28,11 +29,7 @@ public final class HintQuota {
     private final List<HintCounters> lanes = new CopyOnWriteArrayList<>();
     private final MissedWrites missedWrites = new MissedWrites();
 
-    /**
-     * Creates a quota that is not used yet.
-     *
-     * @param bytesMax the limit; 0 to accept no hints
-     */
+    /** Creates an unused quota. With a limit of 0, no hints are accepted. */
     public HintQuota(long bytesMax) {
         this.bytesMax = bytesMax;
     }
@@ -60,9 +57,9 @@ public final class HintQuota {
     }
 
     /** Counts a corrupt hint, and logs which one it is. */
-    void damaged(StorageException hint) {
+    void damaged(StorageException cause) {
         damaged.increment();
-        LOG.warn("{}; it stays on disk", hint.getMessage());
+        LOG.warn("{}; it stays on disk", cause.getMessage());
     }
 
     long bytesMax() {
@@ -97,7 +94,7 @@ public final class HintQuota {
             count += lane.count();
             lane.addTo(byTarget);
         }
-        return new Stats(count, bytes.get(), refused.sum(), damaged.sum(), byTarget, missedWrites.missed());
+        return new Stats(count, bytes.get(), refused.sum(), damaged.sum(), byTarget, missedWrites.stats());
     }
 
     /**
@@ -108,7 +105,7 @@ public final class HintQuota {
      * @param refused the number of writes rejected because {@code hints.bytes} was reached, since the start
      * @param damaged the number of corrupt hints, since the start; they stay on disk
      * @param byTarget the hints by the node they are for
-     * @param missedWrites the writes that other owners missed
+     * @param missedWrites the writes that other primaries missed
      */
     public record Stats(
             long count,
@@ -118,7 +115,6 @@ public final class HintQuota {
             Map<String, Waiting> byTarget,
             MissedWriteStats missedWrites) {
 
-        /** Returns the hints for a node. */
         public Waiting waitingFor(String target) {
             return byTarget.getOrDefault(target, new Waiting(0, 0));
         }
@@ -130,7 +126,7 @@ public final class HintQuota {
     }
 
     /**
-     * Keys that this node has written and another owner has not acknowledged.
+     * Keys that this node has written and another primary has not acknowledged.
      *
      * @param bytes the approximate memory used
      * @param dropped the number of keys that were not recorded for lack of room, since the start
@@ -152,7 +148,8 @@ public final class HintQuota {
      */
     public record Waiting(long count, long oldestMillis) {
 
-        Waiting and(Waiting more) {
+        Waiting plus(Waiting more) {
+            // If one side has no hints, its time is 0, and the sum is the time of the other side.
             long oldest = oldestMillis == 0 || more.oldestMillis == 0
                     ? oldestMillis + more.oldestMillis
                     : Math.min(oldestMillis, more.oldestMillis);

@@ -12,36 +12,38 @@ import java.util.TreeSet;
 import java.util.function.BiConsumer;
 
 /**
- * Counts the hints that were on disk when the node started. Works in small slices, so that the lane can serve requests
- * meanwhile (traps T19). A key that changes before the scan reaches it is counted by that change, and the scan skips
- * it.
+ * Scans the hints that were on disk when the node started, so that they can be counted and delivered. It works in small
+ * slices, so that requests are served in between. If a write changes a hint before the scan reaches it, the write
+ * counts the hint and calls {@link #markCounted}, and the scan skips it.
  *
- * <p>Confined to the lane, except {@link #isDone}.
+ * <p>Not thread-safe, except {@link #isDone}.
  */
 final class HintRecount {
 
     private final StorageEngine engine;
     private final BitSet partitions = new BitSet();
-    private final TreeSet<byte[]> ahead = new TreeSet<>(Arrays::compareUnsigned);
+    // Keys that the scan has not reached, but that a change has counted already.
+    private final TreeSet<byte[]> countedAhead = new TreeSet<>(Arrays::compareUnsigned);
     // The partition being scanned; -1 if the scan is done, or there is nothing to scan.
     private volatile int partition = -1;
-    private byte[] next = new byte[0];
+    // The storage key at which the scan continues.
+    private byte[] cursor = new byte[0];
 
     HintRecount(StorageEngine engine) {
         this.engine = engine;
     }
 
     /** Adds a partition that may contain hints. */
-    void mayBeIn(int which) {
-        partitions.set(which);
+    void addPartition(int candidate) {
+        partitions.set(candidate);
         partition = partitions.nextSetBit(0);
-        next = StoredKey.partitionRange(partition);
+        cursor = StoredKey.partitionRange(partition);
     }
 
     /** Starts over, with some more partitions that may contain hints. */
-    void restart(Set<Integer> more) {
-        ahead.clear();
-        more.forEach(this::mayBeIn);
+    void restart(Set<Integer> additional) {
+        countedAhead.clear();
+        additional.forEach(this::addPartition);
     }
 
     /** Returns whether all hints are counted. */
@@ -52,14 +54,14 @@ final class HintRecount {
     boolean hasCounted(StoredKey key) {
         return partition < 0
                 || key.partition() < partition
-                || (key.partition() == partition && Arrays.compareUnsigned(key.bytes(), next) < 0)
+                || (key.partition() == partition && Arrays.compareUnsigned(key.bytes(), cursor) < 0)
                 || !partitions.get(key.partition())
-                || ahead.contains(key.bytes());
+                || countedAhead.contains(key.bytes());
     }
 
-    void counted(StoredKey key) {
+    void markCounted(StoredKey key) {
         if (!hasCounted(key)) {
-            ahead.add(key.bytes());
+            countedAhead.add(key.bytes());
         }
     }
 
@@ -67,32 +69,32 @@ final class HintRecount {
      * Scans the next slice.
      *
      * @param steps the maximum number of entries and partitions to look at
-     * @param found receives each entry that was not counted yet
+     * @param onUncounted receives each entry that was not counted yet
      * @return whether there is more to scan
      * @throws StorageException if the storage cannot be read; the slice may be tried again
      */
-    boolean resume(int steps, BiConsumer<StoredKey, byte[]> found) {
+    boolean scanSlice(int steps, BiConsumer<StoredKey, byte[]> onUncounted) {
         int left = steps;
         while (partition >= 0 && left > 0) {
             left--;
-            try (StorageEngine.Scan scan = engine.scan(KeySpace.HINTS, next, StoredKey.endOfPartition(partition))) {
+            try (StorageEngine.Scan scan = engine.scan(KeySpace.HINTS, cursor, StoredKey.endOfPartition(partition))) {
                 while (left > 0 && scan.hasNext()) {
                     Map.Entry<byte[], byte[]> entry = scan.next();
                     left--;
-                    boolean isNew = !ahead.contains(entry.getKey());
-                    next = StoredKey.after(entry.getKey());
+                    boolean isNew = !countedAhead.contains(entry.getKey());
+                    cursor = StoredKey.after(entry.getKey());
                     if (isNew) {
-                        found.accept(StoredKey.parse(entry.getKey()), entry.getValue());
+                        onUncounted.accept(StoredKey.parse(entry.getKey()), entry.getValue());
                     }
                 }
                 if (!scan.hasNext()) {
                     partition = partitions.nextSetBit(partition + 1);
-                    next = StoredKey.partitionRange(partition);
+                    cursor = StoredKey.partitionRange(partition);
                 }
             }
         }
         if (partition < 0) {
-            ahead.clear();
+            countedAhead.clear();
         }
         return partition >= 0;
     }

@@ -13,9 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the stored hints of one lane, and keeps count of them (Dynamo §4.6). Confined to the lane.
- *
- * <p>{@link PendingHandoffs#handedOver} deletes a hint after its delivery.
+ * Reads and counts the stored hints (Dynamo §4.6) of one lane (a serial executor that owns some partitions).
+ * {@link PendingHandoffs} changes and deletes them. Confined to the lane.
  */
 final class HintStore {
 
@@ -30,30 +29,30 @@ final class HintStore {
         this.engine = engine;
         this.quota = quota;
         this.recount = new HintRecount(engine);
-        this.counts = new HintCounters(quota, recount, this::onDisk);
+        this.counts = new HintCounters(quota, recount, this::readFromDisk);
     }
 
     HintCounters counts() {
         return counts;
     }
 
-    void mayBeIn(int partition) {
-        recount.mayBeIn(partition);
+    void addPartitionToRecount(int partition) {
+        recount.addPartition(partition);
     }
 
-    /** Counts a slice of the hints from before the start; returns whether there are more. */
+    /** Counts a slice of the hints that were on disk at startup; returns whether there are more. */
     boolean countMore(int slice) {
-        return recount.resume(slice, (key, bytes) -> {
+        return recount.scanSlice(slice, (key, bytes) -> {
             StoredRecord record = decode(key, bytes);
             if (record != null) {
-                counts.found(key, record);
+                counts.countExisting(key, record);
             }
         });
     }
 
-    /** Returns the hint on disk, ignoring staged changes; null if it cannot be read. */
+    /** Returns the committed hint of a key: {@link StoredRecord#NONE} if there is none, null if it is unreadable. */
     @Nullable
-    StoredRecord onDisk(StoredKey key) {
+    StoredRecord readFromDisk(StoredKey key) {
         try {
             byte[] bytes = engine.get(KeySpace.HINTS, key.bytes());
             return bytes == null ? StoredRecord.NONE : decode(key, bytes);
@@ -63,7 +62,6 @@ final class HintStore {
         }
     }
 
-    /** A key and its hint. */
     record Entry(StoredKey key, StoredRecord record) {}
 
     /**
@@ -77,24 +75,24 @@ final class HintStore {
     List<Entry> read(byte[] next, int entriesMax, long bytesMax) {
         List<Entry> entries = new ArrayList<>();
         byte[] from = next;
-        long left = bytesMax;
-        int partition = counts.partitionFrom(StoredKey.partitionOf(from));
-        while (partition >= 0 && entries.size() < entriesMax && left > 0) {
+        long bytesLeft = bytesMax;
+        int partition = counts.nextPartitionWithHints(StoredKey.partitionOf(from));
+        while (partition >= 0 && entries.size() < entriesMax && bytesLeft > 0) {
             if (partition != StoredKey.partitionOf(from)) {
                 from = StoredKey.partitionRange(partition);
             }
             try (StorageEngine.Scan scan = engine.scan(KeySpace.HINTS, from, StoredKey.endOfPartition(partition))) {
-                while (scan.hasNext() && entries.size() < entriesMax && left > 0) {
+                while (scan.hasNext() && entries.size() < entriesMax && bytesLeft > 0) {
                     var entry = scan.next();
                     StoredKey key = StoredKey.parse(entry.getKey());
                     StoredRecord record = decode(key, entry.getValue());
                     if (record != null) {
                         entries.add(new Entry(key, record));
-                        left -= entry.getValue().length;
+                        bytesLeft -= entry.getValue().length;
                     }
                 }
             }
-            partition = counts.partitionFrom(partition + 1);
+            partition = counts.nextPartitionWithHints(partition + 1);
         }
         return entries;
     }

@@ -12,30 +12,31 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers which owners missed writes of this lane's records while no fallback could take a hint. Keeps only keys and
- * node ids, in memory: the current record is read from disk when it is sent. Confined to the lane.
+ * Remembers which primary replicas have not acknowledged a write for which no other node could store a hint. It keeps
+ * only keys and node ids, in memory: the current record is read from disk when it is sent. Each lane (a serial executor
+ * that owns some partitions) has one instance, which is confined to it.
  */
 final class LaneMissedWrites {
 
     /** Approximate memory of an entry, without its key. */
     private static final long ENTRY_BYTES = 200;
 
-    private final MissedWrites total;
+    private final MissedWrites nodeTotals;
     private final NavigableMap<byte[], MissedWrite> missedWrites = new TreeMap<>(Arrays::compareUnsigned);
     private final Map<String, Integer> byTarget = new TreeMap<>();
-    private long added;
+    private long lastNumber;
     private Runnable onFirst = () -> {};
 
     /**
-     * A record whose latest write some owners have missed.
+     * A record whose latest write some primaries have missed.
      *
-     * @param targets the node ids of these owners, sorted
-     * @param number changes with each further write of the key that is missed
+     * @param targets the node ids of these primaries, sorted
+     * @param number a sequence number, renewed whenever another write of the key is missed
      */
     record MissedWrite(StoredKey key, List<String> targets, long number) {}
 
-    LaneMissedWrites(MissedWrites total) {
-        this.total = total;
+    LaneMissedWrites(MissedWrites nodeTotals) {
+        this.nodeTotals = nodeTotals;
     }
 
     /** Sets a task that runs when the first missed write is recorded after there was none. */
@@ -52,7 +53,7 @@ final class LaneMissedWrites {
     }
 
     /** Returns whether a node other than these has missed a write. */
-    boolean isAnyForOthersThan(Set<String> members) {
+    boolean isAnyForNonMember(Set<String> members) {
         return byTarget.entrySet().stream()
                 .anyMatch(entry -> entry.getValue() > 0 && !members.contains(entry.getKey()));
     }
@@ -61,26 +62,22 @@ final class LaneMissedWrites {
     void add(StoredKey key, List<String> targets) {
         MissedWrite before = missedWrites.get(key.bytes());
         List<String> known = before == null ? List.of() : before.targets();
-        if (before == null && !total.reserve(size(key))) {
+        if (before == null && !nodeTotals.reserve(size(key))) {
             return;
         }
         TreeSet<String> union = new TreeSet<>(known);
         union.addAll(targets);
-        List<String> more =
+        List<String> newTargets =
                 union.stream().filter(target -> !known.contains(target)).toList();
-        more.forEach(target -> count(target, 1));
+        newTargets.forEach(target -> count(target, 1));
         boolean isFirst = missedWrites.isEmpty();
-        missedWrites.put(key.bytes(), new MissedWrite(key, List.copyOf(union), ++added));
+        missedWrites.put(key.bytes(), new MissedWrite(key, List.copyOf(union), ++lastNumber));
         if (isFirst) {
             onFirst.run();
         }
     }
 
-    /**
-     * Removes an owner that has acknowledged the record, or that no longer needs it.
-     *
-     * @return whether it was recorded
-     */
+    /** Removes a primary that has acknowledged the record or no longer needs it; returns whether it was listed. */
     boolean remove(StoredKey key, String target) {
         MissedWrite before = missedWrites.get(key.bytes());
         if (before == null || !before.targets().contains(target)) {
@@ -91,7 +88,7 @@ final class LaneMissedWrites {
                 before.targets().stream().filter(one -> !one.equals(target)).toList();
         if (rest.isEmpty()) {
             missedWrites.remove(key.bytes());
-            total.release(size(key));
+            nodeTotals.release(size(key));
         } else {
             missedWrites.put(key.bytes(), new MissedWrite(key, rest, before.number()));
         }
@@ -103,7 +100,7 @@ final class LaneMissedWrites {
         return missed != null && missed.number() == number;
     }
 
-    /** Returns the first entry after a position that one of these owners missed; null if there is none. */
+    /** Returns the first entry after a position that one of these primaries missed; null if there is none. */
     @Nullable
     MissedWrite next(byte[] position, Predicate<String> targets) {
         for (MissedWrite missed : missedWrites.tailMap(position, false).values()) {
@@ -114,9 +111,9 @@ final class LaneMissedWrites {
         return null;
     }
 
-    private void count(String target, int more) {
-        byTarget.merge(target, more, Integer::sum);
-        total.count(target, more);
+    private void count(String target, int delta) {
+        byTarget.merge(target, delta, Integer::sum);
+        nodeTotals.addToCount(target, delta);
     }
 
     private static long size(StoredKey key) {

@@ -8,10 +8,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Counts the missed writes of all lanes, and limits their memory. Only an optimization: anti-entropy finds the writes
- * that are not recorded here, or that are forgotten in a restart.
- *
- * <p>Thread-safe.
+ * Counts a node's missed writes, and limits their memory. A missed write is a key whose write another primary has not
+ * acknowledged, and for which no hint exists. Tracking them is only an optimization: anti-entropy repairs those that do
+ * not fit, or that are forgotten in a restart. Thread-safe.
  */
 final class MissedWrites {
 
@@ -31,21 +30,21 @@ final class MissedWrites {
     }
 
     /** Reserves memory for one more key; returns false if there is too little. */
-    boolean reserve(long more) {
-        if (bytes.addAndGet(more) <= bytesMax) {
+    boolean reserve(long entryBytes) {
+        if (bytes.addAndGet(entryBytes) <= bytesMax) {
             return true;
         }
-        bytes.addAndGet(-more);
+        bytes.addAndGet(-entryBytes);
         dropped.increment();
         return false;
     }
 
-    void release(long less) {
-        bytes.addAndGet(-less);
+    void release(long entryBytes) {
+        bytes.addAndGet(-entryBytes);
     }
 
-    void count(String target, int more) {
-        byTarget.computeIfAbsent(target, ignored -> new LongAdder()).add(more);
+    void addToCount(String target, int delta) {
+        byTarget.computeIfAbsent(target, ignored -> new LongAdder()).add(delta);
     }
 
     long countFor(String target) {
@@ -53,7 +52,7 @@ final class MissedWrites {
         return count == null ? 0 : count.sum();
     }
 
-    HintQuota.MissedWriteStats missed() {
+    HintQuota.MissedWriteStats stats() {
         SortedMap<String, Long> counts = new TreeMap<>();
         byTarget.forEach((target, count) -> counts.put(target, count.sum()));
         return new HintQuota.MissedWriteStats(bytes.get(), dropped.sum(), counts);

@@ -19,9 +19,17 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Gives hinted handoff access to the pending deliveries of one lane: hints, and the records whose latest write another
- * owner missed (Dynamo §4.6). Hints are read from the engine, so those from before a restart are found as well (traps
- * T19). Confined to the lane.
+ * Holds what one lane (a serial executor that owns some partitions) has to hand off (Dynamo §4.6). Each item has
+ * <em>targets</em>, the primary replicas that still need it. There are two kinds:
+ *
+ * <ul>
+ *   <li><em>Hints</em> are records stored on behalf of other nodes. They are on disk, and are recounted after a
+ *       restart.
+ *   <li><em>Missed writes</em> are keys of this node's own records whose write another primary has not acknowledged,
+ *       and for which no hint exists. They are kept only in memory.
+ * </ul>
+ *
+ * <p>Confined to the lane.
  */
 public final class PendingHandoffs implements CommitParticipant {
 
@@ -33,7 +41,7 @@ public final class PendingHandoffs implements CommitParticipant {
     private final LaneMissedWrites missedWrites;
     private final EventSink events;
 
-    /** Starts without hints; those from before the start are counted later, see {@link #countMore}. */
+    /** Starts without hints; {@link #countMore} counts those that were on disk at startup. */
     public PendingHandoffs(Replica replica, NodeServices node, HintQuota quota) {
         this.replica = replica;
         this.hints = new HintStore(node.engine(), quota);
@@ -41,13 +49,16 @@ public final class PendingHandoffs implements CommitParticipant {
         this.events = node.events();
     }
 
-    /** Counts a hint, or refuses it for lack of room. */
+    /**
+     * Counts a change of a hint before its commit, or rejects it if the {@code hints.bytes} limit is reached. Ignores
+     * this node's own records ({@code isOwned}).
+     */
     @Override
-    public void staged(StoredKey key, StoredRecord before, StoredRecord after, boolean isOwned, CommitBatch batch) {
+    public void onStaged(StoredKey key, StoredRecord before, StoredRecord after, boolean isOwned, CommitBatch batch) {
         if (isOwned) {
             return;
         }
-        hints.counts().change(key, before, after, batch);
+        hints.counts().recordChange(key, before, after, batch);
         for (String target : after.hint().targets()) {
             if (!before.hint().targets().contains(target)) {
                 batch.emitAfter(() -> emitStored(key, target));
@@ -55,24 +66,24 @@ public final class PendingHandoffs implements CommitParticipant {
         }
     }
 
-    /** Emits {@code HintStored}. */
     public void emitStored(StoredKey key, String target) {
         events.emit(
-                HintStored.class, (node, at) -> new HintStored(node, at, key.store(), RecordEvents.text(key), target));
+                HintStored.class,
+                (node, at) -> new HintStored(node, at, key.store(), RecordEvents.keyText(key), target));
     }
 
-    /** Adds a partition that may contain hints from before the start. */
-    public void mayBeIn(int partition) {
-        hints.mayBeIn(partition);
+    /** Adds a partition that may have had hints on disk at startup, for {@link #countMore} to scan. */
+    public void addPartitionToRecount(int partition) {
+        hints.addPartitionToRecount(partition);
     }
 
     /**
      * A record to be delivered.
      *
-     * @param targets the node ids of the owners to send it to
+     * @param targets the node ids of the primaries to send it to
      * @param bytes the approximate size of the message
-     * @param sinceMillis when the hint was stored; 0 for a missed write, where this node is an owner of the key itself
-     * @param number that of a missed write; 0 for a hint
+     * @param sinceMillis when the hint was stored; 0 for a missed write, where this node is a primary of the key itself
+     * @param number the sequence number of a missed write; 0 for a hint
      */
     public record HandoffItem(
             StoredKey key, VersionSet set, List<String> targets, long bytes, long sinceMillis, long number) {
@@ -96,12 +107,12 @@ public final class PendingHandoffs implements CommitParticipant {
     /** Reads the next hints; empty at the end. */
     List<HandoffItem> read(byte[] position, int entriesMax, long bytesMax) {
         if (position == BEGINNING) {
-            hints.counts().roundBegins();
+            hints.counts().onScanStarted();
         }
         List<HintStore.Entry> entries = hints.read(position, entriesMax, bytesMax);
         List<HandoffItem> items = new ArrayList<>(entries.size());
         for (HintStore.Entry entry : entries) {
-            hints.counts().met(entry.record());
+            hints.counts().recordScanned(entry.record());
             StoredRecord record = entry.record();
             long bytes = HintCounters.size(entry.key(), record);
             items.add(new HandoffItem(
@@ -110,45 +121,39 @@ public final class PendingHandoffs implements CommitParticipant {
                     record.hint().targets(),
                     bytes,
                     record.hint().sinceMillis(),
-                    0));
+                    /* number= */ 0));
         }
         if (items.isEmpty()) {
-            hints.counts().roundEnds();
+            hints.counts().onScanEnded();
         }
         return items;
     }
 
     /**
-     * Counts some of the hints from before the start.
+     * Counts at most {@code slice} more of the hints that were on disk at startup; returns whether any remain.
      *
-     * @param slice the maximum number of hints to read
-     * @return whether there are more to count
      * @throws StorageException if the storage cannot be read
      */
     public boolean countMore(int slice) {
         return hints.countMore(slice);
     }
 
-    /** Forgets the counts, as hints may be gone from the engine. {@link #countMore} counts the remaining ones. */
-    public void countAnew() {
+    /** Resets the counts, because the storage may have lost hints. {@link #countMore} counts the remaining ones. */
+    public void restartCount() {
         hints.counts().reset();
     }
 
-    /** Sets a task that runs on the lane when the hints have to be counted anew: a write and then a read have failed. */
-    public void whenInDoubt(Runnable task) {
-        hints.counts().whenInDoubt(task);
+    /** Sets a task that runs on the lane when hints must be recounted, after a commit and a read have both failed. */
+    public void whenCountsUncertain(Runnable task) {
+        hints.counts().whenCountsUncertain(task);
     }
 
-    /** Returns the number of keys to deliver. Hints from before the start are missing until they are counted. */
+    /** Returns the number of keys to deliver. Hints from before startup are left out until they are recounted. */
     public long count() {
         return hints.counts().count() + missedWrites.count();
     }
 
-    /**
-     * Adds the hints of this lane to those of other lanes.
-     *
-     * @return false if some are not counted yet
-     */
+    /** Adds this lane's hint counts to the map; returns false if some hints are not counted yet. */
     public boolean addHintsTo(Map<String, HintQuota.Waiting> byTarget) {
         hints.counts().addTo(byTarget);
         return hints.counts().isComplete();
@@ -160,16 +165,16 @@ public final class PendingHandoffs implements CommitParticipant {
     }
 
     /**
-     * Returns whether there is anything for a node that is no longer a member: its hints go to other owners, and its
+     * Returns whether there is anything for a node that is no longer a member: its hints go to other primaries, and its
      * missed writes are dropped.
      */
-    public boolean isAnyForOthersThan(Set<String> members) {
+    public boolean isAnyForNonMember(Set<String> members) {
         for (String target : hints.counts().targets()) {
             if (!members.contains(target) && hints.counts().waitingFor(target).count() > 0) {
                 return true;
             }
         }
-        return missedWrites.isAnyForOthersThan(members);
+        return missedWrites.isAnyForNonMember(members);
     }
 
     /** Returns when the oldest hint was stored, in milliseconds since 1970; 0 if there is none. */
@@ -184,42 +189,46 @@ public final class PendingHandoffs implements CommitParticipant {
     }
 
     /**
-     * Records that some owners have not acknowledged a write of this node, itself an owner. This may be forgotten: it
-     * only repairs these owners sooner than anti-entropy does.
+     * Records that other primaries have not acknowledged a write that this node holds as a primary. The entry may be
+     * lost without harm: it only repairs them sooner than anti-entropy would.
      */
-    public void missed(StoredKey key, List<String> owners) {
-        missedWrites.add(key, owners);
+    public void recordMissedWrite(StoredKey key, List<String> primaries) {
+        missedWrites.add(key, primaries);
     }
 
-    /** Forgets that an owner missed a write. */
     public void forgetMissed(StoredKey key, String target) {
         missedWrites.remove(key, target);
     }
 
     /**
-     * Handles the acknowledgement of an owner. The hint or missed write for this owner is removed, unless it
-     * has changed since it was sent: then it is sent again (traps T20).
+     * Handles a primary's acknowledgement, and returns whether its hint or missed write was removed. One that has
+     * changed since it was sent stays, and is sent again, because the primary lacks the change.
      */
-    public boolean handedOver(HandoffItem sent, String target) {
-        return sent.isMissedWrite() ? missedWriteDelivered(sent, target) : handedOver(sent.key(), target, sent.set());
+    public boolean recordDelivery(HandoffItem sent, String target) {
+        return sent.isMissedWrite()
+                ? removeMissedWriteIfLatest(sent, target)
+                : recordDelivery(sent.key(), target, sent.set());
     }
 
-    /** Forgets a missed write, unless a later one was missed. A hot record changes during every long round trip. */
-    private boolean missedWriteDelivered(HandoffItem sent, String target) {
+    /**
+     * Forgets a missed write, unless a later one was missed. This compares sequence numbers and not records, because a
+     * frequently written record changes during every long round trip.
+     */
+    private boolean removeMissedWriteIfLatest(HandoffItem sent, String target) {
         return missedWrites.isLatest(sent.key(), sent.number()) && missedWrites.remove(sent.key(), target);
     }
 
     /**
-     * Removes an owner that has stored the record from a hint's targets, and the hint after its last target. Leaves it
+     * Removes a primary that has stored the record from a hint's targets, and the hint after its last target. Leaves it
      * unchanged if the record has changed since it was sent.
      */
-    public boolean handedOver(StoredKey key, String target, VersionSet sent) {
+    public boolean recordDelivery(StoredKey key, String target, VersionSet sent) {
         try {
             StoredRecord record = replica.hint(key);
             if (!record.hint().targets().contains(target) || !record.set().equals(sent)) {
                 return false;
             }
-            keepFor(key, record, record.hint().without(target));
+            setTargets(key, record, record.hint().without(target));
             return true;
         } catch (StorageException e) {
             // The hint stays, and is sent again.
@@ -227,46 +236,42 @@ public final class PendingHandoffs implements CommitParticipant {
         }
     }
 
-    /**
-     * Changes the targets of a hint, because the key has other owners now, or another owner is to get it.
-     *
-     * @param owners the node ids of the new targets
-     */
-    public void keepFor(StoredKey key, List<String> owners) {
+    /** Replaces the targets of a hint with the given node ids. Does nothing if the key has no hint. */
+    public void setTargets(StoredKey key, List<String> primaries) {
         StoredRecord record = replica.hint(key);
         if (!record.hint().isNone()) {
-            keepFor(key, record, new Hint(owners, record.hint().sinceMillis()));
+            setTargets(key, record, new Hint(primaries, record.hint().sinceMillis()));
         }
     }
 
-    /** Changes a hint without sync: if a crash undoes that, the hint is only delivered again. */
-    private void keepFor(StoredKey key, StoredRecord record, Hint rest) {
-        StoredRecord after = rest.isNone() ? StoredRecord.NONE : record.withHint(rest);
+    /** Changes a hint without syncing the disk: if a crash undoes the change, the hint is only delivered again. */
+    private void setTargets(StoredKey key, StoredRecord record, Hint newHint) {
+        StoredRecord after = newHint.isNone() ? StoredRecord.NONE : record.withHint(newHint);
         replica.stageHint(key, record, after, Durability.BUFFERED);
     }
 
     /**
      * Stores versions as a hint, whether or not this node has a record of the key.
      *
-     * @param owners the node ids of the targets
+     * @param primaries the node ids of the targets
      * @return the batch that syncs the hint
      * @throws io.dynamo.core.replica.NoRoomException if there is no room for it
      * @throws StorageException if the storage cannot be read
      */
-    public CommitBatch store(StoredKey key, VersionSet set, List<String> owners, long nowMillis) {
+    public CommitBatch storeHint(StoredKey key, VersionSet set, List<String> primaries, long nowMillis) {
         StoredRecord hint = replica.hint(key);
         return replica.stageHint(
-                key, hint, hint.merge(set).withHint(hint.hint().with(owners, nowMillis)), Durability.SYNC);
+                key, hint, hint.merge(set).withHint(hint.hint().with(primaries, nowMillis)), Durability.SYNC);
     }
 
-    /** Delivers a hint to this node itself, an owner of the key. The hint stays for its other targets. */
-    void takeOver(StoredKey key, String self) {
+    /** Delivers a hint to this node itself, a primary of the key. The hint stays for its other targets. */
+    void deliverToSelf(StoredKey key, String self) {
         StoredRecord hint = replica.hint(key);
-        StoredRecord own = replica.look(key);
+        StoredRecord own = replica.loadUncached(key);
         StoredRecord merged = own.merge(hint.set());
         if (merged != own || hint.hint().targets().contains(self)) {
             replica.stage(key, own, merged, Durability.SYNC);
-            keepFor(key, hint, hint.hint().without(self));
+            setTargets(key, hint, hint.hint().without(self));
         }
     }
 }

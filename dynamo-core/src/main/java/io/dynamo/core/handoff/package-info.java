@@ -1,7 +1,7 @@
 /**
- * Hinted handoff (Dynamo §4.6): delivers hints and missed writes to owners that are reachable again.
+ * Hinted handoff (Dynamo §4.6): delivers hints and missed writes to primaries that are reachable again.
  *
- * <p>If an owner misses a write, a fallback stores a hint for it, on disk:
+ * <p>If a primary misses a write, a fallback stores a hint for it, on disk:
  *
  * <pre>
  * write ──► rejected: hints.bytes is reached; the coordinator asks the next node
@@ -9,14 +9,14 @@
  *   ▼
  * STORED ◄── rejected, or no answer within 5 s, or changed meanwhile ──┐
  *   │                                                                  │
- *   └── an owner is reachable, and the rate limit permits ──────► SENDING ── acknowledged by all targets ──► deleted
+ *   └── a primary is reachable, and the rate limit permits ──────► SENDING ── acknowledged by all targets ──► deleted
  * </pre>
  *
- * <p>A crash may undo the deletion: then the hint is delivered once more. If the owners of the key have changed, the
- * hint goes to the new ones. If this node has become an owner, the hint becomes its own record.
+ * <p>A crash may undo the deletion: then the hint is delivered once more. If the primaries of the key have changed, the
+ * hint goes to the new ones. If this node has become a primary, the hint becomes its own record.
  *
  * <p>If no fallback is available, as in a cluster of N nodes, the coordinator remembers the missed write in memory: the
- * key and the owners without an acknowledgement. The record is sent in its current state. A missed write that is
+ * key and the primaries without an acknowledgement. The record is sent in its current state. A missed write that is
  * forgotten is found by anti-entropy.
  *
  * <p>Start with {@link io.dynamo.core.handoff.Handoff}. May use {@code admission}, {@code peer}, {@code replica},

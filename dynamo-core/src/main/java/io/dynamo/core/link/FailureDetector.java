@@ -10,7 +10,7 @@ import java.util.function.Consumer;
  * Suspects members that do not answer requests and probes (Dynamo §4.8.3). Each node decides for itself, from its own
  * requests, and does not share its verdict. A suspected member is asked last, but never excluded.
  *
- * <p>Thread: one round at a time.
+ * <p>Not thread-safe: calls must not overlap.
  */
 public final class FailureDetector {
 
@@ -25,35 +25,35 @@ public final class FailureDetector {
     }
 
     /** Updates the state of all members. */
-    public void judge(Collection<PeerLink> links, long nowNanos) {
+    public void update(Collection<PeerLink> links, long nowNanos) {
         for (PeerLink link : links) {
             if (!link.isSelf()) {
-                judge(link, nowNanos);
+                update(link, nowNanos);
             }
         }
     }
 
-    /** Restarts all waits after a pause of this node: answers it missed say nothing about others (traps T29). */
-    public void overslept(Collection<PeerLink> links, long nowNanos) {
+    /** Restarts all timeouts after a pause of this node, which may have made it miss answers. */
+    public void onLocalPause(Collection<PeerLink> links, long nowNanos) {
         for (PeerLink link : links) {
-            link.responses().forgive(nowNanos);
+            link.responses().restartTimeout(nowNanos);
         }
     }
 
-    private void judge(PeerLink link, long nowNanos) {
+    private void update(PeerLink link, long nowNanos) {
         DetectorState before = link.state();
         DetectorState next = before.next(link.observations(nowNanos), limits);
         if (next == before) {
             return;
         }
         if (next.state() == State.SUSPECTED && before.state() == State.UP) {
-            link.responses().listen();
+            link.responses().forgetAnswers();
         }
-        link.setState(next);
+        link.setDetectorState(next);
         if (next.state() != before.state()) {
             events.emit(
                     MemberChanged.class,
-                    (node, at) -> new MemberChanged(node, at, link.id(), before.state(), next.state(), next.why()));
+                    (node, at) -> new MemberChanged(node, at, link.id(), before.state(), next.state(), next.reason()));
         }
         if (next.probes() > before.probes()) {
             prober.accept(link);

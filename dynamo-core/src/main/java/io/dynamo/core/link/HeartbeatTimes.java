@@ -3,27 +3,27 @@ package io.dynamo.core.link;
 import java.util.Arrays;
 
 /**
- * Remembers when this node sent its heartbeats, to bound the age of a received frame. Each frame names the last
- * heartbeat that its sender had heard, so it was sent after that. A heartbeat's time is that of the previous note, so
- * frames never look younger than they are.
+ * Bounds the age of a received frame (an encoded message) without comparing the clocks of two nodes. Each frame carries
+ * the number of the last heartbeat that its sender had received from this node, so it is younger than that heartbeat.
  *
- * <p>Thread: one writes, any reads.
+ * <p>To save memory, only samples of (heartbeat number, time) are kept. A heartbeat gets the time of the latest sample
+ * before it, so a frame never looks younger than it is. One thread writes, and any thread may read.
  */
 public final class HeartbeatTimes {
 
-    /** The number of notes within a lifetime. */
-    private static final int NOTES = 256;
+    /** The maximum number of samples within one message lifetime. */
+    private static final int SAMPLES = 256;
 
     private final long lifetimeNanos;
-    private volatile Notes notes = new Notes(new long[0], new long[0]);
+    private volatile Samples samples = new Samples(new long[0], new long[0]);
 
-    /** The first heartbeat since each note, and the time of the note; both ascending. */
+    /** For each sample, the number of the first heartbeat after it, and its time. Both arrays are ascending. */
     @SuppressWarnings("ArrayRecordComponent") // never changed, never compared
-    private record Notes(long[] numbers, long[] nanos) {
+    private record Samples(long[] numbers, long[] nanos) {
 
-        Notes and(long number, long nowNanos, long lifetimeNanos) {
+        Samples plus(long number, long nowNanos, long lifetimeNanos) {
             int expired = 0;
-            // Keep one note that is older than the lifetime, for the frames after it.
+            // Keep one sample that is older than the lifetime, for the frames after it.
             while (expired + 1 < nanos.length && nowNanos - nanos[expired + 1] > lifetimeNanos) {
                 expired++;
             }
@@ -32,7 +32,7 @@ public final class HeartbeatTimes {
             long[] at = Arrays.copyOfRange(nanos, expired, expired + count + 1);
             first[count] = number;
             at[count] = nowNanos;
-            return new Notes(first, at);
+            return new Samples(first, at);
         }
     }
 
@@ -41,21 +41,22 @@ public final class HeartbeatTimes {
     }
 
     /** Records that heartbeats from this number on are sent after this time. */
-    public void note(long number, long nowNanos) {
-        Notes known = notes;
+    public void recordSample(long number, long nowNanos) {
+        Samples known = samples;
         int last = known.nanos().length - 1;
-        if (last < 0 || nowNanos - known.nanos()[last] >= lifetimeNanos / NOTES) {
-            notes = known.and(number, nowNanos, lifetimeNanos);
+        if (last < 0 || nowNanos - known.nanos()[last] >= lifetimeNanos / SAMPLES) {
+            samples = known.plus(number, nowNanos, lifetimeNanos);
         }
     }
 
     /**
-     * Returns whether a frame that names this heartbeat may be older than the lifetime. Also true if it names none, or
-     * a future one.
+     * Returns whether a frame that carries this heartbeat number may be older than the lifetime. Also true if the
+     * number is 0 (no heartbeat), or is below all samples.
      */
     public boolean isTooOld(long number, long nowNanos) {
-        Notes known = notes;
+        Samples known = samples;
         int place = Arrays.binarySearch(known.numbers(), number);
+        // Without an exact match, binarySearch returns -(insertion point) - 1; use the sample before that point.
         int index = place >= 0 ? place : -place - 2;
         return number <= 0 || index < 0 || nowNanos - known.nanos()[index] > lifetimeNanos;
     }

@@ -14,14 +14,16 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Keeps a node that has moved away from the addresses in the cluster state (ADR 0043). The node may run on a copy of a
- * data directory, and the original cluster may still listen there. Thread-safe.
+ * Decides at which addresses this node contacts the members. A node <em>has moved</em> if it has ever
+ * started at another address than the cluster state listed for it. It may then run on a copy of a data directory, while
+ * the original cluster still listens at the addresses in that state. So it ignores those addresses, and uses only the
+ * ones that it has learned since, starting from its seeds. Thread-safe.
  *
- * @param linked by member, this node's address and the member's at their last link
+ * @param linked by member id, the addresses of both nodes when they were last connected (see {@link #encode})
  */
 public record KnownAddresses(Address own, boolean hasMoved, Map<String, byte[]> linked) {
 
-    /** Reads the addresses of a node that is starting. Its first move is synced, because the cluster state forgets it. */
+    /** Reads the addresses at startup. After a first move, stores the old address as lasting evidence of the move. */
     public static CompletableFuture<KnownAddresses> open(MetaStore meta, NodeSettings settings) {
         Address own = settings.self().address();
         ClusterState.Member self = StoredClusterState.read(meta).member(settings.nodeId());
@@ -36,13 +38,13 @@ public record KnownAddresses(Address own, boolean hasMoved, Map<String, byte[]> 
                 : CompletableFuture.completedFuture(known);
     }
 
-    /** Makes a new node count as moved, because it got its cluster state from a node that has moved. */
+    /** Marks a new node as moved, because its state came from a moved node. The empty address equals no real one. */
     public static WriteBatch markMoved(WriteBatch batch) {
         return MetaKey.FIRST_ADDRESS.put(batch, new byte[0]);
     }
 
-    /** Returns where to call a member first. A stored address counts only at the address from which it was reached. */
-    Address of(ClusterState.Member member) {
+    /** Returns the address to try first. A stored address is valid only if this node's own address is unchanged. */
+    Address initialAddressOf(ClusterState.Member member) {
         String[] parts = new String(linked.getOrDefault(member.id(), new byte[0]), UTF_8).split("\n", -1);
         if (parts[0].equals(own.toString())) {
             return new Address(parts[1], Integer.parseInt(parts[2]));

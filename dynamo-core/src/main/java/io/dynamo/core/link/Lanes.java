@@ -4,31 +4,31 @@ import io.dynamo.core.peer.RoutingTable;
 import java.util.BitSet;
 import java.util.Set;
 
-/** The lanes of this node, as membership controls them. Thread-safe. */
+/** Lets the membership code reconfigure this node's lanes, the serial executors that handle keys. Thread-safe. */
 public interface Lanes {
 
     /**
      * Makes all lanes use a routing table.
      *
-     * @param done called when all lanes use it, and everything that was stored before is in the engine
+     * @param done called when all lanes use it, and all earlier writes have reached the storage engine
      */
-    void follow(RoutingTable table, Runnable done);
+    void useRoutingTable(RoutingTable table, Runnable done);
 
     /**
-     * Ends all work on some stores, and deletes their data. They must be closed already.
+     * Ends all work on the given stores, and deletes their data. The stores must be closed already.
      *
      * @param done called when the deletion is durable
      */
     void drop(Set<String> stores, Runnable done);
 
-    /** Sets the partitions of which this node is a current or next owner. */
-    void own(BitSet owned);
+    /** Sets the partitions of which this node is a primary, now or after the membership change in progress. */
+    void setOwnedPartitions(BitSet owned);
 
     /**
-     * Copies the partitions that this node has gained, while it serves.
+     * Copies the partitions that this node has gained, while it continues to serve requests.
      *
-     * @param drops whether to delete the records of partitions that it does not own
-     * @param done called when these are deleted
+     * @param deletesLost whether to delete the records of partitions that it does not own
+     * @param done called when those records are deleted
      */
-    void applyOwnership(boolean drops, Runnable done);
+    void applyOwnership(boolean deletesLost, Runnable done);
 }

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
-/** The links to all members, by node id, and the routing table that connects them with partitions. Thread-safe. */
+/** Holds a {@link PeerLink} for each member, by node id, and the routing table built from them. Thread-safe. */
 public final class Links implements PeerLink.Sender {
 
     private final Transport transport;
@@ -18,12 +18,11 @@ public final class Links implements PeerLink.Sender {
     private final Map<String, PeerLink> links = new ConcurrentSkipListMap<>();
     private volatile MembershipRoutingTable routing;
 
-    /** Creates the links of a cluster state. */
     public Links(Transport transport, NodeSettings settings, ClusterState state, KnownAddresses addresses) {
         this.transport = transport;
         this.addresses = addresses;
         this.settings = settings;
-        this.routing = prepare(state);
+        this.routing = prepareRouting(state);
     }
 
     public KnownAddresses addresses() {
@@ -34,7 +33,7 @@ public final class Links implements PeerLink.Sender {
         return links;
     }
 
-    /** Returns the link to a node that is or was a member; null for any other node, even if the cluster expects it. */
+    /** Returns the link to a current or former member; null for other nodes, even those added but not yet started. */
     public @Nullable PeerLink admitted(String id) {
         PeerLink link = links.get(id);
         return link != null && link.wasAdmitted() ? link : null;
@@ -45,20 +44,20 @@ public final class Links implements PeerLink.Sender {
     }
 
     /** Creates links to the members of a state, and returns its routing table. */
-    public MembershipRoutingTable prepare(ClusterState state) {
+    public MembershipRoutingTable prepareRouting(ClusterState state) {
         ClusterState.Member own = state.member(id());
         for (ClusterState.Member member : state.members()) {
-            links.computeIfAbsent(member.id(), id -> new PeerLink(this, id, addresses.of(member)))
-                    .follow(member, own == null ? settings.self().zone() : own.zone(), addresses.hasMoved());
+            links.computeIfAbsent(member.id(), id -> new PeerLink(this, id, addresses.initialAddressOf(member)))
+                    .updateFrom(member, own == null ? settings.self().zone() : own.zone(), addresses.hasMoved());
         }
-        return new MembershipRoutingTable(state, settings, this::to);
+        return new MembershipRoutingTable(state, settings, this::linkTo);
     }
 
     public Peer self() {
-        return to(id());
+        return linkTo(id());
     }
 
-    private PeerLink to(String id) {
+    private PeerLink linkTo(String id) {
         PeerLink link = links.get(id);
         if (link == null) {
             throw new IllegalStateException("member " + id + " is in the placement but has no link");
@@ -70,8 +69,7 @@ public final class Links implements PeerLink.Sender {
         return routing;
     }
 
-    /** Routes this node's messages by a new routing table. */
-    public void use(MembershipRoutingTable table) {
+    public void useRouting(MembershipRoutingTable table) {
         routing = table;
     }
 
@@ -81,7 +79,7 @@ public final class Links implements PeerLink.Sender {
     }
 
     @Override
-    public long placement() {
+    public long placementDigest() {
         return routing.digest();
     }
 

@@ -11,21 +11,24 @@ import java.util.Arrays;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A cluster state with the links to its members. */
+/** Maps each partition to its preference list of peers. Built from one cluster state; immutable. */
 public final class MembershipRoutingTable implements RoutingTable {
 
     private final long digest;
     private final Peer[] members;
-    private final Peer[][] lists;
-    private final Peer @Nullable [] @Nullable [] moving;
+    private final Peer[][] preferenceLists;
+    // During a membership change, a write needs a quorum among both the old and the new primaries. This holds, by
+    // partition, the list that reads do not use. Null if the cluster is stable; an entry is null if it does not move.
+    private final Peer @Nullable [] @Nullable [] movingLists;
     private final Quorums quorums;
     private final Quorums movingQuorums;
+    // By partition, the index of this node in the preference list.
     private final int[] ownRanks;
     private final int replicasMin;
     private final int replicasMax;
 
     /**
-     * Creates the table. A partition moves if one of its owners changes; if N of any store changes, all partitions do.
+     * Creates the table. A partition moves if one of its primaries changes; if any store's N changes, all do.
      *
      * @param settings N, R and W as configured
      * @param peerById returns the link to a member
@@ -33,25 +36,27 @@ public final class MembershipRoutingTable implements RoutingTable {
     MembershipRoutingTable(ClusterState state, NodeSettings settings, Function<String, Peer> peerById) {
         digest = state.digest();
         members = state.currentIds().stream().map(peerById).toArray(Peer[]::new);
-        lists = lists(state.readers(), peerById);
-        Placement others = state.others();
-        moving = others == null ? null : lists(others, peerById);
-        quorums = new Quorums(settings, state.readers());
-        movingQuorums = others == null ? quorums : new Quorums(settings, others);
-        ownRanks = Arrays.stream(lists)
+        preferenceLists = preferenceLists(state.readPlacement(), peerById);
+        Placement second = state.secondWritePlacement();
+        movingLists = second == null ? null : preferenceLists(second, peerById);
+        quorums = new Quorums(settings, state.readPlacement());
+        movingQuorums = second == null ? quorums : new Quorums(settings, second);
+        ownRanks = Arrays.stream(preferenceLists)
                 .mapToInt(list -> RoutingTable.ownRank(list))
                 .toArray();
         replicasMin = quorums.all().stream().mapToInt(StoreQuorum::n).min().orElseThrow();
         int n = Math.max(quorums.replicasMax(), movingQuorums.replicasMax());
         replicasMax = n;
-        for (int partition = 0; moving != null && !state.changesN() && partition < lists.length; partition++) {
-            if (Arrays.equals(first(lists[partition], n), first(moving[partition], n))) {
-                moving[partition] = null;
+        for (int partition = 0;
+                movingLists != null && !state.changesN() && partition < preferenceLists.length;
+                partition++) {
+            if (Arrays.equals(first(preferenceLists[partition], n), first(movingLists[partition], n))) {
+                movingLists[partition] = null;
             }
         }
     }
 
-    private static Peer[][] lists(Placement placement, Function<String, Peer> peerById) {
+    private static Peer[][] preferenceLists(Placement placement, Function<String, Peer> peerById) {
         Peer[][] lists = new Peer[placement.partitions()][];
         for (int partition = 0; partition < lists.length; partition++) {
             lists[partition] = Arrays.stream(placement.preferenceList(partition))
@@ -73,22 +78,22 @@ public final class MembershipRoutingTable implements RoutingTable {
 
     @Override
     public Peer[] preferenceList(int partition) {
-        return lists[partition];
+        return preferenceLists[partition];
     }
 
     @Override
     public Peer @Nullable [] movingList(int partition) {
-        return moving == null ? null : moving[partition];
+        return movingLists == null ? null : movingLists[partition];
     }
 
     @Override
     public StoreQuorum quorum(String store) {
-        return quorums.of(store);
+        return quorums.forStore(store);
     }
 
     @Override
     public StoreQuorum movingQuorum(String store) {
-        return movingQuorums.of(store);
+        return movingQuorums.forStore(store);
     }
 
     @Override
@@ -108,7 +113,7 @@ public final class MembershipRoutingTable implements RoutingTable {
 
     @Override
     public boolean isMoving() {
-        return moving != null;
+        return movingLists != null;
     }
 
     @Override

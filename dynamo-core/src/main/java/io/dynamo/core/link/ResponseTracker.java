@@ -5,43 +5,44 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Tracks how long a member has not answered requests. Thread-safe. */
 final class ResponseTracker {
 
-    private static final long NOTHING_WAITS = Long.MIN_VALUE;
+    private static final long NO_PENDING_REQUEST = Long.MIN_VALUE;
 
-    private final AtomicLong sinceNanos = new AtomicLong(NOTHING_WAITS);
-    private volatile boolean isDoubted;
+    // When the oldest request since the last answer was sent.
+    private final AtomicLong sinceNanos = new AtomicLong(NO_PENDING_REQUEST);
+    private volatile boolean needsProbe;
     private volatile boolean hasAnswered;
 
-    /** Records a request that the member can answer without other nodes. */
-    void asked(long nowNanos) {
-        if (sinceNanos.get() == NOTHING_WAITS) {
-            sinceNanos.compareAndSet(NOTHING_WAITS, nowNanos);
+    /** Starts the wait for an answer. Not for requests that the member passes on, as another node may delay those. */
+    void recordRequest(long nowNanos) {
+        if (sinceNanos.get() == NO_PENDING_REQUEST) {
+            sinceNanos.compareAndSet(NO_PENDING_REQUEST, nowNanos);
         }
     }
 
     /** Records an answer to any request: the member is up. */
-    void answered() {
-        if (sinceNanos.get() != NOTHING_WAITS) {
-            sinceNanos.set(NOTHING_WAITS);
+    void recordAnswer() {
+        if (sinceNanos.get() != NO_PENDING_REQUEST) {
+            sinceNanos.set(NO_PENDING_REQUEST);
         }
         if (!hasAnswered) {
             hasAnswered = true;
         }
-        if (isDoubted) {
-            isDoubted = false;
+        if (needsProbe) {
+            needsProbe = false;
         }
     }
 
     /** Records a missing answer that may be another node's fault; the member will be probed. */
-    void doubted() {
-        isDoubted = true;
+    void requestProbe() {
+        needsProbe = true;
     }
 
-    boolean isDoubted() {
-        return isDoubted;
+    boolean needsProbe() {
+        return needsProbe;
     }
 
     /** Forgets earlier answers: only later ones show that the member is back. */
-    void listen() {
+    void forgetAnswers() {
         hasAnswered = false;
     }
 
@@ -50,16 +51,16 @@ final class ResponseTracker {
     }
 
     /** Restarts the wait after a pause of this node. */
-    void forgive(long nowNanos) {
+    void restartTimeout(long nowNanos) {
         long since = sinceNanos.get();
-        if (since != NOTHING_WAITS) {
+        if (since != NO_PENDING_REQUEST) {
             sinceNanos.compareAndSet(since, nowNanos);
         }
     }
 
     /** Returns how long the oldest request since the last answer has waited; 0 if there is none. */
-    long nanos(long nowNanos) {
+    long unresponsiveNanos(long nowNanos) {
         long since = sinceNanos.get();
-        return since == NOTHING_WAITS ? 0 : Math.max(1, nowNanos - since);
+        return since == NO_PENDING_REQUEST ? 0 : Math.max(1, nowNanos - since);
     }
 }

@@ -2,7 +2,7 @@ package io.dynamo.core.link;
 
 import java.util.Arrays;
 
-/** Keeps the round trips of the last heartbeats to a member. Unlike a request, a heartbeat waits for no disk. */
+/** Keeps the round-trip times of recent heartbeats to a member. Unlike request latencies, they include no disk I/O. */
 final class RoundTrips {
 
     private final long[] recentNanos = new long[16];
@@ -10,7 +10,7 @@ final class RoundTrips {
     volatile long shortestNanos;
     volatile long longestNanos;
 
-    /** Thread: the control lane. */
+    /** Records a round-trip time. Must be called on the control lane. */
     void add(long nanos) {
         recentNanos[(int) (count++ % recentNanos.length)] = nanos;
         var recent = Arrays.stream(recentNanos).limit(count).summaryStatistics();

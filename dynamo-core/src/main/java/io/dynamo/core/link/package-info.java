@@ -3,8 +3,8 @@
  * links.
  *
  * <p>A member gets a heartbeat every 200 ms until it answers, then every second. Only an answer makes a link, and only
- * to the incarnation that answered. Nodes with different settings do not link. After 3.2 s of silence the
- * link ends. Whether a linked member is suspected, and so asked last, depends on its answers to requests:
+ * to the incarnation that answered. Nodes with different settings do not link. The link ends after 3.2 s without a
+ * heartbeat. Whether a linked member is suspected, and so asked last, depends on its answers to requests:
  *
  * <pre>
  * UNREACHABLE ─── link ──────────► UP

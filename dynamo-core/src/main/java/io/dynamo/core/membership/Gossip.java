@@ -1,7 +1,7 @@
 package io.dynamo.core.membership;
 
 import io.dynamo.api.inspect.NodeEvent.GossipRound;
-import io.dynamo.core.change.ClusterStates;
+import io.dynamo.core.change.ClusterStateService;
 import io.dynamo.core.link.PeerLink;
 import io.dynamo.core.recovery.DataDirectoryRegistry;
 import io.dynamo.core.recovery.DirectoryTable;
@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Spreads the {@link DirectoryTable} and the cluster state by gossip (Dynamo §4.8.1). Merging either gives the same
- * result in any order, so all members converge.
+ * Spreads the cluster state and the {@link DirectoryTable} (the ids of the members' data directories) by gossip among
+ * connected members (Dynamo §4.8.1). Merging either gives the same result in any order, so all members converge.
  *
  * <pre>
  * this node, each second                one random member
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  *   what the member lacks ──────────────► merges it
  * </pre>
  *
- * <p>Confined to the control lane.
+ * <p>Confined to the control lane (the serial executor for node-wide state).
  */
 final class Gossip {
 
@@ -39,29 +39,27 @@ final class Gossip {
     private final NodeServices services;
     private final Map<String, PeerLink> links;
     private final DataDirectoryRegistry directories;
-    private final ClusterStates states;
-    private final Consumer<PeerLink> retired;
+    private final ClusterStateService states;
+    private final Consumer<PeerLink> onRetired;
     private final RandomGenerator random;
 
-    /**
-     * @param retired called for each link to a member whose directory was replaced
-     */
+    /** Creates the gossip; {@code retired} is called for each member that still runs on a replaced data directory. */
     Gossip(
             NodeServices services,
             Map<String, PeerLink> links,
             DataDirectoryRegistry directories,
-            ClusterStates states,
+            ClusterStateService states,
             Consumer<PeerLink> retired) {
         this.services = services;
         this.links = links;
         this.directories = directories;
         this.states = states;
-        this.retired = retired;
+        this.onRetired = retired;
         this.random = services.runtime().random("gossip");
     }
 
     /** Begins a round with one random member; runs every second. */
-    void round() {
+    void runRound() {
         List<PeerLink> linked = links.values().stream()
                 .filter(link -> !link.isSelf() && link.isLinked())
                 .toList();
@@ -70,14 +68,14 @@ final class Gossip {
         }
     }
 
-    /** Sends the digests, and the addresses of all linked members: a node that has moved learns them only this way. */
+    /** Sends the digests, and the addresses of all linked members, which a node needs after its own address changed. */
     void sendTo(PeerLink member) {
         Map<String, Address> addresses = new TreeMap<>();
         links.values().stream()
                 .filter(link -> !link.isSelf() && link.isLinked())
                 .forEach(link -> addresses.put(link.id(), link.address()));
         member.send(new GossipMessage(directories.table().digest(), states.digest(), addresses));
-        emitRound(member, false);
+        emitRound(member, /* changed= */ false);
     }
 
     /** Handles a message of a linked member. */
@@ -89,20 +87,20 @@ final class Gossip {
         }
     }
 
-    /** Answers if the member's digests differ. */
+    /** Tries the addresses that the member has sent, and replies with the state or the table if its digest differs. */
     private void onDigests(PeerLink member, GossipMessage theirs) {
         theirs.addresses().forEach((id, address) -> {
             PeerLink link = links.get(id);
             if (link != null) {
-                link.tryAt(address);
+                link.tryAddress(address);
             }
         });
         if (theirs.clusterState() != states.digest()) {
             states.sendTo(member);
-            emitRound(member, true);
+            emitRound(member, /* changed= */ true);
         }
         if (theirs.table() != directories.table().digest()) {
-            sendTable(member, false);
+            sendTable(member, /* isAnswer= */ false);
         }
     }
 
@@ -116,19 +114,19 @@ final class Gossip {
             return;
         }
         // A member with a later cluster state may know nodes that this one does not know yet.
-        directories.learn(theirs.only(links::containsKey));
-        DirectoryTable both = directories.table();
+        directories.mergeGossip(theirs.only(links::containsKey));
+        DirectoryTable merged = directories.table();
         links.values().stream()
-                .filter(link -> link.isOn(both.of(link.id()).retired().keySet()))
-                .forEach(retired);
-        if (!message.isAnswer() && !both.equals(theirs)) {
-            sendTable(member, true);
+                .filter(link -> link.runsOnAnyOf(merged.of(link.id()).retired().keySet()))
+                .forEach(onRetired);
+        if (!message.isAnswer() && !merged.equals(theirs)) {
+            sendTable(member, /* isAnswer= */ true);
         }
     }
 
     private void sendTable(PeerLink member, boolean isAnswer) {
         member.send(new DirectoryTableMessage(DirectoryTableCodec.encode(directories.table()), isAnswer));
-        emitRound(member, true);
+        emitRound(member, /* changed= */ true);
     }
 
     private void emitRound(PeerLink member, boolean changed) {

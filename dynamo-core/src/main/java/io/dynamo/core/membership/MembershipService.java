@@ -1,6 +1,6 @@
 package io.dynamo.core.membership;
 
-import io.dynamo.core.change.ClusterStates;
+import io.dynamo.core.change.ClusterStateService;
 import io.dynamo.core.change.NoticeFilter;
 import io.dynamo.core.codec.ForeignText;
 import io.dynamo.core.datadir.DirectoryId;
@@ -21,9 +21,9 @@ import io.dynamo.core.recovery.StaleDiskDetector;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.wire.Envelope;
-import io.dynamo.core.wire.MembershipProtocol.Handshake;
-import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse;
-import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse.Verdict;
+import io.dynamo.core.wire.MembershipProtocol.Heartbeat;
+import io.dynamo.core.wire.MembershipProtocol.HeartbeatResponse;
+import io.dynamo.core.wire.MembershipProtocol.HeartbeatResponse.Verdict;
 import io.dynamo.core.wire.MembershipProtocol.ProbeRequest;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
@@ -46,10 +46,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a link to each member (Dynamo §4.8): sends heartbeats, answers those of others and decides which nodes are
- * accepted. Requests go only to linked members, and only to the incarnation that answered.
+ * Keeps a <em>link</em> to each member (Dynamo §4.8): a connection to one incarnation (one run of its process), kept
+ * alive by heartbeats. Requests go only to linked members. A link is made in three steps:
  *
- * <p>Thread-safe; handshakes are confined to the control lane.
+ * <ol>
+ *   <li>This node sends a heartbeat, in one of its rounds, which run every 200 ms.
+ *   <li>The member checks it with its {@link HeartbeatPolicy}, and answers with a verdict and its own heartbeat.
+ *   <li>This node checks that heartbeat too. If both sides accept, it links the incarnation that answered.
+ * </ol>
+ *
+ * <p>The checks also reveal a node whose data directory was lost or restored from an old copy. The rounds also drive
+ * failure detection, gossip and membership changes. Thread-safe; heartbeats are handled on the control lane (the serial
+ * executor for node-wide state).
  */
 public final class MembershipService {
 
@@ -57,16 +65,16 @@ public final class MembershipService {
     private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     // A linked member gets a heartbeat every fifth round; three without an answer end the link.
     private static final int ROUNDS_PER_HEARTBEAT = 5;
-    // A round this late means that this node was paused, and says nothing about others.
-    private static final long OVERSLEPT_NANOS = 2 * ROUND_NANOS;
-    // Takes the place of the lane in a request id: answers to probes concern only the failure detector.
+    // A round this late means that this node was paused, so missing answers are not the fault of others.
+    private static final long PAUSE_THRESHOLD_NANOS = 2 * ROUND_NANOS;
+    // The low byte of a request id names the executor that awaits the answer. None awaits the answer to a probe.
     private static final long NO_LANE = 0xff;
 
     private final NodeServices services;
     private final long incarnationId;
-    private final Links all;
+    private final Links allLinks;
     private final Map<String, PeerLink> links;
-    private final ClusterStates states;
+    private final ClusterStateService states;
     private final FailureDetector detector;
     private final DataDirectoryRegistry directories;
     private final NoticeFilter notices;
@@ -74,40 +82,39 @@ public final class MembershipService {
     private final DataLossDetector dataLoss;
     private final DirectoryHighWaterMarks directoryHighWaterMarks;
     private final StaleDiskDetector staleDisk;
-    private final HandshakePolicy handshakePolicy;
+    private final HeartbeatPolicy heartbeatPolicy;
     // Since when this node has received heartbeats without a pause.
-    private volatile long listeningNanos;
+    private volatile long listeningSinceNanos;
     private volatile boolean isClosed;
-    private final Heartbeats heartbeats;
-    private long round;
-    private long probes;
+    private final HeartbeatSender heartbeats;
+    private long roundCount;
+    private long probeCount;
     private volatile long roundDueNanos;
     private volatile Consumer<PeerLink> onLinked = peer -> {};
 
     /** Starts with the stored cluster state, and without a link to any of its members. */
     public MembershipService(NodeServices services, Links all, Lanes lanes, ClusterState state) {
         this.services = services;
-        // Not derived from the incarnation, which every context token shows to clients: the incarnation id is known to
-        // members only. Never 0, which stands for "no handshake yet".
+        // Random, so that clients cannot derive it from their context tokens. Never 0, which means "not linked".
         this.incarnationId = services.runtime().random("session").nextLong() | 1L;
-        this.all = all;
+        this.allLinks = all;
         this.links = all.byId();
         this.detector = new FailureDetector(
                 new DetectorState.DetectorLimits(
                         services.settings().detector().suspectAfter().toNanos(),
                         services.settings().detector().probeBackoffMax().toNanos()),
                 services.events(),
-                this::probe);
-        List<Handshake.Setting> agreed = SharedSettings.of(services.settings());
+                this::sendProbe);
+        List<Heartbeat.Setting> agreed = SharedSettings.of(services.settings());
         this.directories = new DataDirectoryRegistry(services, links.keySet());
-        this.states = new ClusterStates(services, all, lanes, state, directories::admit);
+        this.states = new ClusterStateService(services, all, lanes, state, directories::admit);
         this.notices = new NoticeFilter(services, all, states, incarnationId);
         this.gossip = new Gossip(services, links, directories, states, this::refuseRetired);
         this.dataLoss = new DataLossDetector(services, links.values(), states::current);
         this.directoryHighWaterMarks = new DirectoryHighWaterMarks(services.meta(), services.storage());
         this.staleDisk = new StaleDiskDetector(services, dataLoss::ownPartitions);
-        this.heartbeats = new Heartbeats(services, incarnationId, agreed, staleDisk, states);
-        this.handshakePolicy = new HandshakePolicy(
+        this.heartbeats = new HeartbeatSender(services, incarnationId, agreed, staleDisk, states);
+        this.heartbeatPolicy = new HeartbeatPolicy(
                 services.settings(), agreed, directories, directoryHighWaterMarks, staleDisk, states::current);
     }
 
@@ -116,31 +123,29 @@ public final class MembershipService {
      *
      * @param whenLinked called for each new link, also to a new incarnation of a member
      * @param load returns this node's background load, which heartbeats carry
-     * @param catchingUp returns whether this node has data to recover or missed writes to hand off, which they carry too
+     * @param catchingUp returns whether this node has data to recover or writes to hand off; heartbeats carry it too
      */
     public void start(Consumer<PeerLink> whenLinked, DoubleSupplier load, BooleanSupplier catchingUp) {
         onLinked = whenLinked;
         heartbeats.setBackground(load, catchingUp);
         if (state().currentIds().size() == 1) {
+            // No other member can know further stores, so mark the list of stores as complete.
             services.stores().learn(Collections.emptyMap());
         }
         services.stores().onDefined((store, definition) -> heartbeats.announce(links.values(), store, definition));
         services.control().execute(() -> states.start(catchingUp));
         roundDueNanos = services.runtime().nanoTime();
-        listeningNanos = roundDueNanos;
-        services.control().schedule(services.settings().cluster().readyTimeout().toNanos(), this::decideAlone);
-        links.values().forEach(link -> link.setState(DetectorState.unknown(roundDueNanos)));
-        sendHeartbeats();
+        listeningSinceNanos = roundDueNanos;
+        services.control().schedule(services.settings().cluster().readyTimeout().toNanos(), this::onReadyTimeout);
+        links.values().forEach(link -> link.setDetectorState(DetectorState.unknown(roundDueNanos)));
+        runRound();
     }
 
-    /** Returns the cluster state that this node uses. */
     public ClusterState state() {
         return states.current();
     }
 
-    /**
-     * Returns whether no partition moves, after the change with the given number, and all members that are up know it.
-     */
+    /** Returns whether the cluster is stable, and all members that are up use this state number or a higher one. */
     public boolean isStableSince(long number) {
         return states.isStableSince(number);
     }
@@ -150,12 +155,7 @@ public final class MembershipService {
         return states.isInUse(number);
     }
 
-    /**
-     * Changes the members.
-     *
-     * @param how computes the next state
-     * @return the next state, once a majority has chosen it
-     */
+    /** Changes the cluster state; {@code how} computes the next one. Completes once a majority has chosen it. */
     public CompletableFuture<ClusterState> change(UnaryOperator<ClusterState> how) {
         return states.proposer().change(how);
     }
@@ -165,76 +165,79 @@ public final class MembershipService {
         return states.proposer().changeByGossip(how);
     }
 
-    /** Like {@link #change}, but without a vote: a majority is gone for good. */
+    /** Like {@link #change}, but without a vote: a majority is permanently lost. */
     public CompletableFuture<ClusterState> overrule(UnaryOperator<ClusterState> how) {
         return states.proposer().overrule(how);
     }
 
-    private void decideAlone() {
+    private void onReadyTimeout() {
         if (!isClosed) {
-            dataLoss.decideAlone();
+            dataLoss.assumeFirstStart();
         }
     }
 
-    /** Stops sending heartbeats. */
     public void close() {
         isClosed = true;
     }
 
-    private void sendHeartbeats() {
+    private void runRound() {
         if (isClosed || staleDisk.hasRefused()) {
             return;
         }
-        heartbeats.round();
-        services.control().execute(states::round);
-        boolean sendsToAll = round++ % ROUNDS_PER_HEARTBEAT == 0;
+        heartbeats.beginRound();
+        services.control().execute(states::runRound);
+        boolean sendsToAll = roundCount++ % ROUNDS_PER_HEARTBEAT == 0;
         if (sendsToAll) {
-            services.control().execute(gossip::round);
-            services.control().execute(this::forgetClocks);
+            services.control().execute(gossip::runRound);
+            services.control().execute(this::pruneClockReadings);
             advanceLowWatermark();
-            callSeeds();
+            contactSeeds();
             heartbeats.refuseForeignMembers(links);
         }
         long now = services.runtime().nanoTime();
-        if (now - roundDueNanos > OVERSLEPT_NANOS) {
-            listeningNanos = now;
-            detector.overslept(links.values(), now);
+        if (now - roundDueNanos > PAUSE_THRESHOLD_NANOS) {
+            listeningSinceNanos = now;
+            detector.onLocalPause(links.values(), now);
         } else {
-            detector.judge(links.values(), now);
+            detector.update(links.values(), now);
         }
         for (PeerLink link : links.values()) {
-            if (!link.isSelf() && link.isLinked() && now - link.heardNanos() > PeerLink.SILENCE_NANOS) {
-                String reason = "no answer for " + TimeUnit.NANOSECONDS.toMillis(now - link.heardNanos()) + " ms";
+            if (!link.isSelf()
+                    && link.isLinked()
+                    && now - link.lastHeartbeatNanos() > PeerLink.HEARTBEAT_TIMEOUT_NANOS) {
+                String reason =
+                        "no answer for " + TimeUnit.NANOSECONDS.toMillis(now - link.lastHeartbeatNanos()) + " ms";
                 if (link.isRemoved()) {
-                    link.refused(reason);
+                    link.unlink(reason);
                 } else {
-                    refuse(link, reason);
+                    unlinkAndWarn(link, reason);
                 }
             }
+            // Contact a member in every round while this node waits for it to link or to finish recovering.
             boolean isAwaited = !link.isLinked() || link.isCatchingUp() || link.isCheckingRedundancy();
             if (!link.isSelf() && !link.isRemoved() && (sendsToAll || isAwaited)) {
-                link.sendUnlinked(heartbeats.regular(link));
+                link.sendUnlinked(heartbeats.createPeriodic(link));
             }
         }
         roundDueNanos = now + ROUND_NANOS;
-        services.runtime().schedule(ROUND_NANOS, this::sendHeartbeats);
+        services.runtime().schedule(ROUND_NANOS, this::runRound);
     }
 
-    private void forgetClocks() {
+    private void pruneClockReadings() {
         services.clock()
-                .retain(
+                .dropStaleReadings(
                         state().currentIds(),
                         id -> Objects.requireNonNull(peer(id)).isLinked());
     }
 
-    /** Raises the low watermark if that is due. */
+    /** Raises the low watermark (the time below which this node coordinates no CRDT update) if that is due. */
     public void advanceLowWatermark() {
         services.control().execute(() -> heartbeats.advanceLowWatermark(routing(), links.values()));
     }
 
-    private void probe(PeerLink link) {
-        link.asked(services.runtime().nanoTime());
-        long number = ++probes;
+    private void sendProbe(PeerLink link) {
+        link.recordRequest(services.runtime().nanoTime());
+        long number = ++probeCount;
         link.send(
                 number << Byte.SIZE | NO_LANE,
                 TimeUnit.NANOSECONDS.toMicros(
@@ -242,7 +245,6 @@ public final class MembershipService {
                 new ProbeRequest((int) (number % services.settings().cluster().partitions())));
     }
 
-    /** Returns how this node sees the members. */
     public List<MemberStatus> status() {
         long now = services.runtime().nanoTime();
         return links.values().stream()
@@ -251,49 +253,46 @@ public final class MembershipService {
                 .toList();
     }
 
-    /**
-     * Returns the members that have not yet accepted this incarnation: they may know that it has lost data.
-     *
-     * @return node ids, sorted
-     */
+    /** Returns the sorted ids of the members that have yet to accept this node, and may know that it has lost data. */
     public List<String> notAcceptedBy() {
         return dataLoss.notAcceptedBy();
     }
 
     /** Returns whether no member accepts this node and one reports that its id is in use by another process. */
-    public boolean isTaken() {
-        return dataLoss.isTaken();
+    public boolean isOwnIdInUse() {
+        return dataLoss.isNodeIdInUse();
     }
 
     /** Describes another cluster that recently listed this node as a member; empty if none has. */
-    public String calledByForeignCluster() {
-        return states.calledByForeignCluster();
+    public String foreignClusterProblem() {
+        return states.foreignClusterProblem();
     }
 
-    /** Returns the routing table. */
     public RoutingTable routing() {
-        return all.routing();
+        return allLinks.routing();
     }
 
-    /**
-     * Returns a member.
-     *
-     * @return the member; null if there is none with that id
-     */
+    /** Returns the member with an id; null if there is none. */
     public @Nullable Peer peer(String id) {
         return links.get(id);
     }
 
-    /** Returns a member's address for clients. A node that has moved gives them only addresses that it calls itself. */
+    /**
+     * Returns a member's address for clients. If this node's own address has changed, the cluster state may describe
+     * the cluster from which it was copied, so the address of the link is returned instead.
+     */
     public Address addressForClients(ClusterState.Member member) {
-        if (!all.addresses().hasMoved()) {
+        if (!allLinks.addresses().hasMoved()) {
             return member.address();
         }
         PeerLink link = Objects.requireNonNull(links.get(member.id()));
         return link.isSelf() ? states.ownAddress() : link.address();
     }
 
-    /** Identifies the ring for clients. The number of the state covers its addresses, so only other ones are hashed. */
+    /**
+     * Returns a digest of the ring for clients. Addresses are hashed only if they differ from those in the cluster
+     * state, which the state number already covers.
+     */
     public long ringDigest() {
         long digest = routing().digest() + state().number();
         for (ClusterState.Member member : state().members()) {
@@ -305,56 +304,37 @@ public final class MembershipService {
         return digest;
     }
 
-    /** Returns the member with a tag ({@code Incarnation.tagOf}); empty if it is unknown. */
+    /** Returns the id of the member with this tag (a 32-bit hash of the member id); empty if unknown. */
     public String memberOf(int tag) {
         return directories.table().memberOf(tag);
     }
 
-    /**
-     * Returns whether an id belongs to another member.
-     *
-     * @return false for this node, for unknown ids, and for nodes that are only expected
-     */
-    public boolean isOther(String id) {
-        PeerLink link = all.admitted(id);
+    /** Returns whether an id belongs to another member; false for a node that is only expected to join. */
+    public boolean isOtherMember(String id) {
+        PeerLink link = allLinks.admitted(id);
         return link != null && !link.isSelf();
     }
 
-    /**
-     * Returns all members that were not removed.
-     *
-     * @return the members, sorted by id
-     */
+    /** Returns all members that were not removed, sorted by id. */
     public List<Peer> peers() {
-        return List.of(all.routing().members());
+        return List.of(allLinks.routing().members());
     }
 
-    /** Returns the incarnation id, which identifies this incarnation to other nodes. */
     public long incarnationId() {
         return incarnationId;
     }
 
-    /**
-     * Returns the digest of the table of data directories.
-     *
-     * @return equal on nodes with equal tables
-     */
-    public long table() {
+    public long directoryTableDigest() {
         return directories.table().digest();
     }
 
-    /**
-     * Returns whether a frame may be older than {@code message.lifetime}.
-     *
-     * @param envelope a frame for this incarnation
-     * @return true if it must be dropped
-     */
+    /** Returns whether a message may be older than {@code message.lifetime}, so that it must be dropped. */
     public boolean isTooOld(Envelope envelope) {
         return heartbeats.isTooOld(envelope);
     }
 
     /** Learns the stores in a linked member's heartbeat as it arrives: the next frame may be a write to one of them. */
-    public void learnStores(String from, Handshake heartbeat) {
+    public void learnStores(String from, Heartbeat heartbeat) {
         PeerLink link = links.get(from);
         if (link != null
                 && !link.isRemoved()
@@ -370,87 +350,86 @@ public final class MembershipService {
             return;
         }
         Message message = envelope.message();
-        PeerLink link = all.admitted(envelope.from());
-        if (states.handle(envelope.from(), message) || link == null) {
+        PeerLink link = allLinks.admitted(envelope.from());
+        if (states.tryHandle(envelope.from(), message) || link == null) {
             return;
         }
-        if (isOfAnotherCluster(link, message)) {
+        if (refuseIfForeign(link, message)) {
             return;
         }
-        link.setPlacement(envelope.placement());
-        if (message instanceof Handshake handshake) {
-            onHandshake(link, handshake);
-        } else if (message instanceof HandshakeResponse response) {
-            onHandshakeResponse(link, response);
+        link.setPlacementDigest(envelope.placement());
+        if (message instanceof Heartbeat heartbeat) {
+            onHeartbeat(link, heartbeat);
+        } else if (message instanceof HeartbeatResponse response) {
+            onHeartbeatResponse(link, response);
         } else {
             gossip.onMessage(link, message);
         }
     }
 
-    /** Refuses a node that has the id of a member, but belongs to another cluster. Nothing else that it says counts. */
-    private boolean isOfAnotherCluster(PeerLink link, Message message) {
-        Message sent = message instanceof HandshakeResponse response ? response.handshake() : message;
-        if (!(sent instanceof Handshake theirs) || theirs.cluster().equals(states.cluster())) {
+    /** Refuses a node that has the id of a member but belongs to another cluster. Returns whether it did. */
+    private boolean refuseIfForeign(PeerLink link, Message message) {
+        Message sent = message instanceof HeartbeatResponse response ? response.heartbeat() : message;
+        if (!(sent instanceof Heartbeat theirs) || theirs.cluster().equals(states.clusterFullName())) {
             return false;
         }
-        String why = "node " + link + " of cluster " + ForeignText.sanitize(theirs.cluster())
-                + " has answered, but this is " + states.cluster();
-        if (message instanceof Handshake) {
-            link.answer(theirs, heartbeats.answer(link, theirs, Verdict.refused(why), true));
+        String reason = "node " + link + " of cluster " + ForeignText.sanitize(theirs.cluster())
+                + " has answered, but this is " + states.clusterFullName();
+        if (message instanceof Heartbeat) {
+            link.answer(theirs, heartbeats.createAnswer(link, theirs, Verdict.refused(reason), true));
         } else if (!link.isLinked()) {
-            refuse(link, why + ": if that node has lost its data, follow the advice in its log");
+            unlinkAndWarn(link, reason + ": if that node has lost its data, follow the advice in its log");
         }
         return true;
     }
 
     /** Looks for missing members at the seeds, as they may have other addresses now. */
-    private void callSeeds() {
+    private void contactSeeds() {
         PeerLink self = Objects.requireNonNull(links.get(services.id()));
         List<PeerLink> members =
                 links.values().stream().filter(link -> !link.isRemoved()).toList();
         if (members.stream().allMatch(PeerLink::isLinked)) {
             return;
         }
-        for (Address seed : services.settings().cluster().seeds(all.transport())) {
+        for (Address seed : services.settings().cluster().seeds(allLinks.transport())) {
             if (members.stream().noneMatch(link -> seed.equals(link.isSelf() ? states.ownAddress() : link.address()))) {
-                self.sendUnlinked(seed, heartbeats.next(self, false));
+                self.sendUnlinked(seed, heartbeats.create(self, /* isLinked= */ false));
             }
         }
     }
 
-    /**
-     * Sends the cluster state to an unlinked or removed node that knows an earlier one. A node whose request was rejected asks for
-     * it this way too.
-     */
-    private void sendStateIfBehind(PeerLink link, Handshake handshake) {
-        if ((link.isRemoved() || !handshake.state().isLinked()) && handshake.clusterState() < states.number()) {
+    /** Sends the cluster state to an unlinked or removed node that has an older one, as gossip does not reach it. */
+    private void sendStateIfBehind(PeerLink link, Heartbeat heartbeat) {
+        if ((link.isRemoved() || !heartbeat.state().isLinked()) && heartbeat.clusterState() < states.number()) {
             states.sendTo(link);
         }
     }
 
-    private void onHandshake(PeerLink link, Handshake handshake) {
-        sendStateIfBehind(link, handshake);
-        if (!staleDisk.hasProgress(link, handshake)) {
-            link.sendUnlinked(heartbeats.next(link, false));
+    private void onHeartbeat(PeerLink link, Heartbeat heartbeat) {
+        sendStateIfBehind(link, heartbeat);
+        // The sender thinks it is linked and omitted its tombstone purge progress. Its answer will include that.
+        if (!staleDisk.hasPurgeNumbers(link, heartbeat)) {
+            link.sendUnlinked(heartbeats.create(link, /* isLinked= */ false));
             return;
         }
-        DataDirectoryRegistry.Judgement judgement = judge(link, handshake);
-        if (!judgement.replaces().isEmpty()) {
-            heartbeats.askBack(link, handshake);
+        DataDirectoryRegistry.Decision decision = judge(link, heartbeat);
+        if (!decision.replaces().isEmpty()) {
+            // The member has a new data directory. Verify that before its old directories are retired for good.
+            heartbeats.verifyDirectory(link, heartbeat);
             return;
         }
-        Verdict verdict = judgement.verdict();
-        boolean isLinked = handshake.state().isLinked() && handshake.incarnationId() == link.incarnationId();
-        link.answer(handshake, heartbeats.answer(link, handshake, verdict, isLinked));
+        Verdict verdict = decision.verdict();
+        boolean isLinked = heartbeat.state().isLinked() && heartbeat.incarnationId() == link.incarnationId();
+        link.answer(heartbeat, heartbeats.createAnswer(link, heartbeat, verdict, isLinked));
         if (verdict.accepted()) {
-            if (handshake.incarnationId() == link.incarnationId()) {
-                link.heard(handshake, services.runtime().nanoTime());
+            if (heartbeat.incarnationId() == link.incarnationId()) {
+                link.recordHeartbeat(heartbeat, services.runtime().nanoTime());
             } else {
                 // It may be a late heartbeat of an earlier incarnation: the answer to ours will show that.
-                link.sendUnlinked(heartbeats.next(link, false));
+                link.sendUnlinked(heartbeats.create(link, /* isLinked= */ false));
             }
         } else if (!link.isLinked()) {
-            refuse(link, verdict.reason());
+            unlinkAndWarn(link, verdict.reason());
         }
     }
 
@@ -458,110 +437,114 @@ public final class MembershipService {
      * Handles the answer to a heartbeat. Only an answer makes a link: a heartbeat may be a late one from an earlier
      * incarnation. Answers to earlier incarnations of this node are ignored, as its disk may have been replaced since.
      */
-    private void onHandshakeResponse(PeerLink link, HandshakeResponse response) {
-        if (response.answered() != incarnationId() || !link.isInOrder(response.number())) {
+    private void onHeartbeatResponse(PeerLink link, HeartbeatResponse response) {
+        if (response.answered() != incarnationId() || !link.recordAnswerIfInOrder(response.number())) {
             LOG.debug("node {}: ignored an answer of {} to an outdated heartbeat", services.id(), link);
             return;
         }
-        link.replyPending(false);
-        heartbeats.answered(link, response);
-        sendStateIfBehind(link, response.handshake());
-        DataDirectoryRegistry.Judgement judgement = judge(link, response.handshake());
-        if (!judgement.replaces().isEmpty()) {
-            DirectoryId directory = DirectoryId.of(response.handshake().directory());
-            directories.replace(link.id(), judgement.replaces(), directory, () -> refuseRetired(link));
+        link.getAndSetReplyPending(false);
+        heartbeats.recordAnswer(link, response);
+        sendStateIfBehind(link, response.heartbeat());
+        DataDirectoryRegistry.Decision decision = judge(link, response.heartbeat());
+        if (!decision.replaces().isEmpty()) {
+            // The answer confirms the member's new data directory. Retire the old ones; a later answer makes the link.
+            DirectoryId directory = DirectoryId.of(response.heartbeat().directory());
+            directories.replace(link.id(), decision.replaces(), directory, () -> refuseRetired(link));
             return;
         }
-        Verdict verdict = judgement.verdict();
+        Verdict verdict = decision.verdict();
         Verdict theirs = response.verdict();
         if (theirs.accepted() && verdict.accepted()) {
-            if (dataLoss.mayLink(link.id(), theirs)) {
-                accept(link, response.handshake());
+            if (dataLoss.storeReportedLoss(link.id(), theirs)) {
+                completeLink(link, response.heartbeat());
             }
             return;
         }
-        refuse(link, theirs.accepted() ? verdict.reason() : "refused by " + link + ": " + theirs.reason());
+        unlinkAndWarn(link, theirs.accepted() ? verdict.reason() : "refused by " + link + ": " + theirs.reason());
         if (theirs.rolledBack()) {
             staleDisk.markRolledBack(link.id(), theirs);
         }
-        dataLoss.refused(link, theirs, verdict.accepted());
+        dataLoss.onRefused(link, theirs, verdict.accepted());
         if (theirs.removed()) {
-            services.stopReason().removed();
+            services.stopReason().markRemoved();
         } else if (theirs.fatal()) {
             services.stopReason().set(theirs.reason());
         } else if (verdict.equals(StaleDiskDetector.LACKS_PURGES)) {
-            // Checked last: a removed member and a replaced directory lack purges too.
-            staleDisk.adoptOrRefuse(link, response.handshake());
+            // This node has missed tombstone purges. That is also true if it was removed or replaced, so it comes last.
+            staleDisk.adoptOrRefuse(link, response.heartbeat());
             if (staleDisk.hasRefused()) {
-                links.values().forEach(each -> each.refused(verdict.reason()));
+                links.values().forEach(each -> each.unlink(verdict.reason()));
             }
         }
     }
 
     private void refuseRetired(PeerLink link) {
         if (link.isLinked()) {
-            refuse(link, "its data directory has been replaced");
+            unlinkAndWarn(link, "its data directory has been replaced");
         }
     }
 
-    /** Rejects a request because its sender needs a new handshake. */
+    /** Rejects a request, and sends a heartbeat so that the caller learns the current incarnation and state. */
     public void reject(Caller caller, Rejection.Reason reason) {
         PeerLink link = links.get(caller.peer().id());
         if (link != null && caller.request() != 0) {
             link.rejectUnlinked(caller.request(), new Rejection(reason, services.id()));
-            link.sendUnlinked(heartbeats.next(link, false));
+            link.sendUnlinked(heartbeats.create(link, /* isLinked= */ false));
         }
     }
 
-    private DataDirectoryRegistry.Judgement judge(PeerLink link, Handshake handshake) {
+    private DataDirectoryRegistry.Decision judge(PeerLink link, Heartbeat heartbeat) {
         long now = services.runtime().nanoTime();
-        return handshakePolicy.judge(link, handshake, now, () -> mayHaveMissedHeartbeats(now));
+        return heartbeatPolicy.judge(link, heartbeat, now, () -> mayHaveMissedHeartbeats(now));
     }
 
     /** Returns whether this node may have missed heartbeats: it started recently, or was paused. */
     private boolean mayHaveMissedHeartbeats(long nowNanos) {
-        return nowNanos - roundDueNanos > OVERSLEPT_NANOS || nowNanos - listeningNanos < PeerLink.SILENCE_NANOS;
+        return nowNanos - roundDueNanos > PAUSE_THRESHOLD_NANOS
+                || nowNanos - listeningSinceNanos < PeerLink.HEARTBEAT_TIMEOUT_NANOS;
     }
 
-    private void accept(PeerLink link, Handshake handshake) {
-        boolean isNew = link.incarnationId() != handshake.incarnationId();
+    /** Links a member that both sides have accepted. On a new link, stores the member's data directory and address. */
+    private void completeLink(PeerLink link, Heartbeat heartbeat) {
+        boolean isNew = link.incarnationId() != heartbeat.incarnationId();
         long now = services.runtime().nanoTime();
-        services.stores().learn(handshake.stores().news());
-        services.lowWatermark().raise(handshake.lowWatermark().millis());
-        link.linked(handshake, now);
+        services.stores().learn(heartbeat.stores().news());
+        services.lowWatermark().raise(heartbeat.lowWatermark().millis());
+        link.link(heartbeat, now);
         services.incarnations()
-                .runs()
-                .heard(link.id(), handshake.directory(), handshake.state().startedMillis());
-        directoryHighWaterMarks.update(link.id(), handshake, now);
-        if (!isNew && link.isStored() && !dataLoss.canDecide()) {
+                .knownIncarnations()
+                .recordRunning(
+                        link.id(), heartbeat.directory(), heartbeat.state().startedMillis());
+        directoryHighWaterMarks.update(link.id(), heartbeat, now);
+        if (!isNew && link.isDirectoryStored() && !dataLoss.canDecide()) {
             return;
         }
-        // HandshakePolicy has accepted this directory: it is the known one, or the first.
-        WriteBatch batch = directories.remember(new WriteBatch(), link.id(), DirectoryId.of(handshake.directory()));
-        directoryHighWaterMarks.store(batch, link.id(), now);
-        all.addresses().remember(batch, link);
+        // HeartbeatPolicy has accepted this directory: it is the known one, or the first.
+        WriteBatch batch = directories.recordLinked(new WriteBatch(), link.id(), DirectoryId.of(heartbeat.directory()));
+        directoryHighWaterMarks.addToBatch(batch, link.id(), now);
+        allLinks.addresses().remember(batch, link);
         if (dataLoss.notAcceptedBy().isEmpty()) {
-            // No member knows an earlier directory, a later state or a later purge than this node does by now.
-            StartupCheckpoint.acknowledged(services.recovery().putFirstStart(batch));
+            // All members have accepted this node, so the startup checks for a lost or restored disk are finished.
+            StartupCheckpoint.deleteStored(services.recovery().putFirstStart(batch));
             staleDisk.markEstablished(batch);
         }
         if (isNew) {
             onLinked.accept(link);
             if (link.hasMoved()) {
-                // It knows only its seeds, and would otherwise wait for a random round.
+                // A member whose address has changed knows only its seeds. Send it the other addresses right away.
                 gossip.sendTo(link);
             }
             heartbeats.sendIfAllAreLinked(links.values());
             LOG.debug("node {}: connected to {}", services.id(), link.id());
         }
-        link.stored(true);
-        services.meta().sync(batch, () -> {}, failure -> notStored(link, failure));
+        link.setDirectoryStored(true);
+        services.meta().sync(batch, () -> {}, failure -> onStoreFailed(link, failure));
     }
 
-    /** Retries a failed write with the answer to the next heartbeat. */
-    private void notStored(PeerLink link, StorageException failure) {
-        link.stored(false);
-        directories.notRemembered();
+    /** Handles a failed write. The answer to the next heartbeat triggers a retry. */
+    private void onStoreFailed(PeerLink link, StorageException failure) {
+        link.setDirectoryStored(false);
+        directories.onWriteFailed();
         LOG.warn(
                 "node {}: could not store the data directory of {}, will try again: {}",
                 services.id(),
@@ -569,14 +552,14 @@ public final class MembershipService {
                 failure.getMessage());
     }
 
-    private void refuse(PeerLink link, String reason) {
-        if (link.refused(reason)) {
+    private void unlinkAndWarn(PeerLink link, String reason) {
+        if (link.unlink(reason)) {
             LOG.warn("node {}: not connected to {}: {}", services.id(), link.id(), reason);
         }
     }
 
     /** Returns the digest of the routing table, which every request carries. */
-    public long placement() {
-        return all.placement();
+    public long placementDigest() {
+        return allLinks.placementDigest();
     }
 }

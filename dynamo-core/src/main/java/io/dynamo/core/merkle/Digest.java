@@ -7,11 +7,8 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 
 /**
- * Fingerprint of the causal state of one record, or of many records (Dynamo §4.7). The digest of many records is the
- * XOR of theirs, so a record can be added or removed without reading the others.
- *
- * @param high the upper 64 bits
- * @param low the lower 64 bits
+ * A 128-bit hash of the version metadata of one record (a key with its versions), or of many records (Dynamo §4.7). The
+ * digest of many records is the XOR of theirs, so a record can be added or removed without reading the others.
  */
 public record Digest(long high, long low) {
 
@@ -27,10 +24,11 @@ public record Digest(long high, long low) {
     public static final byte FORMAT = 1;
 
     /**
-     * Computes the digest of a record from its key, its context and the dots of its live versions. Values, timestamps
-     * and write ids are left out: the dots determine them. A sibling that was dropped too early changes the digest.
+     * Computes the digest of a record from its key, its version vector, and the <em>dots</em> (unique ids) of its
+     * current versions. The dots determine the values, timestamps and write ids, so those are left out. The version
+     * vector alone would not reveal that a replica has wrongly dropped a sibling.
      *
-     * @param key the engine's key, with partition and store
+     * @param key the storage engine's key, which includes the partition and the store
      * @return {@link #NONE} for an empty set
      */
     public static Digest of(byte[] key, VersionSet set) {

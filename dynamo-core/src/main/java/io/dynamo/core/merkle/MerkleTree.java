@@ -1,11 +1,12 @@
 package io.dynamo.core.merkle;
 
 /**
- * Merkle tree over the records of one store in one partition (Dynamo §4.7). It keeps one digest for each of 16^level
- * buckets of keys; the upper 4 × level bits of a key's tree position pick its bucket. Digests of inner nodes are
- * computed on request, so two replicas with trees of different levels can be compared down to the smaller level.
+ * Merkle tree over the records of one store (table) in one partition (Dynamo §4.7). Each node has 16 children, and the
+ * <em>level</em> is the depth of the leaves. Only the digests of the 16^level leaves, the <em>buckets</em>, and of the
+ * root are kept. A key's bucket is given by the upper 4 × level bits of its <em>tree position</em>, a 64-bit hash.
  *
- * <p>Thread: confined to a lane.
+ * <p>The digest of an inner node is the XOR of its buckets, and is computed on request. It does not depend on the
+ * level, so trees of different levels can be compared down to the smaller one. Not thread-safe.
  */
 public final class MerkleTree {
 
@@ -13,35 +14,31 @@ public final class MerkleTree {
     public static final int LEVEL_MAX = 5;
 
     /** With more records per bucket, the tree should be finer. */
-    private static final int FULL = 64;
+    private static final int BUCKET_RECORDS_MAX = 64;
 
     /** With fewer records per bucket, the tree should be coarser. */
-    private static final int SPARSE = 2;
+    private static final int BUCKET_RECORDS_MIN = 2;
 
     private final int level;
     // The high and low halves of each bucket's digest, side by side: access is random, so this saves a cache miss.
-    private final long[] sums;
+    private final long[] bucketDigests;
     private long rootHigh;
     private long rootLow;
     private long count;
 
-    /**
-     * Creates an empty tree.
-     *
-     * @param level the depth of its leaves, 0 to {@link #LEVEL_MAX}
-     */
+    /** Creates an empty tree whose leaves are at the given depth, 0 to {@link #LEVEL_MAX}. */
     public MerkleTree(int level) {
         if (level < 0 || level > LEVEL_MAX) {
             throw new IllegalArgumentException("the level of a Merkle tree is 0 to " + LEVEL_MAX + ", not " + level);
         }
         this.level = level;
-        this.sums = new long[2 << (TreeNodeId.BITS * level)];
+        this.bucketDigests = new long[2 << (TreeNodeId.BITS * level)];
     }
 
     /** Returns the level that suits a number of records, 0 to {@link #LEVEL_MAX}. */
     public static int levelFor(long records) {
         int level = 0;
-        while (level < LEVEL_MAX && records > (long) FULL << (TreeNodeId.BITS * level)) {
+        while (level < LEVEL_MAX && records > (long) BUCKET_RECORDS_MAX << (TreeNodeId.BITS * level)) {
             level++;
         }
         return level;
@@ -52,8 +49,8 @@ public final class MerkleTree {
      * so that a tree does not alternate between two levels.
      */
     public boolean isOutgrown() {
-        return (count > (long) FULL << (TreeNodeId.BITS * level) && level < LEVEL_MAX)
-                || (count < (long) SPARSE << (TreeNodeId.BITS * level) && level > 0);
+        return (count > (long) BUCKET_RECORDS_MAX << (TreeNodeId.BITS * level) && level < LEVEL_MAX)
+                || (count < (long) BUCKET_RECORDS_MIN << (TreeNodeId.BITS * level) && level > 0);
     }
 
     /**
@@ -67,8 +64,8 @@ public final class MerkleTree {
         long high = before.high() ^ after.high();
         long low = before.low() ^ after.low();
         int bucket = bucket(treePosition);
-        sums[2 * bucket] ^= high;
-        sums[2 * bucket + 1] ^= low;
+        bucketDigests[2 * bucket] ^= high;
+        bucketDigests[2 * bucket + 1] ^= low;
         rootHigh ^= high;
         rootLow ^= low;
         count += (after.equals(Digest.NONE) ? 0 : 1) - (before.equals(Digest.NONE) ? 0 : 1);
@@ -78,7 +75,6 @@ public final class MerkleTree {
         return level == 0 ? 0 : (int) (treePosition >>> (Long.SIZE - TreeNodeId.BITS * level));
     }
 
-    /** Returns the depth of the leaves. */
     public int level() {
         return level;
     }
@@ -88,29 +84,24 @@ public final class MerkleTree {
         return count;
     }
 
-    /** Returns the digest of all records. */
     public Digest root() {
         return new Digest(rootHigh, rootLow);
     }
 
-    /**
-     * Returns the digests of a node's 16 children.
-     *
-     * @param treeNodeId the node, at a depth less than {@link #level()}
-     */
+    /** Returns the digests of a node's 16 children. The node's depth must be less than {@link #level()}. */
     public Digest[] children(TreeNodeId treeNodeId) {
         if (treeNodeId.depth() >= level) {
             throw new IllegalArgumentException("node " + treeNodeId + " has no children in a tree of level " + level);
         }
-        int width = 1 << (TreeNodeId.BITS * (level - treeNodeId.depth() - 1));
-        int next = (int) treeNodeId.bits() * width * TreeNodeId.FAN_OUT;
+        int bucketsPerChild = 1 << (TreeNodeId.BITS * (level - treeNodeId.depth() - 1));
+        int bucket = (int) treeNodeId.bits() * bucketsPerChild * TreeNodeId.FAN_OUT;
         Digest[] children = new Digest[TreeNodeId.FAN_OUT];
         for (int child = 0; child < TreeNodeId.FAN_OUT; child++) {
             long foldedHigh = 0;
             long foldedLow = 0;
-            for (int end = next + width; next < end; next++) {
-                foldedHigh ^= sums[2 * next];
-                foldedLow ^= sums[2 * next + 1];
+            for (int end = bucket + bucketsPerChild; bucket < end; bucket++) {
+                foldedHigh ^= bucketDigests[2 * bucket];
+                foldedLow ^= bucketDigests[2 * bucket + 1];
             }
             children[child] = new Digest(foldedHigh, foldedLow);
         }

@@ -3,8 +3,8 @@ package io.dynamo.core.merkle;
 import java.util.HexFormat;
 
 /**
- * Summarizes an owner's records of a partition, in the stores that it shares with another owner. A receiver confirms a
- * partition with it (Dynamo §4.9).
+ * Summarizes a primary's records of a partition, in the stores that it shares with another primary. When a partition
+ * moves, the primaries compare their summaries to confirm that the transfer is complete (Dynamo §4.9).
  *
  * @param records the number of records, tombstones included
  * @param root the digest of all of them

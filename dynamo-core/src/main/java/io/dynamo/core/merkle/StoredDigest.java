@@ -6,8 +6,9 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Encodes the digest of a record for the storage engine: {@code [digest][time, 8 bytes]}. Before that time all versions
- * of the record have a value, so a listing of keys need not read the record. "Forever" is left out.
+ * Encodes the digest of a record for the storage engine: {@code [digest][time, 8 bytes]}. Until that time, all versions
+ * of the record are unexpired values, so a listing of keys can include the key without reading its record. The time is
+ * the earliest expiry, or 0 if the record has a tombstone or no value. It is omitted if it would be "forever".
  */
 public final class StoredDigest {
     private StoredDigest() {}
@@ -18,7 +19,7 @@ public final class StoredDigest {
         for (Version version : set.versions()) {
             if (version.isTombstone()) {
                 untilMillis = 0;
-            } else if (version.expiresAtMillis() != 0) {
+            } else if (version.expiresAtMillis() != 0) { // 0 means that it never expires.
                 untilMillis = Math.min(untilMillis, version.expiresAtMillis());
             }
         }

@@ -1,10 +1,11 @@
 package io.dynamo.core.merkle;
 
 /**
- * Identifies a node of a Merkle tree by the bits that the tree positions of all its keys begin with.
+ * Identifies a node of a Merkle tree by its path from the root. Each key has a <em>tree position</em>, a 64-bit hash of
+ * which every 4 bits select one child. A node contains the keys whose positions begin with its path.
  *
  * @param depth the number of 4-bit steps from the root, 0 to {@value #DEPTH_MAX}
- * @param bits the common leading bits, right-aligned
+ * @param bits the path, right-aligned
  */
 public record TreeNodeId(int depth, long bits) {
 
@@ -26,7 +27,6 @@ public record TreeNodeId(int depth, long bits) {
         }
     }
 
-    /** Returns one of the 16 children. */
     public TreeNodeId child(int number) {
         return new TreeNodeId(depth + 1, bits << BITS | number);
     }

@@ -20,18 +20,18 @@ public final class NodeStats {
     private final LongAdder reads = new LongAdder();
     private final LongAdder writes = new LongAdder();
     private final LongAdder failures = new LongAdder();
-    private final LongAdder siblings = new LongAdder();
-    private final LongAdder repairs = new LongAdder();
+    private final LongAdder readsWithSiblings = new LongAdder();
+    private final LongAdder readRepairs = new LongAdder();
     private final LongAdder shed = new LongAdder();
     private final LongAdder dropped = new LongAdder();
     private final LongAdder tooOld = new LongAdder();
     private final LongAdder purged = new LongAdder();
     private final LongAdder pruned = new LongAdder();
     private final LongAdder truncations = new LongAdder();
-    private final LongAdder handedOver = new LongAdder();
+    private final LongAdder hintsDelivered = new LongAdder();
     private final LongAdder exchanges = new LongAdder();
     private final LongAdder exchangesGivenUp = new LongAdder();
-    private final LongAdder hashes = new LongAdder();
+    private final LongAdder digestsSent = new LongAdder();
     private final LongAdder exchangeRepairs = new LongAdder();
     private final LongAdder lostPartitions = new LongAdder();
     private final LongAdder suspicions = new LongAdder();
@@ -44,9 +44,9 @@ public final class NodeStats {
 
     /** Counts the events of the node from now on. Everything else is counted by direct calls. */
     public void subscribeTo(EventSink events) {
-        events.subscribe(HintDelivered.class, event -> handedOver.increment());
+        events.subscribe(HintDelivered.class, event -> hintsDelivered.increment());
         events.subscribe(TombstoneRemoved.class, event -> purged.increment());
-        events.subscribe(ReplicasCompared.class, event -> exchangeEnded(event.hashesCompared()));
+        events.subscribe(ReplicasCompared.class, event -> recordExchange(event.hashesCompared()));
         events.subscribe(MemberChanged.class, event -> {
             if (event.from() == State.UP && event.to() == State.SUSPECTED) {
                 suspicions.increment();
@@ -54,25 +54,25 @@ public final class NodeStats {
         });
     }
 
-    /** Reports each further request to an observer. */
+    /** Registers an observer of all future requests. */
     public void observe(RequestObserver observer) {
         observers.add(observer);
     }
 
-    public void read(String store, int versions, long nanos) {
+    public void recordRead(String store, int versions, long nanos) {
         for (RequestObserver observer : observers) {
-            observer.read(store, nanos);
+            observer.onRead(store, nanos);
         }
         reads.increment();
         latencyHistogram.add(nanos);
         if (versions > 1) {
-            siblings.increment();
+            readsWithSiblings.increment();
         }
     }
 
-    public void written(String store, long nanos) {
+    public void recordWrite(String store, long nanos) {
         for (RequestObserver observer : observers) {
-            observer.written(store, nanos);
+            observer.onWrite(store, nanos);
         }
         writes.increment();
         latencyHistogram.add(nanos);
@@ -83,49 +83,49 @@ public final class NodeStats {
         return latencyHistogram;
     }
 
-    /** Returns the latencies less the time that distance explains, for the background throttle. */
+    /** Returns the latencies minus the expected network delay. Background work slows down when they are high. */
     public LatencyHistogram loadHistogram() {
         return loadHistogram;
     }
 
-    public void failed(String store) {
+    public void recordFailure(String store) {
         for (RequestObserver observer : observers) {
-            observer.failed(store);
+            observer.onFailure(store);
         }
         failures.increment();
     }
 
-    public void storeDropped(String store) {
-        observers.forEach(observer -> observer.storeDropped(store));
+    public void onStoreDropped(String store) {
+        observers.forEach(observer -> observer.onStoreDropped(store));
     }
 
-    public void repaired() {
-        repairs.increment();
+    public void recordReadRepair() {
+        readRepairs.increment();
     }
 
     /**
-     * Counts an anti-entropy exchange (Dynamo §4.7) that ended before the replicas were compared.
+     * Counts an exchange (one anti-entropy comparison of two replicas, Dynamo §4.7) that ended without a result.
      *
      * @param digests the number of digests sent
-     * @param isGivenUp whether the other owner did not answer, or refused; otherwise a Merkle tree was not ready
+     * @param isGivenUp whether the other replica did not answer, or refused; otherwise a Merkle tree was not ready
      */
-    public void notCompared(long digests, boolean isGivenUp) {
-        exchangeEnded(digests);
+    public void recordIncompleteExchange(long digests, boolean isGivenUp) {
+        recordExchange(digests);
         exchangesGivenUp.add(isGivenUp ? 1 : 0);
     }
 
-    private void exchangeEnded(long digests) {
+    private void recordExchange(long digests) {
         exchanges.increment();
-        hashes.add(digests);
+        digestsSent.add(digests);
     }
 
     /** Counts a record that an exchange repaired on one of the two replicas. */
-    public void repairedByExchange() {
+    public void recordExchangeRepair() {
         exchangeRepairs.increment();
     }
 
-    /** Counts partitions that were recovered although no owner had kept its data, and logs which ones. */
-    public void lost(String node, List<Integer> partitions) {
+    /** Counts and logs partitions that this node could not recover, because all replicas had lost their data. */
+    public void recordLostPartitions(String node, List<Integer> partitions) {
         lostPartitions.add(partitions.size());
         LOG.error(
                 "data loss: all replicas of partitions {} had lost their data when node {}"
@@ -134,8 +134,8 @@ public final class NodeStats {
                 node);
     }
 
-    /** Logs the consequences of a forced change, and counts the partitions whose last copy it has removed. */
-    public void forced(String node, List<String> consequences, int lost) {
+    /** Logs the risks of a membership change that was forced, and counts the partitions that lost their last copy. */
+    public void recordForcedChange(String node, List<String> consequences, int lost) {
         lostPartitions.add(lost);
         consequences.forEach(consequence -> LOG.error("node {}: a change was forced although {}", node, consequence));
     }
@@ -145,7 +145,7 @@ public final class NodeStats {
         shed.increment();
     }
 
-    /** Counts a frame of another node that was dropped because of a limit. */
+    /** Counts a message from another node that was dropped because of a limit. */
     public void dropped() {
         dropped.increment();
     }
@@ -155,43 +155,39 @@ public final class NodeStats {
         return buffer;
     }
 
-    /** Counts a request of another node that was dropped because it may be older than {@code message.lifetime}. */
+    /** Counts a request from another node that was dropped because it may be older than {@code message.lifetime}. */
     public void tooOld() {
         tooOld.increment();
     }
 
-    /** Counts a record from which version-vector entries of ended incarnations were removed. */
+    /** Counts a record whose version vector was pruned of entries from earlier runs of nodes. */
     public void pruned() {
         pruned.increment();
     }
 
-    public void truncated() {
+    public void recordTruncation() {
         truncations.increment();
     }
 
-    /**
-     * Returns all counters.
-     *
-     * @return a snapshot; not atomic over its fields
-     */
+    /** Returns a snapshot of all counters; its fields may be from slightly different moments. */
     public Stats stats() {
         return new Stats(
                 reads.sum(),
                 writes.sum(),
                 failures.sum(),
-                siblings.sum(),
-                repairs.sum(),
+                readsWithSiblings.sum(),
+                readRepairs.sum(),
                 shed.sum(),
                 dropped.sum(),
                 tooOld.sum(),
                 purged.sum(),
                 pruned.sum(),
                 truncations.sum(),
-                handedOver.sum(),
+                hintsDelivered.sum(),
                 new Exchanges(
                         exchanges.sum(),
                         exchangesGivenUp.sum(),
-                        hashes.sum(),
+                        digestsSent.sum(),
                         exchangeRepairs.sum(),
                         lostPartitions.sum()),
                 suspicions.sum(),
@@ -206,12 +202,12 @@ public final class NodeStats {
      * @param siblings reads that found several versions
      * @param repairs replicas updated by read repair
      * @param shed requests rejected because of a limit
-     * @param dropped frames of other nodes dropped because of a limit
+     * @param dropped messages of other nodes dropped because of a limit
      * @param tooOld requests of other nodes dropped because they may be older than {@code message.lifetime}
-     * @param purged deleted records removed
-     * @param pruned records from which entries of ended incarnations were removed
+     * @param purged tombstones that were removed permanently
+     * @param pruned records whose version vector was pruned of entries from earlier runs of nodes
      * @param truncations writes that truncated their version vector
-     * @param handedOver records delivered to their owners by hinted handoff
+     * @param handedOver records delivered to their replicas by hinted handoff
      * @param exchanges anti-entropy exchanges that this node started
      * @param suspicions times a member was suspected because it did not answer
      * @param buffer acknowledged writes that are not yet in the engine
@@ -237,10 +233,10 @@ public final class NodeStats {
      * Counters of anti-entropy exchanges.
      *
      * @param count exchanges that ended
-     * @param givenUp exchanges in which the other owner did not answer, or refused
+     * @param givenUp exchanges in which the other replica did not answer, or refused
      * @param hashes digests sent
      * @param repaired records repaired on one replica or both
-     * @param lost partitions of which no owner had kept its data, or whose last owner was removed by force
+     * @param lost partitions of which no replica had kept its data, or whose last replica was removed by force
      */
     public record Exchanges(long count, long givenUp, long hashes, long repaired, long lost) {}
 }

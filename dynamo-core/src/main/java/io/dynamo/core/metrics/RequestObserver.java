@@ -1,14 +1,14 @@
 package io.dynamo.core.metrics;
 
-/** Receives the outcome of each coordinated request. Thread: a lane, so it must not block. */
+/** Receives the outcome of each coordinated request. It runs on the node's request threads, so it must not block. */
 public interface RequestObserver {
 
-    void read(String store, long nanos);
+    void onRead(String store, long nanos);
 
-    void written(String store, long nanos);
+    void onWrite(String store, long nanos);
 
-    void failed(String store);
+    void onFailure(String store);
 
-    /** Reports that this node has deleted a dropped store. */
-    void storeDropped(String store);
+    /** Reports that this node has deleted the data of a store that was dropped. */
+    void onStoreDropped(String store);
 }

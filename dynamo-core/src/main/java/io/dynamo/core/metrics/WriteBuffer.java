@@ -18,11 +18,11 @@ public final class WriteBuffer {
     private static final Logger LOG = LoggerFactory.getLogger(WriteBuffer.class);
 
     private final AtomicInteger waiting = new AtomicInteger();
-    private final AtomicInteger most = new AtomicInteger();
+    private final AtomicInteger peakWaiting = new AtomicInteger();
     private final LongAdder lost = new LongAdder();
 
-    /** Counts one more write; returns false if the maximum is reached. */
-    public boolean take(int max) {
+    /** Reserves a place for one write; returns false if {@code max} writes are already buffered. */
+    public boolean tryAcquire(int max) {
         int before;
         do {
             before = waiting.get();
@@ -30,33 +30,33 @@ public final class WriteBuffer {
                 return false;
             }
         } while (!waiting.compareAndSet(before, before + 1));
-        most.accumulateAndGet(before + 1, Math::max);
+        peakWaiting.accumulateAndGet(before + 1, Math::max);
         return true;
     }
 
-    /** Subtracts writes whose commit has ended; {@code failure} is null unless they were acknowledged and are lost. */
-    public void end(int objects, @Nullable StorageException failure) {
-        waiting.addAndGet(-objects);
+    /** Releases the places of writes that the engine has completed. A {@code failure} means that they are lost. */
+    public void release(int writes, @Nullable StorageException failure) {
+        waiting.addAndGet(-writes);
         if (failure != null) {
-            lost.add(objects);
+            lost.add(writes);
             LOG.error(
                     "{} writes were acknowledged from the write buffer, but could not be written to this node's"
                             + " disk: {}",
-                    objects,
+                    writes,
                     failure.getMessage());
         }
     }
 
     /** Returns a snapshot; its fields may be from slightly different moments. */
     public Stats stats() {
-        return new Stats(waiting.get(), most.get(), lost.sum());
+        return new Stats(waiting.get(), peakWaiting.get(), lost.sum());
     }
 
     /**
      * Statistics since the node started.
      *
      * @param waiting the number of acknowledged writes that are not in the storage engine yet
-     * @param most the highest number so far
+     * @param most the highest value of {@code waiting} so far
      * @param lost the number of acknowledged writes whose commit failed
      */
     public record Stats(int waiting, int most, long lost) {}

@@ -28,7 +28,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/** Splits batches by lane: those that this node coordinates, and those that it serves as a replica (ADR 0060). Thread-safe. */
+/**
+ * Splits a batch of keys by lane (the serial executor that owns a key's partition), runs each part on its lane, and
+ * combines the results (ADR 0060). It handles batches both as their coordinator and as a replica. Thread-safe.
+ */
 public final class BatchDispatcher {
     private final NodeCore node;
     private final NodeLanes lanes;
@@ -38,7 +41,7 @@ public final class BatchDispatcher {
         this.lanes = lanes;
     }
 
-    /** See {@link Coordinator#readBatch}. */
+    /** Reads many keys, as {@link Coordinator#readBatch} does. The keys of a lane that fails get empty results. */
     public CompletableFuture<List<Optional<CoordinatedRead>>> read(
             String store, List<StoredKey> keys, boolean withValues, ReadPlan plan) {
         return byLane(
@@ -53,7 +56,10 @@ public final class BatchDispatcher {
                 failure -> Optional.empty());
     }
 
-    /** See {@link Coordinator#writeBatch}. {@code generation} is that of the store for which the writes are meant. */
+    /**
+     * Writes many keys, as {@link Coordinator#writeBatch} does. The writes are refused if the store has been dropped
+     * (deleted) since the caller saw {@code generation}, a number that every drop raises.
+     */
     public CompletableFuture<List<Fate>> write(
             String store, long generation, List<Map.Entry<StoredKey, WriteCommand>> puts, WritePlan plan) {
         long deadlineNanos = node.runtime().nanoTime() + plan.timeoutNanos();
@@ -61,7 +67,8 @@ public final class BatchDispatcher {
                 puts,
                 Map.Entry::getKey,
                 (lane, part) -> node.runOn(lane, deadlineNanos - node.runtime().nanoTime(), Outcome.UNKNOWN, result -> {
-                    // In this order: a drop raises the generation before it opens the store again.
+                    // Check "dropping" first. A drop ends by raising the generation and then clearing "dropping", so
+                    // with the opposite order, a drop that ends between the two checks would pass both.
                     if (node.stores().dropping().contains(store)
                             || node.stores().generation(store) != generation) {
                         result.completeExceptionally(Coordinator.dropped(store));
@@ -72,7 +79,7 @@ public final class BatchDispatcher {
                 Failures::fateAfter);
     }
 
-    /** Serves the batch of another node, under the same conditions as its single requests. */
+    /** Serves each entry of another node's batch as a single request, and replies with one confirmation per entry. */
     void serve(Caller caller, Envelope envelope, BatchReplicaRequest batch) {
         List<CompletableFuture<Boolean>> answers = new ArrayList<>();
         Map<Integer, List<Runnable>> tasksByLane = new TreeMap<>();
@@ -90,7 +97,7 @@ public final class BatchDispatcher {
             Caller ofEntry = new Caller(caller.peer(), caller.request(), caller.timeoutMicros(), response::complete);
             tasksByLane
                     .computeIfAbsent(laneOf(to.partition()), lane -> new ArrayList<>())
-                    .add(node.serving(ofEntry, envelope, to, single));
+                    .add(node.servingTask(ofEntry, envelope, to, single));
         }
         tasksByLane.forEach(
                 (lane, tasks) -> node.offer(lanes.all().get(lane), caller, batch, () -> tasks.forEach(Runnable::run)));
@@ -99,6 +106,7 @@ public final class BatchDispatcher {
                         answers.stream().map(answer -> answer.getNow(false)).toList())));
     }
 
+    /** Returns whether the entry's write was stored or, for a read, whether the replica has the entry's context. */
     private static boolean confirms(Message.Response response, BatchReplicaRequest.Entry entry) {
         return response instanceof GetReplicaResponse get
                 ? entry.set().context().equals(get.set().context())
@@ -106,18 +114,18 @@ public final class BatchDispatcher {
     }
 
     private int laneOf(int partition) {
-        return lanes.of(partition).requests().number();
+        return lanes.of(partition).requests().laneNumber();
     }
 
     private <T, R> CompletableFuture<List<R>> byLane(
             List<T> items,
             Function<T, StoredKey> keyOf,
             BiFunction<NodeLane, List<T>, CompletableFuture<List<R>>> run,
-            Function<Throwable, R> failed) {
+            Function<Throwable, R> resultOfFailure) {
         return Scatter.gather(
                 items,
                 item -> laneOf(keyOf.apply(item).partition()),
                 (number, part) -> run.apply(lanes.all().get(number), part),
-                failed);
+                resultOfFailure);
     }
 }

@@ -50,7 +50,7 @@ public final class BoundTransport {
         receiver = isIsolated ? null : node;
     }
 
-    /** Isolates the node that is about to start from all others. Clients are still served. */
+    /** Cuts the starting node off from all other nodes. Clients are still served. */
     void isolate() {
         isIsolated = true;
     }
@@ -81,7 +81,7 @@ public final class BoundTransport {
         public void close() {}
     }
 
-    /** Returns the address at which other nodes reach it. */
+    /** Returns the address at which other nodes reach this node. */
     public Address address() {
         return address;
     }

@@ -16,10 +16,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports damaged storage, and repairs it where that is safe: rebuilds the engine from what is readable, and recovers
- * the rest from the other owners (ADR 0040). The node is not ready meanwhile.
+ * Reports damaged storage and repairs it (ADR 0040). The node is not ready meanwhile. The repair waits until it is safe
+ * to drop the damaged records, rebuilds the engine from what is readable, and then starts recovery, which copies the
+ * rest from the other replicas. A failed rebuild is retried every minute.
  *
- * <p>Confined to the control lane, except {@link #problem}.
+ * <p>Except for {@link #problem}, it runs on the control lane, the serial executor for membership and node-wide tasks.
  */
 final class DamageRepair {
 
@@ -31,8 +32,8 @@ final class DamageRepair {
     private final MembershipService membership;
     private final NodeLanes lanes;
     // Damage reports that have not been handled yet. The rebuilt engine may report damage before the repair has ended.
-    private final Queue<StorageException> found = new ConcurrentLinkedQueue<>();
-    private volatile String remedy = "";
+    private final Queue<StorageException> pendingDamage = new ConcurrentLinkedQueue<>();
+    private volatile String remedy = ""; // the next step, for the log; empty if no repair is in progress
     private volatile BooleanSupplier isClosed = () -> false;
 
     DamageRepair(NodeServices services, MembershipService membership, NodeLanes lanes) {
@@ -44,52 +45,55 @@ final class DamageRepair {
     void start(BooleanSupplier closed) {
         isClosed = closed;
         services.engine().onDamage(damage -> {
-            found.add(damage);
-            services.control().execute(this::begin);
+            pendingDamage.add(damage);
+            services.control().execute(this::startRepairIfIdle);
         });
     }
 
     /** Returns what is damaged and what happens next; empty if nothing is. */
     String problem() {
-        StorageException damage = found.peek();
+        StorageException damage = pendingDamage.peek();
         return damage == null ? "" : "its storage is damaged (" + damage.getMessage() + ")" + remedy;
     }
 
-    private void begin() {
-        if (remedy.isEmpty() && !found.isEmpty()) {
+    private void startRepairIfIdle() {
+        if (remedy.isEmpty() && !pendingDamage.isEmpty()) {
             rebuildWhenSafe();
         }
     }
 
     private void rebuildWhenSafe() {
-        String obstacle = obstacle();
+        String obstacle = repairObstacle();
         if (!obstacle.isEmpty()) {
-            report(obstacle);
+            reportNextStep(obstacle);
             services.control().schedule(CHECK_NANOS, this::rebuildWhenSafe);
             return;
         }
-        report("it keeps what is readable, and copies the rest from the other replicas; check the disk");
+        reportNextStep("it keeps what is readable, and copies the rest from the other replicas; check the disk");
         BitSet incomplete = new BitSet();
         services.engine()
                 .rebuild(
                         sink -> salvage(sink, incomplete),
-                        failure -> lanes.reload(() -> services.control().execute(() -> rebuilt(incomplete, failure))));
+                        failure ->
+                                lanes.reload(() -> services.control().execute(() -> onRebuilt(incomplete, failure))));
     }
 
     /** Returns why damaged records must not be dropped now; empty if they may. */
-    private String obstacle() {
+    private String repairObstacle() {
         if (membership.state().currentIds().size() == 1 || membership.routing().replicasMin() == 1) {
             return "some of its data has no other copy, so it cannot repair itself:"
                     + " restore the data directory from a backup";
         }
-        // Recovery would wait for the missing member, and reject reads of whole partitions. But a change, such as
-        // the removal of that member, waits for the repair.
-        boolean waits = membership.state().phase() == ClusterState.Phase.STABLE
+        // Recovery needs the other replicas, and rejects reads of whole partitions until it is done. So wait until all
+        // members are connected, except during a membership change, which itself waits for the repair.
+        boolean mustWait = membership.state().phase() == ClusterState.Phase.STABLE
                 && !membership.peers().stream().allMatch(Peer::isLinked);
-        return waits ? "it repairs itself as soon as all members are connected" : "";
+        return mustWait ? "it repairs itself as soon as all members are connected" : "";
     }
 
-    /** Runs on the engine's thread. */
+    /**
+     * Copies the readable data, and adds the owned partitions with losses to {@code incomplete}. The engine calls it.
+     */
     private void salvage(StorageEngine.Sink sink, BitSet incomplete) {
         incomplete.or(Salvage.copy(services.engine(), services.partitions(), sink));
         incomplete.and(services.ownedIn(membership.state()));
@@ -98,7 +102,7 @@ final class DamageRepair {
         }
     }
 
-    private void rebuilt(BitSet incomplete, @Nullable StorageException failure) {
+    private void onRebuilt(BitSet incomplete, @Nullable StorageException failure) {
         if (!incomplete.isEmpty()) {
             services.recovery().resume();
         }
@@ -109,26 +113,29 @@ final class DamageRepair {
                     incomplete.cardinality());
             endWhenWritable();
         } else {
-            report("the repair failed (" + failure.getMessage()
+            reportNextStep("the repair failed (" + failure.getMessage()
                     + "), and is tried again every minute; if it keeps failing, " + NodeCore.REPLACE_DIRECTORY);
             services.control().schedule(RETRY_NANOS, this::rebuildWhenSafe);
         }
     }
 
-    /** Until then, the writes that the rebuild has refused would make the node look dead. */
+    /**
+     * Ends the repair once writes succeed again, so that writes refused during it are not reported as a new failure.
+     */
     private void endWhenWritable() {
-        if (services.incarnations().current() == null && found.size() == 1) {
+        // There is no current incarnation while writes fail. Do not wait if more damage has been reported meanwhile.
+        if (services.incarnations().current() == null && pendingDamage.size() == 1) {
             services.control().schedule(CHECK_NANOS, this::endWhenWritable);
         } else {
-            found.remove();
+            pendingDamage.remove();
             remedy = "";
-            begin();
+            startRepairIfIdle();
         }
     }
 
-    private void report(String next) {
-        if (!remedy.equals("; " + next) && !isClosed.getAsBoolean()) {
-            remedy = "; " + next;
+    private void reportNextStep(String nextStep) {
+        if (!remedy.equals("; " + nextStep) && !isClosed.getAsBoolean()) {
+            remedy = "; " + nextStep;
             LOG.error("node {}: {}", services.id(), problem());
         }
     }

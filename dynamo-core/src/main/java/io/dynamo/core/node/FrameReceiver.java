@@ -17,7 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decodes incoming frames and passes on the messages of members, and the few that others may send.
+ * Decodes incoming frames (encoded messages) and passes them on to the node. From a sender that is not a member, only
+ * join requests and cluster states are accepted.
  *
  * <p>Thread-safe. A message is passed on by the thread that received its frame.
  */
@@ -40,7 +41,7 @@ final class FrameReceiver implements Transport.Receiver {
     @Override
     public Transport.Receiver from(String node) {
         return frame -> {
-            Envelope envelope = open(frame, isPeer.test(node));
+            Envelope envelope = decode(frame, isPeer.test(node));
             if (envelope == null) {
                 return;
             }
@@ -54,13 +55,13 @@ final class FrameReceiver implements Transport.Receiver {
 
     @Override
     public void receive(Frame frame) {
-        Envelope envelope = open(frame, true);
+        Envelope envelope = decode(frame, /* isFromMember= */ true);
         if (envelope != null) {
             receive(envelope);
         }
     }
 
-    private @Nullable Envelope open(Frame frame, boolean isFromMember) {
+    private @Nullable Envelope decode(Frame frame, boolean isFromMember) {
         try {
             return isFromMember ? MessageFrame.open(frame) : MessageFrame.openUntrusted(frame);
         } catch (UnknownMessageException e) {
@@ -81,7 +82,8 @@ final class FrameReceiver implements Transport.Receiver {
 
     private void receive(Envelope envelope) {
         if (envelope.message() instanceof JoinRequest || envelope.message() instanceof ClusterStateMessage) {
-            // Both prove that their sender knows the secret. An old backup may know none of the current members.
+            // Both prove that the sender knows the cluster secret. They are accepted from non-members, because a node
+            // that runs on an old backup may know none of the current members.
             next.accept(envelope);
         } else if (!isPeer.test(envelope.from())) {
             LOG.debug("node {}: dropped a frame of '{}': not a member", id, ForeignText.sanitize(envelope.from()));

@@ -10,9 +10,9 @@ import io.dynamo.core.tombstone.PurgePolicy;
 import io.dynamo.core.tombstone.Tombstones;
 
 /**
- * The data of one lane. Confined to the lane.
+ * The stored data of the partitions of one lane (a serial executor). Only that lane's tasks may use it.
  *
- * @param handoffs the hints and missed writes
+ * @param handoffs the hints, and the writes that other replicas have missed
  * @param tombstones the deleted records that wait for their removal
  */
 public record LaneData(
@@ -22,13 +22,13 @@ public record LaneData(
         Tombstones tombstones,
         ExpiringValues expiring) {
 
-    /** Registers the commit participants with a lane's replica. */
+    /** Creates the data of a lane, and registers its parts to take part in each commit of the replica. */
     public static LaneData of(NodeServices node, Replica replica, HintQuota hints, PurgePolicy policy) {
         PendingHandoffs handoffs = new PendingHandoffs(replica, node, hints);
         PartitionTrees trees = new PartitionTrees(node.engine(), replica.stagedKeys());
         Tombstones tombstones = new Tombstones(replica, node, policy);
         ExpiringValues expiring = new ExpiringValues(replica, node.engine(), policy);
-        replica.join(tombstones, handoffs, tombstones, expiring, trees);
+        replica.setParticipants(/* filter= */ tombstones, handoffs, tombstones, expiring, trees);
         return new LaneData(replica, handoffs, trees, tombstones, expiring);
     }
 }

@@ -1,9 +1,9 @@
 package io.dynamo.core.node;
 
 import io.dynamo.core.antientropy.AntiEntropy;
-import io.dynamo.core.coordinator.ChangeWaits;
 import io.dynamo.core.coordinator.Coordinator;
-import io.dynamo.core.coordinator.GroupWaits;
+import io.dynamo.core.coordinator.GroupLongPolls;
+import io.dynamo.core.coordinator.KeyLongPolls;
 import io.dynamo.core.handoff.Handoff;
 import io.dynamo.core.peer.LaneRouting;
 import io.dynamo.core.peer.LaneServices;
@@ -14,30 +14,30 @@ import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.tombstone.PurgeLane;
 
 /**
- * Groups a lane and the services whose state is confined to it. They serve the partitions of the lane.
+ * Groups a lane (a serial executor that owns some partitions) and the services that run only on it.
  *
  * @param data this node's data of these partitions
  * @param coordinator coordinates client requests
- * @param waits holds the waits of watches
- * @param groups holds the waits of group watches
- * @param handoff delivers hints and missed writes
+ * @param longPolls holds the long polls (requests that wait for a change) of single keys
+ * @param groups holds the long polls of key groups, which are keys with a common prefix
+ * @param handoff delivers hints, and writes that a primary replica has missed
  * @param handlers serve requests of other nodes
- * @param antiEntropy compares partitions with their other owners
+ * @param antiEntropy compares partitions with their other primaries
  * @param purge removes tombstones
- * @param owned notifies anti-entropy and purging of the partitions that this node owns
+ * @param ownership notifies anti-entropy and purging of the partitions that this node owns
  */
 record NodeLane(
         LaneServices services,
         LaneRouting routing,
         LaneData data,
         Coordinator coordinator,
-        ChangeWaits waits,
-        GroupWaits groups,
+        KeyLongPolls longPolls,
+        GroupLongPolls groups,
         Handoff handoff,
         RequestHandlers handlers,
         AntiEntropy antiEntropy,
         PurgeLane purge,
-        OwnedPartitions owned) {
+        OwnedPartitions ownership) {
 
     Lane lane() {
         return services.lane();
@@ -47,15 +47,11 @@ record NodeLane(
         return services.requests();
     }
 
-    /**
-     * Switches to a new routing table.
-     *
-     * @param done called when everything that was stored under the earlier table is in the engine
-     */
-    void follow(RoutingTable table, Runnable done) {
-        antiEntropy.ownersChange();
-        routing.follow(table);
-        data.replica().forgetCached();
+    /** Switches to a new routing table, and runs {@code done} once all writes under the old table are committed. */
+    void switchRouting(RoutingTable table, Runnable done) {
+        antiEntropy.beforePrimariesChange();
+        routing.switchTo(table);
+        data.replica().clearCache();
         data.replica().whenCommitted(done);
     }
 }

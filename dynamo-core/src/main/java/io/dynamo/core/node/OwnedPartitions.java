@@ -4,7 +4,7 @@ import io.dynamo.core.peer.PartitionListener;
 import java.util.BitSet;
 import java.util.List;
 
-/** Notifies the services of one lane of the partitions that this node gains and loses. Confined to the lane. */
+/** Tracks which partitions of one lane (serial executor) this node owns, and notifies listeners of each change. */
 final class OwnedPartitions {
 
     private final List<PartitionListener> listeners;
@@ -19,14 +19,14 @@ final class OwnedPartitions {
     }
 
     /** Sets the partitions of the lane that this node owns. */
-    void become(BitSet now) {
+    void update(BitSet next) {
         BitSet before = owned;
-        owned = now;
-        now.stream()
+        owned = next;
+        next.stream()
                 .filter(partition -> !before.get(partition))
                 .forEach(partition -> listeners.forEach(listener -> listener.gained(partition)));
         before.stream()
-                .filter(partition -> !now.get(partition))
+                .filter(partition -> !next.get(partition))
                 .forEach(partition -> listeners.forEach(listener -> listener.lost(partition)));
     }
 }

@@ -5,22 +5,22 @@ import io.dynamo.api.inspect.NodeEvent.ThrottleChanged;
 import io.dynamo.core.events.EventSink;
 
 /**
- * Emits events for the rate of background work and the progress of recovery. Checks with each heartbeat, as both may
- * change with every partition or request. A change that had no listener is emitted to the first one.
+ * Emits events when the rate of background work or the progress of recovery has changed. Both can change with every
+ * request, so they are sampled once per heartbeat. If nobody listens, the change is emitted at a later sample.
  *
  * <p>Thread-safe; two concurrent checks may both emit.
  */
 final class ProgressEvents {
 
     private final EventSink events;
-    private volatile double share = 1;
+    private volatile double share = 1; // the fraction of the full background rate, as last emitted
     private volatile int partitionsLeft;
 
     ProgressEvents(EventSink events) {
         this.events = events;
     }
 
-    void look(double shareNow, int partitionsLeftNow) {
+    void emitChanges(double shareNow, int partitionsLeftNow) {
         if (share != shareNow
                 && events.emit(ThrottleChanged.class, (node, at) -> new ThrottleChanged(node, at, shareNow))) {
             share = shareNow;

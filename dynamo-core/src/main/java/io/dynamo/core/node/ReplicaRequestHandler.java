@@ -9,10 +9,10 @@ import io.dynamo.api.StorageFailedException;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteIdException;
 import io.dynamo.api.inspect.NodeEvent.RequestServed;
-import io.dynamo.core.coordinator.ChangeWaits;
 import io.dynamo.core.coordinator.CoordinatedWrite;
 import io.dynamo.core.coordinator.Coordinator;
-import io.dynamo.core.coordinator.GroupWaits;
+import io.dynamo.core.coordinator.GroupLongPolls;
+import io.dynamo.core.coordinator.KeyLongPolls;
 import io.dynamo.core.coordinator.WritePlan;
 import io.dynamo.core.datadir.MetaKey;
 import io.dynamo.core.datadir.MetaStore;
@@ -61,35 +61,38 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves the get, put, scan, size and probe requests of other nodes on one lane, and the writes that they forward (Dynamo
- * §4.5).
+ * Serves the requests of other nodes for the partitions of one lane (a serial executor): gets, puts, scans, long polls
+ * (requests that wait for a change), health probes, and writes forwarded for coordination (Dynamo §4.5).
+ *
+ * <p>This node stores a put either as a <em>primary</em>, one of the key's first N nodes, or as a <em>fallback</em>,
+ * which keeps a hint for the primaries that the request names.
  */
 final class ReplicaRequestHandler {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaRequestHandler.class);
 
     /** The maximum number of forwarded writes that each of the two tables below remembers. */
-    private static final int COPIES_MAX = 1_024;
+    private static final int REMEMBERED_WRITES_MAX = 1_024;
 
     private final Replica replica;
     private final PendingHandoffs handoffs;
     private final Coordinator coordinator;
-    private final ChangeWaits waits;
-    private final GroupWaits groups;
-    private final ReplicaLookup owners;
+    private final KeyLongPolls longPolls;
+    private final GroupLongPolls groups;
+    private final ReplicaLookup primaries;
     private final LaneServices services;
-    // Forwarded writes that are pending or were refused. The network may deliver a request twice. If the first copy was
-    // answered "not applied", the second must not apply it.
-    private final Map<Caller.Id, Optional<CoordinatePutResponse>> forwarded = new Latest<>();
+    // Forwarded writes that are pending (empty) or were refused (the response). The network may deliver a request
+    // twice. If the first copy was answered "not applied", the second must not be applied.
+    private final Map<Caller.Id, Optional<CoordinatePutResponse>> pendingOrRefused = new Latest<>();
     // Forwarded writes that were or may have been applied: a second copy must not be answered "not applied".
-    private final Map<Caller.Id, Boolean> applied = new Latest<>();
+    private final Map<Caller.Id, Boolean> maybeApplied = new Latest<>();
 
     private static final class Latest<V> extends LinkedHashMap<Caller.Id, V> {
         private static final long serialVersionUID = 1L;
 
         @Override
         protected boolean removeEldestEntry(Map.Entry<Caller.Id, V> eldest) {
-            return size() > COPIES_MAX;
+            return size() > REMEMBERED_WRITES_MAX;
         }
     }
 
@@ -97,20 +100,20 @@ final class ReplicaRequestHandler {
             LaneServices services,
             PendingHandoffs handoffs,
             Coordinator coordinator,
-            ChangeWaits waits,
-            GroupWaits groups) {
+            KeyLongPolls longPolls,
+            GroupLongPolls groups) {
         this.replica = services.replica();
         this.handoffs = handoffs;
         this.coordinator = coordinator;
-        this.waits = waits;
+        this.longPolls = longPolls;
         this.groups = groups;
-        this.owners = services.owners();
+        this.primaries = services.primaries();
         this.services = services;
     }
 
     void register(RequestHandlers handlers) {
         handlers.onKey(GetReplicaRequest.class, this::get);
-        handlers.onKey(PollKeyRequest.class, (caller, key, poll) -> waits.serve(caller, key, poll.seen()));
+        handlers.onKey(PollKeyRequest.class, (caller, key, poll) -> longPolls.serve(caller, key, poll.seen()));
         handlers.onKey(PollGroupRequest.class, (caller, prefix, poll) -> groups.serve(caller, prefix, poll.cursor()));
         handlers.onKey(PutReplicaRequest.class, this::put);
         handlers.onKey(CoordinatePutRequest.class, this::coordinate);
@@ -118,12 +121,12 @@ final class ReplicaRequestHandler {
         handlers.on(ProbeRequest.class, (caller, probe) -> probe(caller));
     }
 
-    /** Reads the disk before it answers, so that a node with a stuck lane or disk stays silent (Dynamo §4.8.3). */
+    /** Answers only after a disk read, so that a node with a stuck lane or disk fails the probe (Dynamo §4.8.3). */
     private void probe(Caller caller) {
         try {
             new MetaStore(services.engine()).get(MetaKey.IDENTITY);
         } catch (StorageException e) {
-            // Answer anyway: requests see the failure at once, and go to another replica.
+            // Answer anyway: a disk that fails at once delays no request, because the sender tries another replica.
             LOG.debug(
                     "a probe from {} found that this node's storage is failing",
                     caller.peer().id(),
@@ -132,8 +135,8 @@ final class ReplicaRequestHandler {
         caller.reply(new ProbeResponse());
     }
 
-    /** Rejects a read of a partition whose data may be lost, so that "not found" is not returned for a lost value. */
-    private boolean rejectsRead(Caller caller, String store, int partition) {
+    /** Rejects a read, and returns true, if the partition may lack data: "not found" could then be a wrong answer. */
+    private boolean rejectIfRecovering(Caller caller, String store, int partition) {
         boolean isRecovering = services.isRecovering(store, partition);
         if (isRecovering) {
             caller.reject(Rejection.Reason.RECOVERING, "of partition " + partition);
@@ -142,16 +145,18 @@ final class ReplicaRequestHandler {
     }
 
     private void get(Caller caller, StoredKey key, GetReplicaRequest request) {
-        if (rejectsRead(caller, key.store(), key.partition())) {
+        if (rejectIfRecovering(caller, key.store(), key.partition())) {
             return;
         }
-        Runnable served = served(caller, key);
+        Runnable emitServed = servedEventEmitter(caller, key);
         replica.read(key, (set, failure) -> {
             if (set != null) {
-                served.run();
+                emitServed.run();
+                // Omit the versions if the coordinator already has them. If it is retrying a write, also report the dot
+                // (version id) that an earlier attempt created, so that it does not create a second version.
                 Optional<Digest> known = request.known();
                 boolean isKnown = known.isPresent() && known.get().equals(Digest.of(key.bytes(), set));
-                Optional<Dot> minted = request.retried().flatMap(id -> replica.seenAs(key, set, id));
+                Optional<Dot> minted = request.retried().flatMap(id -> replica.findDot(key, set, id));
                 caller.reply(new GetReplicaResponse(isKnown ? VersionSet.EMPTY : set, minted, isKnown));
             } else {
                 caller.reject(failure);
@@ -161,45 +166,48 @@ final class ReplicaRequestHandler {
 
     private void put(Caller caller, StoredKey key, PutReplicaRequest request) {
         StorePolicy store = services.policy(request.store());
-        String wrong = misplaced(key, request.hintFor());
-        if (!wrong.isEmpty()) {
-            caller.reject(Rejection.Reason.OTHER_PLACEMENT, wrong);
+        String placementError = placementProblem(key, request.hintFor());
+        if (!placementError.isEmpty()) {
+            caller.reject(Rejection.Reason.OTHER_PLACEMENT, placementError);
             return;
         }
         RecordPolicy policy = request.sync() ? store.policy().synced() : store.policy();
         ReplicaRole role = new ReplicaRole(request.hintFor());
-        if (!request.hintFor().isEmpty() && !owners.isListed(key)) {
+        if (!request.hintFor().isEmpty() && !primaries.isListed(key)) {
             caller.reject(Rejection.Reason.HINTS_FULL, "this node is joining or leaving the cluster");
             return;
         }
-        Runnable served = served(caller, key);
+        Runnable emitServed = servedEventEmitter(caller, key);
         Consumer<@Nullable StorageException> done = failure -> {
-            if (caller.request() == 0) {
+            if (caller.request() == 0) { // the sender expects no response
                 return;
             }
             if (failure == null) {
-                served.run();
+                emitServed.run();
                 caller.reply(new PutReplicaResponse(role.isFallback()));
             } else {
                 caller.reject(failure);
             }
         };
         try {
-            if (role.isFallback() && owners.owns(key)) {
+            // While a partition moves, a primary may also act as a fallback for another primary.
+            if (role.isFallback() && primaries.owns(key)) {
                 replica.requireRoomInQueue();
-                handoffs.store(
+                handoffs.storeHint(
                                 key,
                                 request.set(),
                                 role.targets(),
                                 services.runtime().wallMillis())
-                        .await(done);
+                        .whenEnded(done);
                 return;
             }
-            boolean isNews = replica.merge(key, request.set(), request.truncated(), policy, role, done);
-            if (isNews && owners.owns(key)) {
-                List<String> others = new ArrayList<>(owners.ids(key));
-                others.remove(services.self().id());
-                handoffs.missed(key, others);
+            boolean hasStaleRetry = replica.merge(key, request.set(), request.truncated(), policy, role, done);
+            // The request contained a late retry of a write that is already overwritten here. The other primaries may
+            // have accepted that retry, so schedule this record for delivery to them.
+            if (hasStaleRetry && primaries.owns(key)) {
+                List<String> otherPrimaries = new ArrayList<>(primaries.ids(key));
+                otherPrimaries.remove(services.self().id());
+                handoffs.recordMissedWrite(key, otherPrimaries);
             }
         } catch (NoRoomException e) {
             caller.reject(Rejection.Reason.HINTS_FULL, String.valueOf(e.getMessage()));
@@ -209,7 +217,7 @@ final class ReplicaRequestHandler {
     }
 
     /** Returns a callback that emits {@code RequestServed}. */
-    private Runnable served(Caller caller, StoredKey key) {
+    private Runnable servedEventEmitter(Caller caller, StoredKey key) {
         if (!services.events().isWatching()) {
             return () -> {};
         }
@@ -221,24 +229,25 @@ final class ReplicaRequestHandler {
                                 node,
                                 at,
                                 key.store(),
-                                RecordEvents.text(key),
+                                RecordEvents.keyText(key),
                                 caller.peer().id(),
                                 caller.request(),
                                 Duration.ofNanos(services.runtime().nanoTime() - arrivedNanos)));
     }
 
     /**
-     * Returns why this node must not store a write, or an empty text. Hints are only for owners. An owner stores one only while the partition moves.
+     * Returns why this node must not store a write; empty if it may. The target of a hint must be a primary. A primary
+     * itself stores hints only while the partition moves. {@code hintFor} is empty unless the write is a hint.
      */
-    private String misplaced(StoredKey key, List<String> hintFor) {
+    private String placementProblem(StoredKey key, List<String> hintFor) {
         if (hintFor.isEmpty()) {
-            return owners.owns(key) ? "" : "this node is not a primary replica of " + key;
+            return primaries.owns(key) ? "" : "this node is not a primary replica of " + key;
         }
-        if (owners.owns(key) && !owners.isMoving(key)) {
+        if (primaries.owns(key) && !primaries.isMoving(key)) {
             return "this node is a primary replica of " + key + ", and stores no hint of it for " + hintFor;
         }
         for (String target : hintFor) {
-            if (owners.owner(key, target) == null) {
+            if (primaries.primary(key, target) == null) {
                 return "hint for " + target + ", which is not a primary replica of " + key;
             }
         }
@@ -246,7 +255,7 @@ final class ReplicaRequestHandler {
     }
 
     private void scan(Caller caller, ScanRequest request) {
-        if (rejectsRead(caller, request.store(), request.partition())) {
+        if (rejectIfRecovering(caller, request.store(), request.partition())) {
             return;
         }
         coordinator.readPage(request, (page, failure) -> {
@@ -259,49 +268,50 @@ final class ReplicaRequestHandler {
     }
 
     private void coordinate(Caller caller, StoredKey key, CoordinatePutRequest request) {
-        Optional<CoordinatePutResponse> before = forwarded.putIfAbsent(caller.id(), Optional.empty());
+        Optional<CoordinatePutResponse> before = pendingOrRefused.putIfAbsent(caller.id(), Optional.empty());
         if (before != null) {
-            // A refusal is repeated. If the first copy is still pending, its answer serves both.
+            // This is a duplicate. Repeat the refusal, if any; otherwise the pending first copy will send the answer.
             before.ifPresent(caller::reply);
             return;
         }
         WriteCommand write = request.write();
-        WriteCommand command = !write.isRetry() && applied.containsKey(caller.id()) ? write.as(Attempt.RETRY) : write;
+        WriteCommand command =
+                !write.isRetry() && maybeApplied.containsKey(caller.id()) ? write.withAttempt(Attempt.RETRY) : write;
         WritePlan plan = new WritePlan(
                 request.quorum().w(),
                 request.quorum().pw(),
                 request.quorum().durable(),
                 TimeUnit.MICROSECONDS.toNanos(caller.timeoutMicros()),
-                false);
+                /* trace= */ false);
         CompletableFuture<CoordinatedWrite> result = new CompletableFuture<>();
         if (!coordinator.putForwarded(services.policy(request.store()), key, command, plan, result)) {
-            answer(
+            recordAndReply(
                     caller,
                     failed(Failure.NOT_COORDINATOR, "not in the preference list of " + key, Outcome.NOT_APPLIED));
             return;
         }
         var unused = result.whenComplete(
-                (done, failure) -> answer(caller, failure == null ? succeeded(done) : failed(failure)));
+                (done, failure) -> recordAndReply(caller, failure == null ? succeeded(done) : failed(failure)));
     }
 
-    private void answer(Caller caller, CoordinatePutResponse response) {
+    private void recordAndReply(Caller caller, CoordinatePutResponse response) {
         if (response.failure() == Failure.NONE || response.outcome() == Outcome.UNKNOWN) {
-            // It may be sent again: its write id keeps it from being minted twice.
-            forwarded.remove(caller.id());
-            applied.put(caller.id(), true);
+            // A second copy may run as a retry: its write id prevents a second version.
+            pendingOrRefused.remove(caller.id());
+            maybeApplied.put(caller.id(), true);
         } else {
-            forwarded.put(caller.id(), Optional.of(response));
+            pendingOrRefused.put(caller.id(), Optional.of(response));
         }
         caller.reply(response);
     }
 
+    /** Builds a success response. Its reason, outcome and two quorum counts describe failures, and are placeholders. */
     private static CoordinatePutResponse succeeded(CoordinatedWrite done) {
         return new CoordinatePutResponse(
                 Failure.NONE, "", Outcome.NOT_APPLIED, 0, 0, done.answers(), Optional.of(done.dot()), done.timestamp());
     }
 
     private static CoordinatePutResponse failed(Throwable failure) {
-
         if (failure instanceof QuorumException quorum) {
             return new CoordinatePutResponse(
                     Failure.QUORUM,
@@ -313,16 +323,17 @@ final class ReplicaRequestHandler {
                     Optional.empty(),
                     0);
         }
-        // The refusal of a retry is wrapped, as an earlier attempt may have been applied.
+        // A refused retry is wrapped in an UnavailableException, because an earlier attempt may have been applied.
+        // Report the kind of the inner refusal, but the outcome of the wrapper.
         Throwable refusal =
                 failure instanceof UnavailableException && failure.getCause() instanceof DynamoException known
                         ? known
                         : failure;
         Outcome outcome = failure instanceof DynamoException known ? known.outcome() : Outcome.NOT_APPLIED;
-        return failed(kind(refusal), String.valueOf(refusal.getMessage()), outcome);
+        return failed(failureKind(refusal), String.valueOf(refusal.getMessage()), outcome);
     }
 
-    private static Failure kind(Throwable refusal) {
+    private static Failure failureKind(Throwable refusal) {
         if (refusal instanceof OverloadedException) {
             return Failure.OVERLOADED;
         } else if (refusal instanceof NoRoomException) {

@@ -16,14 +16,15 @@ import io.dynamo.internal.operation.OperationLimit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Rejects requests that were sent to another incarnation of this node, use another placement, come from a removed
- * member, or are too old. Thread-safe.
+ * Rejects requests that were sent to an earlier incarnation (run) of this node, assume another placement (assignment of
+ * partitions), come from a removed member, or are too old. It also limits the queues of the lanes, the serial executors
+ * that run requests. Thread-safe.
  */
 final class RequestFilter {
 
     private final MembershipService membership;
     private final NodeStats stats;
-    // The values of the writes that wait in all lanes.
+    // The total size of the values of the writes that are queued in all lanes.
     private final AtomicLong queuedBytes = new AtomicLong();
 
     RequestFilter(NodeServices services, MembershipService membership) {
@@ -31,24 +32,25 @@ final class RequestFilter {
         this.stats = services.stats();
     }
 
-    boolean admits(Caller caller, Envelope envelope) {
+    boolean admitOrReject(Caller caller, Envelope envelope) {
         if (envelope.incarnationId() != membership.incarnationId()) {
             reject(caller, Rejection.Reason.STALE_INCARNATION);
             return false;
         }
-        if (envelope.placement() != membership.placement() || caller.peer().isRemoved()) {
+        if (envelope.placement() != membership.placementDigest()
+                || caller.peer().isRemoved()) {
             rejectPlacement(caller);
             return false;
         }
         if (membership.isTooOld(envelope)) {
-            // No rejection is needed: a sender that still waits sends it again.
+            // No rejection is needed: a sender that is still waiting resends the request.
             stats.tooOld();
             return false;
         }
         return true;
     }
 
-    /** Queues a request on its lane, unless that has too many tasks or the lanes hold too many bytes. */
+    /** Queues a request on its lane, unless the lane has too many tasks or all lanes hold too many bytes. */
     void offer(Lane lane, Caller caller, Message.Request request, Runnable task, int queueMax) {
         long bytes = valueBytes(request);
         if (bytes == 0 ? !lane.offer(task, queueMax) : !offerCounted(lane, task, queueMax, bytes)) {
@@ -82,7 +84,7 @@ final class RequestFilter {
         if (caller.batch() == null) {
             reject(caller, Rejection.Reason.OTHER_PLACEMENT);
         } else {
-            // A batch gets one response, not a rejection and a heartbeat per entry.
+            // This is an entry of a batch. Avoid membership.reject, which would send a rejection and a heartbeat each.
             caller.reject(Rejection.Reason.OTHER_PLACEMENT, "the placement has changed");
         }
     }
@@ -93,9 +95,8 @@ final class RequestFilter {
 
     /**
      * Refuses a request because its lane is full. A read is rejected, so that its sender asks another replica. A write
-     * is dropped, and its sender sends it again. It must not be rejected, as that means "not applied": the network may
-     * have delivered it twice, and the other copy may be in the queue. A batch is rejected, which only
-     * leaves its keys unconfirmed.
+     * is dropped instead, and its sender resends it: a rejection would mean "not applied", but the network may have
+     * delivered the write twice, and the other copy may be queued. Rejecting a batch only leaves its keys unconfirmed.
      */
     private void onLaneFull(Caller caller, Message.Request request, int queueMax) {
         boolean isWrite = request instanceof PutReplicaRequest || request instanceof CoordinatePutRequest;

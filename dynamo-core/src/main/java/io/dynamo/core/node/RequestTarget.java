@@ -5,7 +5,7 @@ import io.dynamo.core.wire.Message;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names the partition and the key of another node's request. The partition decides which lane runs it.
+ * Names the partition and the key of another node's request. The partition decides which lane (executor) runs it.
  *
  * @param key the key; null for requests that concern a whole partition
  */

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Copies everything that is still readable from a damaged storage engine, and finds the partitions that lose records.
- * The digests are computed anew, so that anti-entropy sees which records are missing.
+ * Merkle tree digests are recomputed, so that anti-entropy sees which records are missing.
  *
- * <p>Thread: that of {@link StorageEngine#rebuild}.
+ * <p>Runs on the thread of {@link StorageEngine#rebuild}.
  */
 final class Salvage {
 
@@ -36,7 +36,7 @@ final class Salvage {
      * Copies the data of all partitions, and the node's own state.
      *
      * @return the partitions that may have lost records
-     * @throws StorageException if the node's own state is damaged, or if anything fails for another reason than damage
+     * @throws StorageException if the node's own state is damaged, or if anything fails for a reason other than damage
      */
     static BitSet copy(StorageEngine engine, int partitions, StorageEngine.Sink sink) {
         try (StorageEngine.Scan scan = engine.scan(KeySpace.META, new byte[0], null)) {
@@ -51,11 +51,11 @@ final class Salvage {
 
     private void copyPartition(int partition) {
         byte[] start = StoredKey.partitionRange(partition);
-        byte[] digests = StoredKey.digestsOf(partition);
+        byte[] digests = StoredKey.firstDigestKey(partition);
         byte[] end = StoredKey.endOfPartition(partition);
         copyRange(KeySpace.HINTS, start, end);
         copyRange(KeySpace.WRITE_IDS, start, end);
-        copyRange(KeySpace.MERKLE, start, digests);
+        copyRange(KeySpace.MERKLE, start, digests); // only the purge queues, which sort before the digests
         if (!scan(KeySpace.RECORDS, start, end, (key, record) -> copyRecord(StoredKey.parse(key), record))) {
             incomplete.set(partition);
             // A scan cannot get past a damaged block, but the digests list the records after it.
@@ -67,7 +67,7 @@ final class Salvage {
         scan(space, from, to, (key, value) -> sink.put(space, key, value));
     }
 
-    /** Reads a range up to the first damage, and returns whether there was none. */
+    /** Passes the entries of a range to the reader, up to the first damage. Returns whether the range was intact. */
     private boolean scan(KeySpace space, byte[] from, byte @Nullable [] to, BiConsumer<byte[], byte[]> reader) {
         try (StorageEngine.Scan scan = engine.scan(space, from, to)) {
             for (Optional<Boolean> more = read(scan::hasNext); more.isPresent(); more = read(scan::hasNext)) {

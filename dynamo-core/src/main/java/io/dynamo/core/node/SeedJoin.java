@@ -20,14 +20,20 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Gives a node its cluster before it starts: the stored one, that of its seeds, or a new one (ADR 0043). */
+/**
+ * Determines the cluster state (the members and their partitions) before a node starts (ADR 0043).
+ *
+ * <p>A node with a new data directory joins the cluster of its seeds, or bootstraps one. Otherwise it keeps its stored
+ * state, but if that lists no other member, it first checks with its seeds. A node that has no seeds and a changed
+ * address is cut off from all members, because it may be running on a copy of another node's directory.
+ */
 final class SeedJoin {
 
     private static final Logger LOG = LoggerFactory.getLogger(SeedJoin.class);
 
     private SeedJoin() {}
 
-    /** Completes when the data directory has a cluster that the node may serve. */
+    /** Completes when the data directory, whose id is {@code directory}, belongs to a cluster that may be served. */
     static CompletableFuture<?> join(
             NodeSettings settings,
             NodeRuntime runtime,
@@ -38,20 +44,20 @@ final class SeedJoin {
         Joining joining = new Joining(runtime, settings, endpoint.transport(), directory);
         if (!meta.contains(MetaKey.CLUSTER_STATE) && !meta.contains(MetaKey.INCARNATION)) {
             if (engine.detectedRollback().isPresent()) {
-                joining.neverFound();
+                joining.forbidBootstrap();
             }
             endpoint.deliverTo(joining);
             return joining.start()
                     .thenCompose(state -> {
-                        WriteBatch batch = admitted(state, settings, directory);
+                        WriteBatch batch = admissionBatch(state, settings, directory);
                         return meta.sync(joining.hasMetMovedNode() ? KnownAddresses.markMoved(batch) : batch);
                     })
-                    .thenCompose(stored -> RolledBackStorage.note(engine, settings, directory));
+                    .thenCompose(stored -> RolledBackStorage.recordIfDetected(engine, settings, directory));
         }
         ClusterState state = StoredClusterState.read(meta);
         if (state.currentIds().size() == 1) {
             endpoint.deliverTo(joining);
-            return joining.confirm(state);
+            return joining.confirmOwnCluster(state);
         }
         Member self = state.member(settings.nodeId());
         if (settings.cluster().seeds().isEmpty()
@@ -64,20 +70,22 @@ final class SeedJoin {
     }
 
     /**
-     * Stores the state and the missing partitions in one batch, so that the node never appears to have data that it
-     * lacks.
+     * Returns the first batch of a node that was admitted to a cluster. It has both the cluster state and the
+     * partitions to be copied, so that a crash cannot leave a directory that looks complete but lacks data.
      */
-    static WriteBatch admitted(ClusterState state, NodeSettings settings, byte[] directory) {
+    static WriteBatch admissionBatch(ClusterState state, NodeSettings settings, byte[] directory) {
         WriteBatch batch = StoredClusterState.put(state);
         if (state.members().size() == 1) {
             return batch;
         }
         Member self = Objects.requireNonNull(state.member(settings.nodeId()));
-        boolean isFounder = state.number() == 0 && self.directory() == Incarnation.tagOf(directory);
-        if (!isFounder) {
+        // An initial member is listed with this very directory in the cluster's first state, and has nothing to copy.
+        boolean isInitialMember = state.number() == 0 && self.directory() == Incarnation.tagOf(directory);
+        if (!isInitialMember) {
             MetaKey.NEW_DIRECTORY.put(batch, new byte[0]);
         }
         return RecoveryState.putUnknown(
-                batch, isFounder ? new BitSet() : state.ownedBy(settings.nodeId(), settings::replicasMax));
+                batch,
+                isInitialMember ? new BitSet() : state.primaryPartitions(settings.nodeId(), settings::replicasMax));
     }
 }

@@ -6,7 +6,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Logs each problem of the storage once. A problem counts as ended when it has been absent for a minute, because a
- * storage at its limit changes its state all the time. Confined to the control lane.
+ * storage at its limit changes its state all the time. Not thread-safe.
  */
 final class StorageLog {
 
@@ -21,7 +21,8 @@ final class StorageLog {
         this.node = node;
     }
 
-    void everySecond(StorageState state, String problem) {
+    void recordState(StorageState state, String problem) {
+        // States are ordered from best to worst. Log a worse state at once, and a better one after a minute.
         secondsImproved = state.compareTo(logged) < 0 ? secondsImproved + 1 : 0;
         if (state.compareTo(logged) <= 0 && secondsImproved < ENDED_AFTER_SECONDS) {
             return;

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes a lane's state for dropped stores: requests, records, hints and Merkle trees (ADR 0057). Confined to the
- * lane.
+ * Deletes the requests, records, hints and Merkle trees of dropped (deleted) stores in the partitions of one lane (ADR
+ * 0057). It runs only on that lane, a serial executor.
  *
  * @param done runs when the deletion is durable
  */
@@ -29,7 +29,7 @@ record StoreDeletion(NodeLane lane, Set<String> stores, List<Integer> partitions
     }
 
     private void deleteFrom(int first) {
-        // In memory a range is deleted key by key, while the requests of other stores wait.
+        // An in-memory engine deletes a range key by key, which delays the requests of other stores.
         int slice = lane.services().engine().isInMemory() ? 1 : PARTITIONS_PER_SYNC;
         int end = Math.min(partitions.size(), first + slice);
         CommitBatch batch = lane.data().replica().batch();
@@ -40,8 +40,8 @@ record StoreDeletion(NodeLane lane, Set<String> stores, List<Integer> partitions
                         .forEach(space -> batch.writes().deleteRange(space, range, StoredKey.endOf(range)));
             }
         }
-        batch.raiseTo(Durability.SYNC);
-        batch.await(failure -> {
+        batch.requireDurability(Durability.SYNC);
+        batch.whenEnded(failure -> {
             if (failure == null) {
                 lane.lane().schedule(0, end < partitions.size() ? () -> deleteFrom(end) : this::finish);
             } else {
@@ -52,9 +52,9 @@ record StoreDeletion(NodeLane lane, Set<String> stores, List<Integer> partitions
     }
 
     private void finish() {
-        lane.data().replica().forgetCached();
+        lane.data().replica().clearCache();
         lane.handoff().abort();
-        lane.antiEntropy().ownersChange();
+        lane.antiEntropy().beforePrimariesChange();
         partitions.forEach(lane.data().trees()::forget);
         new QueueCleanup(lane.purge(), stores, partitions).start();
         done.run();

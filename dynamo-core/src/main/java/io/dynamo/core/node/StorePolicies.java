@@ -14,7 +14,7 @@ import io.dynamo.core.versioning.Truncation;
 import io.dynamo.spi.Durability;
 import java.time.Duration;
 
-/** Derives the policy of each store, and that of purging, from its definition and the configuration. Thread-safe. */
+/** Derives each store's policy, and the purge policy, from store definitions and settings. Thread-safe. */
 final class StorePolicies {
 
     private final NodeSettings settings;
@@ -34,25 +34,26 @@ final class StorePolicies {
     }
 
     /**
-     * Returns how old a tombstone must be before it is purged, and how long an incarnation must have ended before its
-     * entries are pruned. By then no frame, no session and no retried write may refer to older versions. The id of a write may
-     * be ahead of its timestamp by {@code clock.skew-max}.
+     * Returns the policy for purging (permanently removing) tombstones and obsolete version-vector entries. Their
+     * minimum age is the longest time for which a message, a session token or a retried write can refer to an old
+     * version. Write ids are kept for twice their retention, and may come from a clock that is {@code clock.skew-max}
+     * ahead.
      */
     PurgePolicy purgePolicy() {
         NodeSettings.Requests requests = settings.requests();
-        long millis = Math.max(
+        long minAgeMillis = Math.max(
                 Math.max(
                         requests.messageLifetime().toMillis(),
                         requests.sessionLifetime().toMillis()),
                 2 * requests.idTtl().toMillis() + requests.clockSkewMax().toMillis());
         return new PurgePolicy(
-                millis,
-                PurgeLane.everyNanos(settings.antiEntropy()) > 0,
+                minAgeMillis,
+                /* isPurgeEnabled= */ PurgeLane.everyNanos(settings.antiEntropy()) > 0,
                 settings.antiEntropy().purgeEntries().orElse(0),
                 store -> policy(store).lastWriteOnly());
     }
 
-    /** Returns about how long a tombstone stays: its age, and the wait of a purge round. Zero if nothing is purged. */
+    /** Estimates how long a tombstone stays: its minimum age plus the delay of a purge. Zero without purging. */
     Duration tombstoneLifetime() {
         PurgePolicy purge = purgePolicy();
         return purge.isPurgeEnabled()
@@ -72,7 +73,7 @@ final class StorePolicies {
                         durability,
                         definitions.of(name).mode() == StoreMode.LWW,
                         store.clockTruncation().orElse(Truncation.OFF),
-                        false,
+                        /* isRaised= */ false,
                         store.writeBuffer().orElse(0)),
                 store.durability().filter(StoreDurability.ONE_OF_N::equals).isPresent(),
                 store.blindPut(),

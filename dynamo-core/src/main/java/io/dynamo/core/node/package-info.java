@@ -1,8 +1,8 @@
 /**
  * Assembles a node, and dispatches every request to the lane of its key.
  *
- * <p>May use all packages of core except {@code client}, {@code storage}, {@code transport} and the simulator. Thread:
- * any; requests run on their lane, handshakes and gossip on the control lane.
+ * <p>May use all packages of core except {@code client}, {@code storage}, {@code transport} and the simulator.
+ * Thread-safe: requests run on their lane, heartbeats and gossip on the control lane.
  *
  * <pre>{@code
  *   application -> OperationLimit (limits.in-flight) -> lane -> Coordinator

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param request the request id; 0 if the sender expects no response
  * @param timeoutMicros how long the sender waits, counted from sending
- * @param batch receives the response instead of the peer, if the request is an entry of a batch
+ * @param batch collects the response if the request is part of a batch; null if the response goes straight to the peer
  */
 public record Caller(
         Peer peer,
@@ -23,7 +23,7 @@ public record Caller(
         this(peer, request, timeoutMicros, null);
     }
 
-    /** Identifies a request: its copies have equal ids, though their timeouts differ. */
+    /** Identifies a request across resends, which differ only in their remaining timeout. */
     public record Id(String node, long request) {}
 
     public Id id() {

@@ -3,14 +3,13 @@ package io.dynamo.core.peer;
 import java.util.function.Supplier;
 
 /**
- * The routing table of one lane. It changes between two tasks of the lane, never during one: a task that has found that
- * this node owns a key can rely on it.
+ * Holds the routing table of one lane (a serial executor that owns some partitions). The table changes only between two
+ * tasks, so a task that has found that this node owns a key can rely on that until it ends.
  */
 public final class LaneRouting implements Supplier<RoutingTable> {
 
     private volatile RoutingTable table;
 
-    /** Starts with a table. */
     public LaneRouting(RoutingTable table) {
         this.table = table;
     }
@@ -21,7 +20,7 @@ public final class LaneRouting implements Supplier<RoutingTable> {
     }
 
     /** Switches to a new table. Call it on the lane. */
-    public void follow(RoutingTable next) {
+    public void switchTo(RoutingTable next) {
         table = next;
     }
 }

@@ -13,17 +13,17 @@ import io.dynamo.spi.StorageEngine;
 import java.util.function.Function;
 
 /**
- * The services that one lane needs to work with the other replicas of its keys: for client requests, hinted handoff,
- * anti-entropy and tombstone removal. Confined to the lane.
+ * The services that one lane (a serial executor that owns some partitions) needs to work with the other replicas of its
+ * keys: for client requests, hinted handoff, anti-entropy and tombstone removal. Confined to the lane.
  *
  * @param self this node, as it appears in preference lists
- * @param owners finds the owners of a key in the lane's routing table
+ * @param primaries finds the primaries of a key in the lane's routing table
  * @param policies returns the policy of a store by its name
  */
 public record LaneServices(
         NodeServices node,
         Peer self,
-        ReplicaLookup owners,
+        ReplicaLookup primaries,
         Replica replica,
         PendingRequests requests,
         Function<String, StorePolicy> policies) {
@@ -33,7 +33,7 @@ public record LaneServices(
     }
 
     public RoutingTable routing() {
-        return owners.routing();
+        return primaries.routing();
     }
 
     public StorePolicy policy(String store) {
@@ -42,7 +42,7 @@ public record LaneServices(
 
     /** Returns whether this node may lack data of a store, so that it rejects reads of a partition. */
     public boolean isRecovering(String store, int partition) {
-        return owners.isRecovering(recovery(), store, partition);
+        return primaries.isRecovering(recovery(), store, partition);
     }
 
     public NodeSettings settings() {

@@ -1,11 +1,11 @@
 package io.dynamo.core.peer;
 
-/** Receives the changes to the partitions of a lane that this node owns. Called on the lane. */
+/** Is notified when this node gains or loses a partition. Called on the partition's lane (its serial executor). */
 public interface PartitionListener {
 
-    /** Called when this node becomes a current or next owner of a partition, and at the start. */
+    /** Called when this node becomes a primary or starts to copy the partition, and at startup for each one it owns. */
     void gained(int partition);
 
-    /** Called when this node stops being an owner of a partition. */
+    /** Called when this node stops being a primary of a partition. */
     void lost(int partition);
 }

@@ -47,7 +47,7 @@ public final class PeerRequest extends PendingRequest {
     }
 
     /** Cancels the request: its answer is ignored. */
-    public void forget() {
+    public void cancel() {
         requests.remove(this);
     }
 

@@ -3,24 +3,20 @@ package io.dynamo.core.peer;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.wire.Message;
 
-/** Base of all requests that wait for responses of other nodes: id, deadline and timer. */
+/** Base class of the requests that wait for responses from other nodes. Holds their id, deadline and timer. */
 public abstract class PendingRequest {
 
-    /** The pending requests of the lane. */
+    /** All pending requests of the lane (the serial executor) on which this request runs. */
     protected final PendingRequests requests;
-    /** The time at which the request began. */
+
     protected final long startNanos;
-    /** The time at which it gives up. */
     protected final long deadlineNanos;
     /** The id by which its responses are found; 0 until it is added to {@link #requests}. */
     protected long id;
     /** The time at which {@link #onWake} is to be called. */
     protected long wakeNanos;
 
-    /**
-     * @param requests the pending requests of the lane; the request adds itself before it sends anything
-     * @param timeoutNanos its timeout
-     */
+    /** Creates a request. The subclass must add it to {@code requests} before it sends anything. */
     protected PendingRequest(PendingRequests requests, long timeoutNanos) {
         this.requests = requests;
         this.startNanos = requests.nanoTime();
@@ -45,15 +41,11 @@ public abstract class PendingRequest {
         requests.wakeBy(wakeNanos);
     }
 
-    /**
-     * Returns whether it may still send or merge versions of a key from before the given time; see
-     * {@link PendingRequests#mayHold}.
-     */
+    /** Returns whether this request may still send or merge versions of a key that it read before the given time. */
     protected boolean mayHold(StoredKey key, long beforeNanos) {
         return false;
     }
 
-    /** Returns the time since the request began. */
     public final long elapsedNanos() {
         return requests.nanoTime() - startNanos;
     }

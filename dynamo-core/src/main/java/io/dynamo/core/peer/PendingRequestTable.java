@@ -5,8 +5,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the pending requests of a lane by their ids. An id also names the lane: {@code [sequence, 40 bits][slot, 16
- * bits][lane, 8 bits]}. A reused slot gets a new sequence, so that a late response does not match another request.
+ * Finds the pending requests of a lane (a serial executor) by their ids. An id consists of {@code [sequence, 40
+ * bits][array slot, 16 bits][lane, 8 bits]}. A reused slot gets a new sequence, so that a late response does not match
+ * another request.
  */
 final class PendingRequestTable {
 
@@ -17,9 +18,9 @@ final class PendingRequestTable {
 
     private final int lane;
     private @Nullable PendingRequest[] slots = new PendingRequest[16];
-    private int[] free = new int[16];
+    private int[] freeSlots = new int[16];
     private int freeCount;
-    private int used;
+    private int allocatedSlots;
     private long sequence;
 
     PendingRequestTable(int lane, long firstSequence) {
@@ -33,15 +34,15 @@ final class PendingRequestTable {
     }
 
     /**
-     * Returns whether all slots are used. The operation limit cannot prevent it, as it ignores reads that wait for late
-     * answers.
+     * Returns whether all slots are used. The limit on client operations does not prevent this, because a read that has
+     * already returned keeps its slot while it waits for late answers.
      */
     boolean isFull() {
-        return used - freeCount >= SLOTS_MAX;
+        return allocatedSlots - freeCount >= SLOTS_MAX;
     }
 
     void add(PendingRequest request) {
-        int slot = freeCount > 0 ? free[--freeCount] : nextSlot();
+        int slot = freeCount > 0 ? freeSlots[--freeCount] : nextSlot();
         slots[slot] = request;
         request.id = nextId() | (long) slot << LANE_BITS;
     }
@@ -54,7 +55,7 @@ final class PendingRequestTable {
     @Nullable
     PendingRequest find(long id) {
         int slot = slotOf(id);
-        PendingRequest request = slot < used ? slots[slot] : null;
+        PendingRequest request = slot < allocatedSlots ? slots[slot] : null;
         return request != null && request.id == id ? request : null;
     }
 
@@ -64,14 +65,14 @@ final class PendingRequestTable {
             return;
         }
         slots[slot] = null;
-        if (freeCount == free.length) {
-            free = Arrays.copyOf(free, free.length * 2);
+        if (freeCount == freeSlots.length) {
+            freeSlots = Arrays.copyOf(freeSlots, freeSlots.length * 2);
         }
-        free[freeCount++] = slot;
+        freeSlots[freeCount++] = slot;
     }
 
     void forEach(Consumer<PendingRequest> action) {
-        for (int slot = 0; slot < used; slot++) {
+        for (int slot = 0; slot < allocatedSlots; slot++) {
             PendingRequest request = slots[slot];
             if (request != null) {
                 action.accept(request);
@@ -80,14 +81,14 @@ final class PendingRequestTable {
     }
 
     int size() {
-        return used - freeCount;
+        return allocatedSlots - freeCount;
     }
 
     private int nextSlot() {
-        if (used == slots.length) {
-            slots = Arrays.copyOf(slots, used * 2);
+        if (allocatedSlots == slots.length) {
+            slots = Arrays.copyOf(slots, allocatedSlots * 2);
         }
-        return used++;
+        return allocatedSlots++;
     }
 
     private static int slotOf(long id) {

@@ -10,27 +10,24 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * The requests of one lane that wait for responses of other nodes. Passes each response to its request, and wakes requests
- * on time.
- *
- * <p>Confined to the lane.
+ * Holds the requests of one lane (a serial executor that owns some partitions) that wait for responses from other
+ * nodes. Passes each response to its request, and wakes requests on time. Confined to the lane.
  */
 public final class PendingRequests {
 
     private final NodeRuntime runtime;
     private final Lane lane;
-    private final int number;
+    private final int laneNumber;
     private final PendingRequestTable table;
     private final Map<Long, Consumer<Message.Response>> listeners = new LinkedHashMap<>();
+    // When the lane's timer fires next; Long.MAX_VALUE if it is not set.
     private long armedNanos = Long.MAX_VALUE;
 
-    /**
-     * @param random draws the first request id: a response to an earlier incarnation then matches no request
-     */
+    /** Request ids start at a random value, so that a late response from before a restart matches no request. */
     public PendingRequests(NodeRuntime runtime, Lane lane, int number, RandomGenerator random) {
         this.runtime = runtime;
         this.lane = lane;
-        this.number = number;
+        this.laneNumber = number;
         this.table = new PendingRequestTable(number, random.nextLong() >>> 25);
     }
 
@@ -43,12 +40,11 @@ public final class PendingRequests {
         return lane;
     }
 
-    /** Returns the number of the lane. */
-    public int number() {
-        return number;
+    public int laneNumber() {
+        return laneNumber;
     }
 
-    /** Returns the time by the clock of the requests' deadlines. */
+    /** Returns the current time on the monotonic clock that deadlines use. */
     public long nanoTime() {
         return runtime.nanoTime();
     }
@@ -69,7 +65,7 @@ public final class PendingRequests {
 
     /** Passes a response to the request with this id, if it still waits. */
     public void onResponse(Peer from, long id, Message.Response response) {
-        from.replied();
+        from.recordReply();
         PendingRequest request = table.find(id);
         if (request != null) {
             request.onResponse(from, response);
@@ -78,7 +74,10 @@ public final class PendingRequests {
         }
     }
 
-    /** Returns an id for a long wait. It takes no slot, as every timer of the lane visits all slots. */
+    /**
+     * Registers the listener of a long poll (a request that the peer holds until a key changes), and returns its
+     * request id. Long polls stay out of the table, because every timer of the lane scans the whole table.
+     */
     public long listen(Consumer<Message.Response> listener) {
         long id = table.nextId();
         listeners.put(id, listener);
@@ -89,10 +88,7 @@ public final class PendingRequests {
         listeners.remove(id);
     }
 
-    /**
-     * Wakes the requests of this lane at a time, or earlier. One timer serves them all; it is only moved to earlier
-     * times.
-     */
+    /** Makes the timer fire at the given time at the latest. All requests of the lane share this one timer. */
     public void wakeBy(long nanos) {
         if (nanos < armedNanos) {
             armedNanos = nanos;
@@ -101,6 +97,7 @@ public final class PendingRequests {
     }
 
     private void wake(long armedFor) {
+        // Timers cannot be cancelled, so ignore one that an earlier timer has replaced.
         if (armedFor != armedNanos) {
             return;
         }
@@ -135,7 +132,6 @@ public final class PendingRequests {
         return table.isFull();
     }
 
-    /** Returns the number of pending requests. */
     public int size() {
         return table.size();
     }

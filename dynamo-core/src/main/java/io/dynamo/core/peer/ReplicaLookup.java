@@ -11,8 +11,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the owners of a key: the first N nodes of its preference list (Dynamo §4.3). While its partition moves, these
- * are the current and the next owners. Thread-safe.
+ * Finds the primaries of a key: the first N nodes of its preference list (Dynamo §4.3). While its partition moves, they
+ * include both the <em>current</em> primaries, which serve reads, and the <em>next</em> ones, which take it over.
+ * Thread-safe.
  */
 public final class ReplicaLookup implements OwnedKeys {
 
@@ -29,7 +30,7 @@ public final class ReplicaLookup implements OwnedKeys {
     @Override
     public boolean owns(StoredKey key) {
         RoutingTable table = routing.get();
-        if (isAsked(table, key.store(), key.partition())) {
+        if (isCurrentPrimary(table, key.store(), key.partition())) {
             return true;
         }
         Peer[] moving = table.movingList(key.partition());
@@ -39,26 +40,27 @@ public final class ReplicaLookup implements OwnedKeys {
     }
 
     /**
-     * Returns whether this node may lack data of a store, so that it rejects reads of a partition. An owner that copies
-     * the partition only because N changes has its data; a next owner is not asked while it copies.
+     * Returns whether this node may lack data of a store, so that it rejects reads of a partition. A node may be
+     * copying a partition only for the sake of other stores, for example one whose N has changed. If it has lost no
+     * data and is a current primary for this store, it can still serve the read.
      */
     public boolean isRecovering(RecoveryState recovery, String store, int partition) {
         return recovery.isIncomplete(partition)
-                && (recovery.isAfterLoss() || !isAsked(routing.get(), store, partition));
+                && (recovery.isAfterLoss() || !isCurrentPrimary(routing.get(), store, partition));
     }
 
-    /** Each write of a replica asks this about ten times, so the store is looked up only if its N matters. */
-    private static boolean isAsked(RoutingTable table, String store, int partition) {
+    /** Returns whether this node is a current primary. This is a hot path, so it avoids looking up the store's N. */
+    private static boolean isCurrentPrimary(RoutingTable table, String store, int partition) {
         int rank = table.ownRank(partition);
         return rank < table.replicasMin() || rank < table.quorum(store).n();
     }
 
-    /** Returns whether the partition of a key has next owners. */
+    /** Returns whether the partition of a key has next primaries. */
     public boolean isMoving(StoredKey key) {
         return routing.get().movingList(key.partition()) != null;
     }
 
-    /** Returns whether all owners that reads of a key ask have been removed. */
+    /** Returns whether all current primaries of a key have been removed from the cluster. */
     public boolean isOrphaned(StoredKey key) {
         RoutingTable table = routing.get();
         return Stream.of(table.preferenceList(key.partition()))
@@ -71,61 +73,44 @@ public final class ReplicaLookup implements OwnedKeys {
         return routing.get().ownRank(key.partition()) < Integer.MAX_VALUE;
     }
 
-    /**
-     * Returns the owners of a key.
-     *
-     * @return the owners, in the order of the preference list; next owners last
-     */
-    public List<Peer> of(StoredKey key) {
+    /** Returns the primaries of a key, in the order of the preference list; the next primaries come last. */
+    public List<Peer> findAll(StoredKey key) {
         RoutingTable table = routing.get();
         int n = table.quorum(key.store()).n();
-        List<Peer> owners = new ArrayList<>(n + 1);
-        add(owners, table.preferenceList(key.partition()), n);
+        List<Peer> primaries = new ArrayList<>(n + 1);
+        addFirstN(primaries, table.preferenceList(key.partition()), n);
         Peer[] moving = table.movingList(key.partition());
         if (moving != null) {
-            add(owners, moving, table.movingQuorum(key.store()).n());
+            addFirstN(primaries, moving, table.movingQuorum(key.store()).n());
         }
-        return owners;
+        return primaries;
     }
 
-    private static void add(List<Peer> owners, Peer[] list, int n) {
+    private static void addFirstN(List<Peer> primaries, Peer[] list, int n) {
         for (int rank = 0; rank < n && rank < list.length; rank++) {
-            if (!owners.contains(list[rank])) {
-                owners.add(list[rank]);
+            if (!primaries.contains(list[rank])) {
+                primaries.add(list[rank]);
             }
         }
     }
 
-    /**
-     * Returns an owner by its id.
-     *
-     * @return null if the node is not an owner of the key
-     */
-    public @Nullable Peer owner(StoredKey key, String id) {
-        for (Peer owner : of(key)) {
-            if (owner.id().equals(id)) {
-                return owner;
+    /** Returns the primary with this node id, or null if that node is not a primary of the key. */
+    public @Nullable Peer primary(StoredKey key, String id) {
+        for (Peer primary : findAll(key)) {
+            if (primary.id().equals(id)) {
+                return primary;
             }
         }
         return null;
     }
 
-    /**
-     * Returns the role in which this node stores a key for which it coordinates a write: owner, or fallback for all
-     * owners.
-     *
-     * @return the role; that of a fallback names every owner as a target
-     */
+    /** Returns the role in which this node stores a write that it coordinates: primary, or else fallback node. */
     public ReplicaRole role(StoredKey key) {
-        return owns(key) ? ReplicaRole.OWNER : ReplicaRole.fallback(ids(key));
+        return owns(key) ? ReplicaRole.PRIMARY : ReplicaRole.fallback(ids(key));
     }
 
-    /**
-     * Returns the ids of all owners of a key.
-     *
-     * @return the ids, in the order of the preference list
-     */
+    /** Returns the ids of all primaries of a key, in the order of the preference list. */
     public List<String> ids(StoredKey key) {
-        return of(key).stream().map(Peer::id).toList();
+        return findAll(key).stream().map(Peer::id).toList();
     }
 }

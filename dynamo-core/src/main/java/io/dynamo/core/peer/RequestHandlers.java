@@ -8,7 +8,7 @@ import java.util.Objects;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Passes each request of another node to the handler for its kind. Confined to a lane. */
+/** Passes each request from another node to the handler for its type. Confined to one lane (a serial executor). */
 public final class RequestHandlers {
 
     private final Map<Class<?>, Entry> byType = new LinkedHashMap<>();

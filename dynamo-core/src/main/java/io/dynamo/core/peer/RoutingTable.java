@@ -7,34 +7,26 @@ import java.util.LongSummaryStatistics;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps each partition to its preference list (Dynamo §4.3). An immutable snapshot; successive ones share their peers.
+ * Maps each partition to its preference list (Dynamo §4.3). An immutable snapshot, although the state of its peers
+ * changes. A partition is <em>moving</em> while a membership change gives it other primary replicas.
  */
 public interface RoutingTable {
 
-    /** Returns the digest of the placement. Nodes with different digests reject each other's requests. */
+    /** Returns a digest of the partition assignment. Nodes with different ones reject each other's requests. */
     long digest();
 
-    /**
-     * Returns the members that own partitions, in the order in which they are responsible for a partition (Dynamo §4.3).
-     *
-     * @return not to be changed
-     */
+    /** Returns the preference list of a partition: all members that own partitions, in order. Do not modify it. */
     Peer[] preferenceList(int partition);
 
-    /**
-     * Returns N, R and W of a store.
-     *
-     * @return the quorum, without a name if the store has none of its own; the first N nodes of a preference list own the keys of the store
-     */
+    /** Returns N, R and W of a store, or the unnamed default quorum if the store has none of its own. */
     StoreQuorum quorum(String store);
 
-    /** Returns the largest N of a store, now or next. */
+    /** Returns the largest N of any store, including an N that a change in progress will set. */
     int replicasMax();
 
     /**
-     * Returns a second preference list while a partition moves to other owners: a write needs a quorum of both lists.
-     *
-     * @return not to be changed; null if the partition does not move
+     * Returns the preference list that a moving partition will have after its move, or null if it is not moving. A
+     * write needs a quorum in both lists. Do not modify the array.
      */
     default Peer @Nullable [] movingList(int partition) {
         return null;
@@ -50,7 +42,7 @@ public interface RoutingTable {
         return ownRank(preferenceList(partition));
     }
 
-    /** Returns the place of this node in any list. */
+    /** Returns the index of this node in the given list; {@link Integer#MAX_VALUE} if it is not on it. */
     static int ownRank(Peer[] list) {
         for (int rank = 0; rank < list.length; rank++) {
             if (list[rank].isSelf()) {
@@ -60,26 +52,22 @@ public interface RoutingTable {
         return Integer.MAX_VALUE;
     }
 
-    /** Returns a lower bound on the number of owners of any store, if the cluster is large enough. */
+    /** Returns a lower bound on the number of primaries of any store, if the cluster is large enough. */
     default int replicasMin() {
         return 1;
     }
 
-    /** Returns whether any partition moves: nothing may be purged then. */
+    /** Returns whether any partition is moving. No tombstone may be purged then. */
     default boolean isMoving() {
         return false;
     }
 
-    /**
-     * Returns all members that were not removed, including those without partitions.
-     *
-     * @return not to be changed
-     */
+    /** Returns all members that were not removed, including those without partitions. Do not modify the array. */
     default Peer[] members() {
         return preferenceList(0);
     }
 
-    /** Returns the distance to the farthest member. */
+    /** Returns the longest round trip to a member in another zone; 0 if all members are in this node's zone. */
     default long distanceNanos() {
         long farthest = 0;
         for (Peer member : members()) {
@@ -88,15 +76,18 @@ public interface RoutingTable {
         return farthest;
     }
 
-    /** Returns how many times more background work must be in flight than on a LAN: once more for each 5 ms of distance. */
+    /**
+     * Returns by how much to multiply the number of background requests in flight, so that a long round trip does not
+     * lower throughput: 1, plus 1 per 5 ms of round trip, up to 16.
+     */
     default int windowFactor() {
         return (int) Math.min(16, 1 + distanceNanos() / 5_000_000);
     }
 
     /** Returns why a key cannot be read from every other member now; empty if it can. */
-    default String obstacle() {
+    default String completeReadObstacle() {
         for (Peer member : members()) {
-            if (!member.isSelf() && (!member.isUp() || member.copying() > 0)) {
+            if (!member.isSelf() && (!member.isUp() || member.partitionsToCopy() > 0)) {
                 return "member " + member.id() + " is down or recovering";
             }
         }
@@ -104,10 +95,11 @@ public interface RoutingTable {
     }
 
     /**
-     * Returns a wall-clock time that all members heard from have reached. A minority of wrong clocks must not remove
-     * anything, so time does not advance until this node knows the clocks of a majority.
+     * Returns the earliest wall-clock time among the members whose clocks are known. Returns 0 until the clocks of a
+     * majority are known, so that a minority of wrong clocks cannot cause data to be removed.
      */
-    default long slowestMillis(NodeRuntime runtime) {
+    default long slowestClockMillis(NodeRuntime runtime) {
+        // Every preference list contains all members that own partitions, so any partition will do.
         Peer[] members = preferenceList(0);
         LongSummaryStatistics clocks = Arrays.stream(members)
                 .mapToLong(member -> member.isSelf() ? runtime.wallMillis() : member.wallMillis(runtime.nanoTime()))

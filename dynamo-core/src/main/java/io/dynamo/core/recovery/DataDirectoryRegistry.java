@@ -6,7 +6,7 @@ import io.dynamo.core.datadir.MetaStore;
 import io.dynamo.core.link.PeerLink;
 import io.dynamo.core.recovery.DirectoryTable.Entry;
 import io.dynamo.core.runtime.NodeServices;
-import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse.Verdict;
+import io.dynamo.core.wire.MembershipProtocol.HeartbeatResponse.Verdict;
 import io.dynamo.spi.StorageException;
 import io.dynamo.spi.WriteBatch;
 import java.util.Collections;
@@ -21,11 +21,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides by its data directory whether a member is accepted, and stores the directories of all members. A member with
- * a new directory has lost its data, or a second process uses its id. It is the latter if the old directory's node can
- * still be heard (traps T5). Nodes share what they know as a {@link DirectoryTable}.
+ * Stores the data directory ids of all members, and uses them to decide whether a member is accepted. Each directory
+ * gets a random id when it is created. Two nodes are <em>linked</em> once they have accepted each other's heartbeats.
  *
- * <p>Confined to the control lane, except {@link #table}.
+ * <p>A member that appears with a new directory has either lost its data, or is a second process with the same node id.
+ * It is refused while heartbeats still arrive from a <em>rival</em>, another directory of that member. Once they have
+ * stopped, the rivals are <em>retired</em>, which bans them permanently, and the member is accepted and must recover
+ * its data. Nodes gossip the current and retired directories as a {@link DirectoryTable}.
+ *
+ * <p>Confined to the control lane (the serial executor for membership), except {@link #table}.
  */
 public final class DataDirectoryRegistry {
 
@@ -33,21 +37,17 @@ public final class DataDirectoryRegistry {
 
     private final NodeServices services;
     private final MetaStore meta;
-    // Entries of members that are not currently configured: they may come back.
+    // The entries of nodes that are not members at present. They stay on disk, because such a node may join again.
     private DirectoryTable absent;
     private volatile DirectoryTable table;
     // Whether the table has changes that are neither stored nor being written.
     private boolean isUnwritten;
-    // The member whose new directory is being stored; one at a time, as each write contains the whole table.
+    // The member whose new directory is being stored, or null. Only one at a time, as each write has the whole table.
     private @Nullable String beingReplaced;
-    // When a node on each directory was last heard, whether linked or not.
-    private final Map<DirectoryId, Long> heard = new TreeMap<>();
+    // When the last heartbeat arrived from each directory, whether its node is linked or not.
+    private final Map<DirectoryId, Long> lastHeartbeatNanos = new TreeMap<>();
 
-    /**
-     * Reads the stored directories.
-     *
-     * @throws StorageException if they cannot be read
-     */
+    /** Reads the stored directories. Throws {@link StorageException} if they cannot be read. */
     public DataDirectoryRegistry(NodeServices services, Set<String> members) {
         this.services = services;
         this.meta = services.meta();
@@ -71,7 +71,7 @@ public final class DataDirectoryRegistry {
         absent = absent.only(id -> !id.equals(member));
     }
 
-    /** Returns the directories that this node knows of, at first hand or by gossip. */
+    /** Returns the directories that this node knows, from its own links or by gossip. */
     public DirectoryTable table() {
         return table;
     }
@@ -79,36 +79,37 @@ public final class DataDirectoryRegistry {
     /**
      * Decides whether a member on a directory is accepted.
      *
-     * @param mayHaveMissedHeartbeats whether this node may have missed heartbeats lately
+     * @param mayHaveMissedHeartbeats true if a rival may only seem silent, as this node has missed heartbeats
      * @throws StorageException if the stored directories cannot be read
      */
-    public Judgement judge(
+    public Decision decide(
             String member, DirectoryId directory, long nowNanos, BooleanSupplier mayHaveMissedHeartbeats) {
         if (member.equals(beingReplaced)) {
-            // The disk may show the new directory before it is durable.
-            return Judgement.of(
+            // rivals() reads the storage, which may already return the new directory although it is not yet durable.
+            return Decision.of(
                     Verdict.refused("the new data directory of node " + member + " is being stored: retrying"));
         }
         Entry known = table.of(member);
         if (known.isRetired(directory)) {
-            return Judgement.of(
+            return Decision.of(
                     Verdict.fatal("node " + member + " was started on a data directory that has been replaced:"
                             + " use its current directory, or an empty one"));
         }
         NavigableSet<DirectoryId> rivals = rivals(member, directory);
+        // A newcomer that has rivals is not recorded, so that its heartbeats cannot lock out the known directory.
         if (rivals.isEmpty() || known.current().contains(directory)) {
-            heard.put(directory, nowNanos);
+            lastHeartbeatNanos.put(directory, nowNanos);
         }
         if (rivals.isEmpty()) {
-            return Judgement.of(known.retired().isEmpty() ? Verdict.ACCEPTED : Verdict.DATA_LOST);
+            return Decision.of(known.retired().isEmpty() ? Verdict.ACCEPTED : Verdict.DATA_LOST);
         }
-        heard.values().removeIf(nanos -> nowNanos - nanos >= PeerLink.SILENCE_NANOS);
-        if (mayHaveMissedHeartbeats.getAsBoolean() || rivals.stream().anyMatch(heard::containsKey)) {
-            return Judgement.of(Verdict.refusedAfterLoss("node " + member
+        lastHeartbeatNanos.values().removeIf(nanos -> nowNanos - nanos >= PeerLink.HEARTBEAT_TIMEOUT_NANOS);
+        if (mayHaveMissedHeartbeats.getAsBoolean() || rivals.stream().anyMatch(lastHeartbeatNanos::containsKey)) {
+            return Decision.of(Verdict.refusedAfterLoss("node " + member
                     + " has a new data directory, but its previous one may still be in use: retrying; if"
                     + " this persists, two processes use this node id, so stop one"));
         }
-        return new Judgement(Verdict.DATA_LOST, rivals);
+        return new Decision(Verdict.DATA_LOST, rivals);
     }
 
     /**
@@ -116,10 +117,10 @@ public final class DataDirectoryRegistry {
      *
      * @param replaces the old directories that must be retired before the member is accepted
      */
-    public record Judgement(Verdict verdict, NavigableSet<DirectoryId> replaces) {
+    public record Decision(Verdict verdict, NavigableSet<DirectoryId> replaces) {
 
-        public static Judgement of(Verdict verdict) {
-            return new Judgement(verdict, Collections.emptyNavigableSet());
+        public static Decision of(Verdict verdict) {
+            return new Decision(verdict, Collections.emptyNavigableSet());
         }
 
         public boolean isOfKnownDirectory() {
@@ -128,27 +129,23 @@ public final class DataDirectoryRegistry {
     }
 
     /**
-     * Returns other directories that this member may run on. The directory that this node has linked to itself takes
-     * precedence over reports from others: otherwise two running nodes with one id could both be refused everywhere.
+     * Returns the member's other directories that may still be in use. The one with which this node has linked takes
+     * precedence over gossip: otherwise two running nodes with one id could both be refused everywhere.
      */
     private NavigableSet<DirectoryId> rivals(String member, DirectoryId directory) {
         Entry known = table.of(member);
-        byte[] own = meta.get(MetaKey.LINKED_DIRECTORY.of(member));
+        byte[] linked = meta.get(MetaKey.LINKED_DIRECTORY.of(member));
         NavigableSet<DirectoryId> rivals = new TreeSet<>(known.current());
-        if (own != null && !known.isRetired(DirectoryId.of(own))) {
+        if (linked != null && !known.isRetired(DirectoryId.of(linked))) {
             rivals.clear();
-            rivals.add(DirectoryId.of(own));
+            rivals.add(DirectoryId.of(linked));
         }
         rivals.remove(directory);
         return rivals;
     }
 
-    /**
-     * Returns whether a member has had another directory, so that its data may be lost.
-     *
-     * @throws StorageException if the stored directories cannot be read
-     */
-    public boolean knowsAnother(String member, DirectoryId directory) {
+    /** Returns whether a member has had another directory, so that its data may be lost. Reads the storage. */
+    public boolean knowsOtherDirectory(String member, DirectoryId directory) {
         return !table.of(member).retired().isEmpty()
                 || !rivals(member, directory).isEmpty();
     }
@@ -156,17 +153,17 @@ public final class DataDirectoryRegistry {
     /** Stores a member's new directory and retires the old ones, whose nodes must never be accepted again. */
     public void replace(String member, NavigableSet<DirectoryId> old, DirectoryId directory, Runnable whenStored) {
         if (beingReplaced != null) {
-            // Its next heartbeat tries again.
+            // Another replacement is being stored. This member's next heartbeat tries again.
             return;
         }
         beingReplaced = member;
         DirectoryTable next = table.retire(member, old).with(member, directory);
         WriteBatch batch = MetaKey.LINKED_DIRECTORY.of(member).put(directory.bytes());
         MetaKey.DIRECTORIES.put(batch, DirectoryTableCodec.encode(next.merge(absent)));
-        meta.sync(batch, () -> replaced(member, next, whenStored), failure -> notReplaced(member, failure));
+        meta.sync(batch, () -> onReplaced(member, next, whenStored), failure -> onReplacementFailed(member, failure));
     }
 
-    private void replaced(String member, DirectoryTable next, Runnable whenStored) {
+    private void onReplaced(String member, DirectoryTable next, Runnable whenStored) {
         table = table.merge(next);
         LOG.warn(
                 "node {}: {} has a new data directory: accepted; it serves reads after it has recovered its data",
@@ -176,7 +173,7 @@ public final class DataDirectoryRegistry {
         endReplacement();
     }
 
-    private void notReplaced(String member, StorageException failure) {
+    private void onReplacementFailed(String member, StorageException failure) {
         LOG.warn(
                 "node {}: could not store the new data directory of {}, will try again: {}",
                 services.id(),
@@ -193,19 +190,19 @@ public final class DataDirectoryRegistry {
     }
 
     /** Adds to a batch the directory of a member that has accepted this node, and this node's own. */
-    public WriteBatch remember(WriteBatch batch, String member, DirectoryId directory) {
+    public WriteBatch recordLinked(WriteBatch batch, String member, DirectoryId directory) {
         table = table.with(member, directory)
                 .with(services.id(), DirectoryId.of(services.incarnations().directory()));
         return withTable(MetaKey.LINKED_DIRECTORY.of(member).put(batch, directory.bytes()));
     }
 
-    /** Records that the batch of {@link #remember} failed; the next write includes the table. */
-    public void notRemembered() {
+    /** Records that the batch of {@link #recordLinked} failed; the next write includes the table. */
+    public void onWriteFailed() {
         isUnwritten = true;
     }
 
     /** Merges the table of another node. It is used before it is stored: after a crash gossip delivers it again. */
-    public void learn(DirectoryTable theirs) {
+    public void mergeGossip(DirectoryTable theirs) {
         DirectoryTable before = table;
         table = before.merge(theirs);
         if (table != before || isUnwritten) {
@@ -219,7 +216,7 @@ public final class DataDirectoryRegistry {
             return;
         }
         meta.sync(batch, () -> {}, failure -> {
-            notRemembered();
+            onWriteFailed();
             LOG.warn(
                     "node {}: could not store the data directories of the members, will try again: {}",
                     services.id(),
@@ -227,7 +224,7 @@ public final class DataDirectoryRegistry {
         });
     }
 
-    /** Adds the table to a batch, unless the retirement of a directory is being written: this would undo it. */
+    /** Adds the table to a batch. During a replacement it only sets {@code isUnwritten}, as the table is outdated. */
     private WriteBatch withTable(WriteBatch batch) {
         isUnwritten = beingReplaced != null;
         return isUnwritten ? batch : MetaKey.DIRECTORIES.put(batch, DirectoryTableCodec.encode(table.merge(absent)));

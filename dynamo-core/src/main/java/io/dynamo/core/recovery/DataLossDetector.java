@@ -5,7 +5,7 @@ import io.dynamo.core.datadir.RecoveryState.State;
 import io.dynamo.core.link.PeerLink;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.runtime.NodeServices;
-import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse.Verdict;
+import io.dynamo.core.wire.MembershipProtocol.HeartbeatResponse.Verdict;
 import io.dynamo.spi.StorageException;
 import io.dynamo.spi.WriteBatch;
 import java.util.BitSet;
@@ -16,10 +16,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out from the other members whether this node has lost its data: whether any of them knows an earlier data
- * directory of it.
+ * Finds out whether this node has lost its data. An empty directory may mean a first start or a lost disk. Only the
+ * other members can distinguish the two: the data is lost if any of them knows an earlier directory of this node.
  *
- * <p>Confined to the control lane, except {@link #notAcceptedBy} and {@link #isTaken}.
+ * <p>Members report this in their answer ({@link Verdict}) to a heartbeat. Two nodes are <em>linked</em> once they have
+ * accepted each other. Confined to the control lane (the serial executor for membership), except
+ * {@link #notAcceptedBy} and {@link #isNodeIdInUse}.
  */
 public final class DataLossDetector {
 
@@ -37,7 +39,7 @@ public final class DataLossDetector {
         this.state = state;
     }
 
-    /** Returns the members that have not yet accepted this incarnation: they may know that it has lost data. */
+    /** Returns the members that have not accepted this node since it started: they may know that it has lost data. */
     public List<String> notAcceptedBy() {
         return links.stream()
                 .filter(link -> !link.isSelf() && !link.isRemoved() && !link.hasAcceptedUs())
@@ -45,16 +47,16 @@ public final class DataLossDetector {
                 .toList();
     }
 
-    /** Returns whether it is still unknown if data was lost, although no member is left to wait for, as after a removal. */
+    /** Returns whether the question is still open although no member is left to ask, for example after a removal. */
     public boolean canDecide() {
         return recovery.state() == State.UNKNOWN && notAcceptedBy().isEmpty();
     }
 
     /**
-     * Returns whether a member that accepts this node may be linked. If it reports a loss of data, that must be stored
-     * first, as the member may send reads once it is linked.
+     * Starts recovery if a member's verdict reports that this node has lost its data. Returns whether the member may be
+     * linked, which is false until the loss is stored, because a linked member may send reads.
      */
-    public boolean mayLink(String member, Verdict theirs) {
+    public boolean storeReportedLoss(String member, Verdict theirs) {
         State state = recovery.state();
         if (!theirs.dataLost() || state == State.COMPLETE) {
             return true;
@@ -71,26 +73,25 @@ public final class DataLossDetector {
     }
 
     /**
-     * Handles a refusal, which may report a loss of data.
-     *
-     * @param isAlike whether both nodes have the same settings, so that the reason is that the node id is in use
+     * Handles a refusal, which may report a loss of data. If both nodes have the same settings, the only reason left
+     * for such a refusal is that another process may still use this node's id.
      */
-    public void refused(PeerLink member, Verdict theirs, boolean isAlike) {
+    public void onRefused(PeerLink member, Verdict theirs, boolean hasSameSettings) {
         if (theirs.dataLost()) {
-            if (isAlike) {
-                member.taken();
+            if (hasSameSettings) {
+                member.markOwnIdInUse();
             }
-            mayLink(member.id(), theirs);
+            storeReportedLoss(member.id(), theirs);
         }
     }
 
     /** Returns whether no member accepts this node and one reports that its id is in use. */
-    public boolean isTaken() {
+    public boolean isNodeIdInUse() {
         return links.stream().noneMatch(link -> !link.isSelf() && link.isLinked())
-                && links.stream().anyMatch(PeerLink::isTaken);
+                && links.stream().anyMatch(PeerLink::isOwnIdInUse);
     }
 
-    /** Returns the partitions that this node owns, for some store. */
+    /** Returns the partitions for which this node is a primary replica in at least one store. */
     public BitSet ownPartitions() {
         return services.ownedIn(state.get());
     }
@@ -99,7 +100,7 @@ public final class DataLossDetector {
      * If some members do not answer in time, assumes that no data was lost, so that a new cluster can start without
      * them. A member may still report a loss later.
      */
-    public void decideAlone() {
+    public void assumeFirstStart() {
         WriteBatch batch = recovery.putFirstStart(new WriteBatch());
         if (!batch.isEmpty()) {
             LOG.warn(

@@ -13,24 +13,23 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * The data directories of all members: which are in use and which were replaced. Nodes gossip it (Dynamo §4.8.1).
- * Merging is commutative, associative and idempotent, so all nodes reach the same table. A replaced directory stays
- * replaced.
+ * Lists the ids of all members' data directories: which are <em>current</em> (in use), and which are <em>retired</em>
+ * (replaced, and banned permanently). Nodes gossip the table (Dynamo §4.8.1). Merging is commutative, associative and
+ * idempotent, so all nodes reach the same table. Immutable.
  *
- * <p>For each member the last {@value #KEPT} replaced directories are kept. A node that was away for longer may report
- * an older one as current; then it conflicts with the one in use, and {@link DataDirectoryRegistry} decides.
- *
- * <p>Immutable.
+ * <p>For each member the last {@value #DIRECTORIES_MAX} retired directories are kept. A node that was away for more
+ * replacements than that may report a forgotten one as current. The member then has two current directories, and
+ * {@link DataDirectoryRegistry} decides between them.
  */
 public final class DirectoryTable {
 
-    static final int KEPT = 128;
+    static final int DIRECTORIES_MAX = 128;
     public static final DirectoryTable EMPTY = new DirectoryTable(new TreeMap<>());
 
     private static final Entry NOTHING = Entry.of(List.of(), new TreeMap<>());
 
     private final NavigableMap<String, Entry> entries;
-    // Cached, as the table is stored again with each new link.
+    // Cached, as the table is stored again whenever a member connects.
     private final byte[] encoded;
     private final long digest;
 
@@ -44,7 +43,7 @@ public final class DirectoryTable {
      * The directories of one member.
      *
      * @param current directories that some node has accepted and none has retired
-     * @param retired replaced directories with the order of their replacement, as known by the node that retired them
+     * @param retired replaced directories, each with an ordinal that is higher for later replacements
      */
     public record Entry(NavigableSet<DirectoryId> current, NavigableMap<DirectoryId, Integer> retired) {
 
@@ -52,7 +51,7 @@ public final class DirectoryTable {
         static Entry of(Collection<DirectoryId> current, Map<DirectoryId, Integer> retired) {
             NavigableSet<DirectoryId> left = new TreeSet<>(current);
             left.removeAll(retired.keySet());
-            while (left.size() > KEPT) {
+            while (left.size() > DIRECTORIES_MAX) {
                 left.remove(left.last());
             }
             return new Entry(
@@ -61,13 +60,13 @@ public final class DirectoryTable {
 
         private static NavigableMap<DirectoryId, Integer> latest(Map<DirectoryId, Integer> retired) {
             NavigableMap<DirectoryId, Integer> all = new TreeMap<>(retired);
-            if (all.size() > KEPT) {
+            if (all.size() > DIRECTORIES_MAX) {
                 List<DirectoryId> oldestFirst = all.entrySet().stream()
                         .sorted(Map.Entry.<DirectoryId, Integer>comparingByValue()
                                 .thenComparing(Map.Entry.comparingByKey()))
                         .map(Map.Entry::getKey)
                         .toList();
-                oldestFirst.subList(0, all.size() - KEPT).forEach(all::remove);
+                oldestFirst.subList(0, all.size() - DIRECTORIES_MAX).forEach(all::remove);
             }
             return all;
         }
@@ -100,7 +99,7 @@ public final class DirectoryTable {
         return entries;
     }
 
-    /** Returns the member with this tag; empty if none is known. */
+    /** Returns the member whose id has this hash (its {@link Incarnation#tagOf tag}); empty if none is known. */
     public String memberOf(int tag) {
         return entries.keySet().stream()
                 .filter(member -> Incarnation.tagOf(member) == tag)
@@ -129,7 +128,7 @@ public final class DirectoryTable {
     DirectoryTable with(String member, DirectoryId directory) {
         return of(member).current().contains(directory)
                 ? this
-                : merge(new DirectoryTable(one(member, Entry.of(List.of(directory), new TreeMap<>()))));
+                : merge(new DirectoryTable(singleEntry(member, Entry.of(List.of(directory), new TreeMap<>()))));
     }
 
     /** Marks directories as replaced. */
@@ -137,21 +136,19 @@ public final class DirectoryTable {
         int last = of(member).retired().values().stream().max(Integer::compare).orElse(0);
         NavigableMap<DirectoryId, Integer> retired = new TreeMap<>();
         old.forEach(directory -> retired.put(directory, last + 1));
-        return merge(new DirectoryTable(one(member, Entry.of(List.of(), retired))));
+        return merge(new DirectoryTable(singleEntry(member, Entry.of(List.of(), retired))));
     }
 
-    private static NavigableMap<String, Entry> one(String member, Entry entry) {
+    private static NavigableMap<String, Entry> singleEntry(String member, Entry entry) {
         NavigableMap<String, Entry> one = new TreeMap<>();
         one.put(member, entry);
         return one;
     }
 
-    /** Returns a copy of the bytes of this table. */
     byte[] encoded() {
         return encoded.clone();
     }
 
-    /** Returns a digest that identifies this table. */
     public long digest() {
         return digest;
     }

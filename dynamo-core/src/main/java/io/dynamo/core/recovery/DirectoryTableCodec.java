@@ -35,20 +35,20 @@ public final class DirectoryTableCodec {
     static byte[] encode(NavigableMap<String, Entry> entries) {
         int bytes = HEADER + Short.BYTES;
         for (Map.Entry<String, Entry> member : entries.entrySet()) {
-            bytes += 3 + idBytes(member).length;
+            bytes += 3 + idBytes(member).length; // one byte each for the id's length and the two counts
             bytes += member.getValue().current().size() * DirectoryId.BYTES;
             bytes += member.getValue().retired().size() * (DirectoryId.BYTES + Integer.BYTES);
         }
         ByteBuffer out = ByteBuffer.allocate(bytes);
-        out.put(FORMAT).putInt(0).putShort((short) entries.size());
+        out.put(FORMAT).putInt(0).putShort((short) entries.size()); // the checksum replaces the 0 below
         for (Map.Entry<String, Entry> member : entries.entrySet()) {
             byte[] id = idBytes(member);
             out.put((byte) id.length).put(id);
             out.put((byte) member.getValue().current().size());
             out.put((byte) member.getValue().retired().size());
-            member.getValue().current().forEach(directory -> directory.put(out));
+            member.getValue().current().forEach(directory -> directory.writeTo(out));
             member.getValue().retired().forEach((directory, ordinal) -> {
-                directory.put(out);
+                directory.writeTo(out);
                 out.putInt(ordinal);
             });
         }
@@ -59,11 +59,7 @@ public final class DirectoryTableCodec {
         return member.getKey().getBytes(StandardCharsets.UTF_8);
     }
 
-    /**
-     * Decodes a table.
-     *
-     * @throws IllegalArgumentException if the bytes are malformed
-     */
+    /** Decodes a table. Throws {@link IllegalArgumentException} if the bytes are malformed. */
     public static DirectoryTable decode(byte[] bytes) {
         try {
             ByteBuffer in = ByteBuffer.wrap(bytes);
@@ -94,16 +90,16 @@ public final class DirectoryTableCodec {
     private static Entry entry(ByteBuffer in) {
         int currentCount = in.get() & 0xff;
         int retiredCount = in.get() & 0xff;
-        if (currentCount > DirectoryTable.KEPT || retiredCount > DirectoryTable.KEPT) {
+        if (currentCount > DirectoryTable.DIRECTORIES_MAX || retiredCount > DirectoryTable.DIRECTORIES_MAX) {
             throw new IllegalArgumentException(currentCount + " current directories and " + retiredCount + " retired");
         }
         List<DirectoryId> current = new ArrayList<>(currentCount);
         for (int i = 0; i < currentCount; i++) {
-            current.add(DirectoryId.take(in));
+            current.add(DirectoryId.readFrom(in));
         }
         Map<DirectoryId, Integer> retired = new TreeMap<>();
         for (int i = 0; i < retiredCount; i++) {
-            DirectoryId directory = DirectoryId.take(in);
+            DirectoryId directory = DirectoryId.readFrom(in);
             int ordinal = in.getInt();
             if (ordinal < 1 || ordinal > ORDINAL_MAX) {
                 throw new IllegalArgumentException("ordinal " + ordinal);

@@ -9,8 +9,8 @@ import io.dynamo.core.datadir.RecoveryState;
 import io.dynamo.core.datadir.StartupCheckpoint;
 import io.dynamo.core.link.PeerLink;
 import io.dynamo.core.runtime.NodeServices;
-import io.dynamo.core.wire.MembershipProtocol.Handshake;
-import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse.Verdict;
+import io.dynamo.core.wire.MembershipProtocol.Heartbeat;
+import io.dynamo.core.wire.MembershipProtocol.HeartbeatResponse.Verdict;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
 import io.dynamo.spi.WriteBatch;
@@ -23,11 +23,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out from the other members whether this node runs on a snapshot of its data directory (ADR 0033). If a member
- * has seen a later state, the node recovers the missing writes. If the directory has also forgotten a committed purge,
- * it may contain deleted values, and the node stops unless {@code storage.accept-snapshot} is set.
+ * Finds out from the other members whether this node runs on a snapshot (an old copy) of its data directory.
  *
- * <p>Confined to the control lane.
+ * <p>Tombstones are <em>purged</em> (removed) in numbered rounds, and a round commits only after every member has
+ * stored its vote. So a directory without a vote for a committed round is new or a snapshot. Members compare these
+ * <em>purge numbers</em> in their heartbeats before they <em>link</em>, that is, accept each other's requests.
+ *
+ * <ol>
+ *   <li>If a member has seen a later state of the directory, the node recovers the missing writes.
+ *   <li>If the directory also lacks a committed purge round, it may contain deleted values whose tombstones are gone.
+ *       The node then stops, unless {@code storage.accept-snapshot} is set.
+ *   <li>A new directory lacks all purge rounds too, but has no old values. Like an accepted snapshot, it
+ *       <em>adopts</em> the purge numbers of the members: it stores them as its own.
+ * </ol>
+ *
+ * <p>Confined to the control lane (the serial executor for membership).
  */
 public final class StaleDiskDetector {
 
@@ -47,9 +57,9 @@ public final class StaleDiskDetector {
     private final RecoveryState recovery;
     private final PurgeHistory purges;
     private final Supplier<BitSet> partitions;
-    // Whether the node knows that it runs on an old copy; then the checkpoint is no longer sent.
-    private boolean isKnown;
-    private boolean isNew;
+    // Whether a member has reported that this is a snapshot. Once that is stored, heartbeats omit the startup state.
+    private boolean isRollbackReported;
+    private boolean isNew; // whether the directory has yet to adopt the purge numbers of all members
     private boolean isAdopting;
 
     /** Stops the node at once if an earlier process has refused the directory. */
@@ -65,7 +75,7 @@ public final class StaleDiskDetector {
     }
 
     /** Lifts a stored refusal before the node starts, if {@code storage.accept-snapshot} is set. */
-    public static CompletableFuture<Void> applySetting(NodeSettings settings, StorageEngine engine) {
+    public static CompletableFuture<Void> applyAcceptSnapshot(NodeSettings settings, StorageEngine engine) {
         if (!settings.acceptsSnapshot()) {
             return CompletableFuture.completedFuture(null);
         }
@@ -75,23 +85,19 @@ public final class StaleDiskDetector {
         return new MetaStore(engine).sync(MetaKey.REFUSED_SNAPSHOT.delete(new WriteBatch()));
     }
 
-    /** Returns whether the node has stopped because its directory has forgotten a purge. Thread-safe. */
+    /** Returns whether the node has stopped because its directory is a snapshot from before a purge. Thread-safe. */
     public boolean hasRefused() {
         return services.stopReason().get().equals(REFUSAL);
     }
 
-    /**
-     * Returns the state of this node's directory for a heartbeat.
-     *
-     * @param isLinked whether the receiver is linked; it knows the purge progress then
-     */
-    public Handshake.DirectoryState state(boolean isLinked) {
+    /** Describes this node's directory for a heartbeat. A linked receiver already has the purge numbers. */
+    public Heartbeat.DirectoryState state(boolean isLinked) {
         long startedMillis = services.incarnations().startedMillis();
         long commits = services.engine().durableSequence();
-        return new Handshake.DirectoryState(
+        return new Heartbeat.DirectoryState(
                 startedMillis,
-                isKnown && recovery.isStored()
-                        ? StartupCheckpoint.NOTHING
+                isRollbackReported && recovery.isStored()
+                        ? StartupCheckpoint.NONE
                         : services.incarnations().checkpoint(),
                 commits,
                 recovery.wasRolledBack(),
@@ -99,12 +105,12 @@ public final class StaleDiskDetector {
                 isLinked ? List.of() : purges.all());
     }
 
-    /** Handles the report of a member that has seen a later state. */
+    /** Starts recovery, because a member has seen a later state of this directory than the node started with. */
     public void markRolledBack(String member, Verdict theirs) {
-        if (isKnown) {
+        if (isRollbackReported) {
             return;
         }
-        isKnown = true;
+        isRollbackReported = true;
         LOG.warn(
                 "node {}: data directory was restored from an old copy, as {} reports:"
                         + " {}. Writes are accepted; reads of a partition are served once it has"
@@ -112,9 +118,9 @@ public final class StaleDiskDetector {
                 services.id(),
                 member,
                 theirs.reason());
-        WriteBatch batch = StartupCheckpoint.acknowledged(new WriteBatch());
-        // A snapshot of a new directory may be of any age. A new directory that has only lost the end of its log stays
-        // new.
+        WriteBatch batch = StartupCheckpoint.deleteStored(new WriteBatch());
+        // A restored copy may hold old values, so it no longer counts as new. If the node already knew of the rollback
+        // (its storage has only lost the end of its log), a new directory stays new.
         if (!recovery.wasRolledBack()) {
             markEstablished(batch);
         }
@@ -122,7 +128,7 @@ public final class StaleDiskDetector {
         services.meta().sync(batch, () -> {}, this::logNotStored);
     }
 
-    /** Records that the directory is no longer new: from now on, a purge that it lacks is one that it has forgotten. */
+    /** Records that the directory is no longer new. From now on, a missing purge round means that it is a snapshot. */
     public void markEstablished(WriteBatch batch) {
         if (isNew) {
             isNew = false;
@@ -134,29 +140,29 @@ public final class StaleDiskDetector {
         LOG.warn("node {}: could not store the state of its data directory: {}", services.id(), failure.getMessage());
     }
 
-    /** Returns whether a heartbeat has its sender's purge progress, or does not need it. */
-    public boolean hasProgress(PeerLink member, Handshake handshake) {
-        return !handshake.state().isLinked() || member.isCompared(handshake.incarnationId());
+    /** Returns whether a heartbeat carries its sender's purge numbers, or these have already been compared. */
+    public boolean hasPurgeNumbers(PeerLink member, Heartbeat heartbeat) {
+        return !heartbeat.state().isLinked() || member.isPurgeProgressCompared(heartbeat.incarnationId());
     }
 
     /** Compares the purge numbers of a member with this node's, and decides whether the two may link. */
-    public Verdict judge(PeerLink member, Handshake handshake) {
-        if (!hasProgress(member, handshake)) {
+    public Verdict comparePurgeNumbers(PeerLink member, Heartbeat heartbeat) {
+        if (!hasPurgeNumbers(member, heartbeat)) {
             return Verdict.refused("waiting for its purge progress");
         }
-        List<PurgeProgress> theirs = handshake.state().progress();
-        theirs.forEach(one -> purges.noteCommit(one.partition(), one.committed()));
-        // Votes are adopted too, because their rounds may still commit.
-        boolean needsVotes = mayAdopt() && !member.isCompared(handshake.incarnationId());
-        if (lacks(theirs, needsVotes ? PurgeProgress::voted : PurgeProgress::committed)) {
+        List<PurgeProgress> theirs = heartbeat.state().progress();
+        theirs.forEach(one -> purges.recordCommit(one.partition(), one.committed()));
+        // A node that adopts must also match the member's votes, because those rounds may still commit.
+        boolean needsVotes = mayAdopt() && !member.isPurgeProgressCompared(heartbeat.incarnationId());
+        if (lacksRound(theirs, needsVotes ? PurgeProgress::voted : PurgeProgress::committed)) {
             return LACKS_PURGES;
         }
-        // The member checks this too, but a round may have committed here since it did.
-        if (!handshake.state().isLinked() && purges.hasCommitMissingFrom(theirs)) {
+        // The reverse check: the member lacks a round. It checks that itself, but one may have committed here since.
+        if (!heartbeat.state().isLinked() && purges.hasCommitMissingFrom(theirs)) {
             return Verdict.refused(
                     "the data directory of node " + member + " is new, or a snapshot from before a purge");
         }
-        member.compared(handshake.incarnationId());
+        member.markPurgeProgressCompared(heartbeat.incarnationId());
         return Verdict.ACCEPTED;
     }
 
@@ -164,23 +170,24 @@ public final class StaleDiskDetector {
         return isNew || services.settings().acceptsSnapshot();
     }
 
-    private boolean lacks(List<PurgeProgress> theirs, ToLongFunction<PurgeProgress> round) {
+    /** Returns whether, in any partition, this node's last vote is below the given round number of the member. */
+    private boolean lacksRound(List<PurgeProgress> theirs, ToLongFunction<PurgeProgress> round) {
         return theirs.stream().anyMatch(one -> purges.of(one.partition()).voted() < round.applyAsLong(one));
     }
 
-    /** Adopts the purge numbers of a member, or stops the node. The member's next answer retries an unfinished step. */
-    public void adoptOrRefuse(PeerLink member, Handshake handshake) {
-        boolean hasForgotten = !isNew && lacks(handshake.state().progress(), PurgeProgress::committed);
-        if (hasForgotten && !mayAdopt()) {
+    /** Adopts a member's purge numbers, or stops the node. The member's next heartbeat retries an unfinished step. */
+    public void adoptOrRefuse(PeerLink member, Heartbeat heartbeat) {
+        boolean hasMissedPurge = !isNew && lacksRound(heartbeat.state().progress(), PurgeProgress::committed);
+        if (hasMissedPurge && !mayAdopt()) {
             services.meta().sync(MetaKey.REFUSED_SNAPSHOT.put(new byte[0]), () -> {}, this::logNotStored);
             services.stopReason().set(REFUSAL);
         } else if (mayAdopt() && !isAdopting) {
-            if (hasForgotten && !recovery.wasRolledBack()) {
+            if (hasMissedPurge && !recovery.wasRolledBack()) {
                 recovery.markRolledBack(partitions.get());
             }
-            // The rollback is stored first: after a crash, the adopted numbers would hide it.
+            // Adopt only once the need to recover is on disk. Otherwise, after a crash, nothing would reveal it.
             if (recovery.isStored()) {
-                adopt(handshake.state().progress(), () -> member.compared(handshake.incarnationId()));
+                adopt(heartbeat.state().progress(), () -> member.markPurgeProgressCompared(heartbeat.incarnationId()));
             }
         }
     }

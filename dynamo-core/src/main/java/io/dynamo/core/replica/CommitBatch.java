@@ -11,8 +11,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the writes of one drain of a lane, to be committed together (group commit), and the callbacks that wait for
- * the commit. Confined to the lane, except {@link #end}.
+ * Collects the writes that are committed together (a group commit), and the callbacks that wait for them. A lane (a
+ * serial executor that owns some partitions) commits one batch after each run of its queued tasks. Confined to that
+ * lane, except {@link #end}.
  */
 public final class CommitBatch {
 
@@ -22,14 +23,14 @@ public final class CommitBatch {
     final List<Consumer<@Nullable StorageException>> waiting = new ArrayList<>(4);
     final List<Remembered> ids = new ArrayList<>(2);
     List<Runnable> events = List.of();
-    // The number of writes that use the write buffer.
-    int ahead;
+    // The number of writes that are acknowledged before the commit has ended, using the write buffer (Dynamo §6.1).
+    int bufferedWrites;
     // Callbacks that wait only until the engine has accepted the batch. If it refuses, they receive the failure.
     final List<Consumer<@Nullable StorageException>> awaitingAcceptance = new ArrayList<>();
     boolean isAccepted;
     Durability durability = Durability.BUFFERED;
-    // Set by the first of two events: the completion of the write, or the return of the engine's write call.
-    final AtomicBoolean met = new AtomicBoolean();
+    // The engine's callback and the return of its write call race. The first sets this; the second completes the batch.
+    final AtomicBoolean rendezvous = new AtomicBoolean();
     private @Nullable StorageException failure;
     private volatile boolean isEnded;
 
@@ -37,25 +38,23 @@ public final class CommitBatch {
     @FunctionalInterface
     public interface Follower {
 
-        /** Called on the lane, in the order of the changes. After a failure the engine may have the old or the new state. */
-        void ended(boolean hasFailed);
+        /** Called on the lane, in the order of the changes. After a failure, the engine may have either state. */
+        void onEnded(boolean hasFailed);
     }
 
-    /** A write id stored by this batch. */
+    /** A write id (the idempotency key of a write) that this batch stores. */
     record Remembered(IdempotencyIndex.StoreWriteId id, WriteIdEntry entry) {}
 
-    /** Returns the writes, so that the caller can add to them. */
     public WriteBatch writes() {
         return writes;
     }
 
-    /** Adds a follower. */
-    public void follow(Follower follower) {
+    public void addFollower(Follower follower) {
         followers.add(follower);
     }
 
     /** Adds a callback that receives null or the failure when the batch has ended. */
-    public void await(Consumer<@Nullable StorageException> done) {
+    public void whenEnded(Consumer<@Nullable StorageException> done) {
         waiting.add(done);
     }
 
@@ -67,13 +66,9 @@ public final class CommitBatch {
         events.add(event);
     }
 
-    /**
-     * Ends the batch: the engine has written it, or has failed. Any thread.
-     *
-     * @param why the failure, or null
-     */
-    public void end(@Nullable StorageException why) {
-        failure = why;
+    /** Records that the engine has written the batch ({@code cause} is null) or has failed. Callable on any thread. */
+    public void end(@Nullable StorageException cause) {
+        failure = cause;
         isEnded = true;
     }
 
@@ -87,15 +82,14 @@ public final class CommitBatch {
         return failure;
     }
 
-    /** Notifies the followers that the batch has ended. */
     public void notifyFollowers() {
         for (Follower follower : followers) {
-            follower.ended(failure != null);
+            follower.onEnded(failure != null);
         }
     }
 
     /** Makes the commit at least this durable. */
-    public void raiseTo(Durability atLeast) {
+    public void requireDurability(Durability atLeast) {
         durability = durability.compareTo(atLeast) < 0 ? atLeast : durability;
     }
 }

@@ -4,14 +4,14 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * Names the owners that a hint is for (Dynamo §4.6).
+ * Names the primaries that a hint is for (Dynamo §4.6).
  *
- * @param targets the node ids of the owners that have not acknowledged the record, sorted
+ * @param targets the node ids of the primaries that have not acknowledged the record, sorted
  * @param sinceMillis when the first write of the hint was stored, in milliseconds since 1970
  */
 public record Hint(List<String> targets, long sinceMillis) {
 
-    /** No hint: the node stores the record as one of its owners. */
+    /** No hint: the node stores the record as one of its primaries. */
     public static final Hint NONE = new Hint(List.of(), 0);
 
     /** Sorts the targets. */
@@ -19,7 +19,7 @@ public record Hint(List<String> targets, long sinceMillis) {
         targets = List.copyOf(new TreeSet<>(targets));
     }
 
-    /** Returns whether no owner waits for the record. */
+    /** Returns whether no primary waits for the record. */
     public boolean isNone() {
         return targets.isEmpty();
     }

@@ -13,7 +13,8 @@ import java.util.List;
 
 /**
  * Encodes hints for the storage engine: {@code [format 1][CRC32C of the rest][since, 8 bytes][number of
- * targets][length, node id]*}, then as in a record {@code [has own actor][actor, 24 bytes][version set]}.
+ * targets][length, node id]*}, then as in a record {@code [has own actor][actor, 24 bytes][version set]}. The own
+ * actor is the writer id under which this node creates versions of the key.
  */
 public final class HintCodec {
 
@@ -21,7 +22,6 @@ public final class HintCodec {
 
     private HintCodec() {}
 
-    /** Encodes a record with its hint. */
     public static byte[] encode(StoredRecord record) {
         List<byte[]> targets = record.hint().targets().stream()
                 .map(target -> target.getBytes(StandardCharsets.UTF_8))
@@ -29,7 +29,7 @@ public final class HintCodec {
         ByteBuffer out = ByteBuffer.allocate(size(record));
         out.put(FORMAT).putInt(0).putLong(record.hint().sinceMillis()).put((byte) targets.size());
         targets.forEach(target -> out.put((byte) target.length).put(target));
-        RecordCodec.putOwn(out, record.own());
+        RecordCodec.writeOwnActor(out, record.own());
         record.set().putInto(out);
         return out.putInt(1, RecordCodec.checksum(out.array())).array();
     }
@@ -44,7 +44,7 @@ public final class HintCodec {
                 + Long.BYTES
                 + 1
                 + targetBytes
-                + RecordCodec.ownBytes(record.own())
+                + RecordCodec.ownActorBytes(record.own())
                 + record.set().encodedBytes();
     }
 
@@ -69,7 +69,7 @@ public final class HintCodec {
                 in.get(target);
                 targets.add(new String(target, StandardCharsets.UTF_8));
             }
-            Actor own = RecordCodec.takeOwn(in);
+            Actor own = RecordCodec.readOwnActor(in);
             VersionSet set = VersionSetCodec.decode(new Slice(bytes, in.position(), in.remaining()));
             return new StoredRecord(set, own, new Hint(targets, since));
         } catch (RuntimeException e) {

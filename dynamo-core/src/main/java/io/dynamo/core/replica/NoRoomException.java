@@ -1,8 +1,8 @@
 package io.dynamo.core.replica;
 
 /**
- * The node has no room for a write, because its hints or its write queue are full. Nothing was applied, and another node
- * may take the write.
+ * Thrown if a node has no room for a write, because its hint storage or its write queue is full. Nothing was applied,
+ * and another node may accept the write.
  */
 public final class NoRoomException extends RuntimeException {
 

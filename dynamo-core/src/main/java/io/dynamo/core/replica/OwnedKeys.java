@@ -2,11 +2,11 @@ package io.dynamo.core.replica;
 
 import io.dynamo.core.ring.StoredKey;
 
-/** Decides which keys this node owns. Thread-safe. */
+/** Decides for which keys this node is a primary. Thread-safe. */
 @FunctionalInterface
 public interface OwnedKeys {
 
-    /** The node owns every key, as in a cluster with N nodes. */
+    /** The node is a primary of every key, as in a cluster with N nodes. */
     OwnedKeys ALL = key -> true;
 
     /**

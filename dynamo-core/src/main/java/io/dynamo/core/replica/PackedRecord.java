@@ -14,7 +14,7 @@ record PackedRecord(byte[] set, @Nullable Actor own, Hint hint) {
 
     /** The heap overhead of a cache entry, its key and this record, excluding array contents. */
     private static final int OBJECTS_BYTES = 320;
-    /** A list of targets, or one target in it. */
+    /** The estimated heap size of a hint's list of targets, and of each target in it. */
     private static final int HINT_PART_BYTES = 64;
 
     static PackedRecord of(StoredRecord record) {

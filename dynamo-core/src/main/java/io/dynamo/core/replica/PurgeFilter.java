@@ -4,7 +4,10 @@ import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.VersionSet;
 
-/** Recognizes recently purged data, so that late messages do not bring it back. Called on the lane. */
+/**
+ * Recognizes tombstones that were recently purged (removed for good) and version-vector entries that were recently
+ * pruned (removed as obsolete), so that late messages do not bring them back. Not thread-safe.
+ */
 public interface PurgeFilter {
 
     /** Nothing was purged. */

@@ -10,8 +10,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches records that are durable in the storage engine. Only requests add records; commits update those in the
- * cache. Records received from other nodes are not added: they would displace records that clients read.
+ * Caches records that are durable in the storage engine. A record is added when a request reads it or overwrites it,
+ * and a commit only updates records that are cached already. Background work, which would displace the records that
+ * clients read, does not add the records that it reads.
  */
 public interface RecordCache {
 
@@ -28,7 +29,8 @@ public interface RecordCache {
     void clear();
 
     /**
-     * Returns the source of each lane's cache. All lanes share one, unless the engine is in memory.
+     * Returns a supplier of the cache for each lane (a serial executor that owns some partitions). All lanes share one
+     * cache, unless the engine is in memory.
      *
      * @param isVirtual whether the node runs in a deterministic simulation
      */
@@ -40,10 +42,7 @@ public interface RecordCache {
         return () -> shared;
     }
 
-    /**
-     * Returns a cache of one record, for in-memory engines: a request reads its record several times. For one lane
-     * only.
-     */
+    /** Returns a single-threaded cache of only the latest record, which a request typically reads several times. */
     static RecordCache last() {
         return new RecordCache() {
             private @Nullable StoredKey lastKey;
@@ -118,9 +117,9 @@ public interface RecordCache {
 
             @Override
             public void clear() {
-                // Every lane clears the shared cache, and invalidateAll() would scan its whole table each time.
-                // An update that another lane makes to the old cache meanwhile is not needed: only that lane adds its
-                // keys.
+                // Every lane calls this, and invalidateAll() would scan the whole table each time, so replace the cache
+                // instead. Another lane may still update the old one. That is harmless: its key is simply missing from
+                // the new one.
                 cache = builder.build();
             }
         };
@@ -128,7 +127,7 @@ public interface RecordCache {
 
     /** Returns the cache for simulations, which have one thread and must be deterministic. */
     static RecordCache leastRecentlyUsed(long bytesMax) {
-        Map<StoredKey, PackedRecord> entries = new LinkedHashMap<>(16, 0.75f, true);
+        Map<StoredKey, PackedRecord> entries = new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true);
         return new RecordCache() {
             private long bytes;
 

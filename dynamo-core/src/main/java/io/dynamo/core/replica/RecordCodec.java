@@ -12,12 +12,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes records for the storage engine: {@code [format 1][CRC32C of the rest][has own actor][actor, 24 bytes][version
- * set]}. The checksum does not rely on the engine: a corrupt record must be an error, never "not found".
+ * set]}. The checksum does not rely on the engine: a corrupt record must be an error, never "not found". The own
+ * actor is the writer id under which this node creates versions of the key.
  */
 public final class RecordCodec {
 
     private static final byte FORMAT = 1;
-    /** Bytes of format and checksum, of records and hints. */
+    /** The size of the format number and the checksum, with which both records and hints begin. */
     static final int HEADER = 1 + Integer.BYTES;
 
     private static final int ACTOR = 3 * Long.BYTES;
@@ -27,9 +28,9 @@ public final class RecordCodec {
     static byte[] encode(StoredRecord record) {
         Actor own = record.own();
         ByteBuffer out =
-                ByteBuffer.allocate(HEADER + ownBytes(own) + record.set().encodedBytes());
+                ByteBuffer.allocate(HEADER + ownActorBytes(own) + record.set().encodedBytes());
         out.put(FORMAT).putInt(0);
-        putOwn(out, own);
+        writeOwnActor(out, own);
         record.set().putInto(out);
         return out.putInt(1, checksum(out.array())).array();
     }
@@ -45,7 +46,7 @@ public final class RecordCodec {
             if (bytes.length < HEADER + 1 || in.get() != FORMAT || in.getInt() != checksum(bytes)) {
                 throw new IllegalArgumentException("wrong format or checksum");
             }
-            Actor own = takeOwn(in);
+            Actor own = readOwnActor(in);
             VersionSet set = VersionSetCodec.decode(new Slice(bytes, in.position(), in.remaining()));
             return new StoredRecord(set, own);
         } catch (RuntimeException e) {
@@ -54,18 +55,18 @@ public final class RecordCodec {
         }
     }
 
-    static int ownBytes(@Nullable Actor own) {
+    static int ownActorBytes(@Nullable Actor own) {
         return own == null ? 1 : 1 + ACTOR;
     }
 
-    static void putOwn(ByteBuffer out, @Nullable Actor own) {
+    static void writeOwnActor(ByteBuffer out, @Nullable Actor own) {
         out.put((byte) (own == null ? 0 : 1));
         if (own != null) {
             out.putLong(own.incarnationHigh()).putLong(own.incarnationLow()).putLong(own.number());
         }
     }
 
-    static @Nullable Actor takeOwn(ByteBuffer in) {
+    static @Nullable Actor readOwnActor(ByteBuffer in) {
         return in.get() == 0 ? null : new Actor(in.getLong(), in.getLong(), in.getLong());
     }
 

@@ -29,22 +29,23 @@ public final class RecordEvents {
         this.members = members;
     }
 
-    /** Called when the engine has a batch. */
-    void committed(CommitBatch batch, Replica replica) {
+    /** Emits the events of a batch that the engine has written. */
+    void emitCommitted(CommitBatch batch, Replica replica) {
         batch.events.forEach(Runnable::run);
         if (sink.isWatching()) {
             for (StoredKey key : new LinkedHashSet<>(batch.keys)) {
-                sink.emitToWatchers(key.toString(), (node, at) -> new RecordChanged(node, at, replica.show(key)));
+                sink.emitToWatchers(
+                        key.toString(), (node, at) -> new RecordChanged(node, at, replica.localRecord(key)));
             }
         }
     }
 
-    /** Returns an application's key as it was given. */
-    public static String text(StoredKey key) {
+    /** Returns the key as the application passed it, without store and partition. */
+    public static String keyText(StoredKey key) {
         return new String(key.key(), StandardCharsets.UTF_8);
     }
 
-    LocalRecord local(StoredKey key, StoredRecord record) {
+    LocalRecord toLocalRecord(StoredKey key, StoredRecord record) {
         VersionSet set = record.set();
         List<ClockEntry> clock = new ArrayList<>();
         List<ClockEntry> detached = new ArrayList<>();
@@ -57,7 +58,12 @@ public final class RecordEvents {
                         Optional.ofNullable(version.value()).map(byte[]::clone)))
                 .toList();
         return new LocalRecord(
-                key.store(), text(key), versions, clock, detached, record.hint().targets());
+                key.store(),
+                keyText(key),
+                versions,
+                clock,
+                detached,
+                record.hint().targets());
     }
 
     private ClockEntry entry(Dot dot) {

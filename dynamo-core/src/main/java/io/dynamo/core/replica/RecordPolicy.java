@@ -12,8 +12,8 @@ import io.dynamo.spi.Durability;
  *     Dynamo §4.4); {@link Truncation#OFF} to keep all
  * @param isRaised whether this write asks for more durability than the store's default, so that the record on disk may
  *     be less durable than required
- * @param aheadMax the number of writes that this node may acknowledge before they are in the storage engine (Dynamo
- *     §6.1); 0 for none
+ * @param aheadMax the size of the write buffer: how many writes this node may acknowledge before they are in the
+ *     storage engine (Dynamo §6.1); 0 for none
  */
 public record RecordPolicy(
         Durability durability, boolean lastWriteOnly, int entriesMax, boolean isRaised, int aheadMax) {
@@ -26,7 +26,7 @@ public record RecordPolicy(
     }
 
     /** Returns this policy without the write buffer: writes are acknowledged when the storage engine has them. */
-    public RecordPolicy written() {
+    public RecordPolicy unbuffered() {
         return aheadMax == 0 ? this : new RecordPolicy(durability, lastWriteOnly, entriesMax, isRaised, 0);
     }
 }

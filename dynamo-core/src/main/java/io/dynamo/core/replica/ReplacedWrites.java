@@ -9,21 +9,24 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers the most recently replaced versions, by write id: a late retry of such a write must not bring it back (ADR
- * 0004). Kept in memory only, as every overwrite passes here. Confined to a lane.
+ * Maps the write ids (idempotency keys) of recently replaced versions to their dots (unique version ids), so that a
+ * late retry of such a write does not bring it back (ADR 0004). It is kept in memory only, because every overwrite adds
+ * to it.
+ *
+ * <p>This is a hash table of fixed size, indexed by the random part of the write id. A new entry evicts the one in its
+ * slot. Not thread-safe.
  */
 final class ReplacedWrites {
 
-    /** At most 940 KiB: a new write evicts an earlier one. */
+    /** The number of slots. A full table takes 940 KiB. */
     private static final int ENTRIES = 1 << 14;
 
-    private static final int ENTRIES_OF_A_PAGE = 8;
+    private static final int ENTRIES_PER_PAGE = 8;
+    private static final int LONGS_PER_ENTRY = 7;
 
-    private static final int WIDTH = 7;
-
-    // Write id, dot and hash of the store's name of each entry, side by side. A page is allocated on first use, so a
-    // node with few writes stays small.
-    private final long[] @Nullable [] pages = new long[ENTRIES / ENTRIES_OF_A_PAGE][];
+    // An entry is seven longs: the write id (0, 1), the actor (2 to 4), the counter (5; zero in an empty slot), and the
+    // hash of the store's name (6). A page is allocated on first use, so a node with few writes stays small.
+    private final long[] @Nullable [] pages = new long[ENTRIES / ENTRIES_PER_PAGE][];
 
     /** Adds the versions that a change of a record has replaced. */
     void add(String store, VersionSet before, VersionSet after) {
@@ -38,10 +41,10 @@ final class ReplacedWrites {
         int page = page(id);
         long[] entries = pages[page];
         if (entries == null) {
-            entries = new long[ENTRIES_OF_A_PAGE * WIDTH];
+            entries = new long[ENTRIES_PER_PAGE * LONGS_PER_ENTRY];
             pages[page] = entries;
         }
-        int at = place(id);
+        int at = offsetInPage(id);
         entries[at] = id.epochMillis();
         entries[at + 1] = id.random();
         entries[at + 2] = dot.actor().incarnationHigh();
@@ -57,7 +60,7 @@ final class ReplacedWrites {
             WriteId id = version.writeId();
             long[] entries = pages[page(id)];
             if (entries != null && after.isReplaced(version.dot()) && find(store, id) != null) {
-                Arrays.fill(entries, place(id), place(id) + WIDTH, 0);
+                Arrays.fill(entries, offsetInPage(id), offsetInPage(id) + LONGS_PER_ENTRY, 0);
             }
         }
     }
@@ -69,19 +72,19 @@ final class ReplacedWrites {
         if (entries == null) {
             return null;
         }
-        int at = place(id);
-        boolean isThere = entries[at + 5] != 0
+        int at = offsetInPage(id);
+        boolean isMatch = entries[at + 5] != 0
                 && entries[at] == id.epochMillis()
                 && entries[at + 1] == id.random()
                 && entries[at + 6] == store.hashCode();
-        return isThere ? new Dot(new Actor(entries[at + 2], entries[at + 3], entries[at + 4]), entries[at + 5]) : null;
+        return isMatch ? new Dot(new Actor(entries[at + 2], entries[at + 3], entries[at + 4]), entries[at + 5]) : null;
     }
 
     private static int page(WriteId id) {
-        return (int) (id.random() & (ENTRIES - 1)) / ENTRIES_OF_A_PAGE;
+        return (int) (id.random() & (ENTRIES - 1)) / ENTRIES_PER_PAGE;
     }
 
-    private static int place(WriteId id) {
-        return (int) (id.random() & (ENTRIES_OF_A_PAGE - 1)) * WIDTH;
+    private static int offsetInPage(WriteId id) {
+        return (int) (id.random() & (ENTRIES_PER_PAGE - 1)) * LONGS_PER_ENTRY;
     }
 }

@@ -3,14 +3,14 @@ package io.dynamo.core.replica;
 import java.util.List;
 
 /**
- * The role in which a node stores a write: as an owner of the key, or as a fallback with a hint (Dynamo §4.6).
+ * The role in which a node stores a write: as a primary of the key, or as a fallback with a hint (Dynamo §4.6).
  *
- * @param targets the owners that the hint is for; empty if the node is an owner itself
+ * @param targets the primaries that the hint is for; empty if the node is a primary itself
  */
 public record ReplicaRole(List<String> targets) {
 
-    /** The node is one of the key's owners. */
-    public static final ReplicaRole OWNER = new ReplicaRole(List.of());
+    /** The node is one of the key's primaries. */
+    public static final ReplicaRole PRIMARY = new ReplicaRole(List.of());
 
     public ReplicaRole {
         targets = List.copyOf(targets);
@@ -19,7 +19,7 @@ public record ReplicaRole(List<String> targets) {
     /**
      * Returns the role of a fallback.
      *
-     * @param targets the node ids of the owners that the hint is for; at least one
+     * @param targets the node ids of the primaries that the hint is for; at least one
      */
     public static ReplicaRole fallback(List<String> targets) {
         if (targets.isEmpty()) {

@@ -11,7 +11,7 @@ import io.dynamo.api.admin.RestoreLimits;
  * @param siblingsMax the maximum number of siblings after a write
  * @param siblingsWarn the number of siblings from which a warning is logged
  * @param recordBytesMax the maximum size of a record
- * @param restoreLimits the limits that apply to a restore instead
+ * @param restoreLimits the limits that replace these while a backup is restored
  */
 public record StorePolicy(
         String name,
@@ -29,8 +29,8 @@ public record StorePolicy(
     }
 
     /**
-     * Returns whether an owner has to sync a delivered hint before the fallback deletes it: the hint may be the only
-     * synced, or the only written, copy.
+     * Returns whether a primary has to sync a delivered hint before the fallback deletes it. That is necessary if the
+     * hint may be the only synced copy of the write, or the only copy outside a write buffer.
      */
     public boolean syncsHandovers() {
         return syncsOne || policy.aheadMax() > 0;

@@ -13,12 +13,13 @@ import java.security.MessageDigest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A replica's record of one key: versions and context, the actor for its own writes, and the hint if the node is a
- * fallback. Immutable.
+ * A replica's record of one key: its versions and context, its own actor, and the hint if the node is a fallback. Each
+ * version is identified by a <em>dot</em>, which consists of an <em>actor</em> (a writer id in the version vector) and
+ * a counter. The <em>own actor</em> is the one under which this node writes the key. Immutable.
  */
 public final class StoredRecord {
 
-    /** No record. */
+    /** Stands for a key that has no record. It is compared by identity. */
     public static final StoredRecord NONE = new StoredRecord(VersionSet.EMPTY, null);
 
     private final VersionSet set;
@@ -51,7 +52,7 @@ public final class StoredRecord {
         return own;
     }
 
-    /** Returns the owners that the record is stored for, if this node is a fallback. */
+    /** Returns the primaries that the record is stored for, if this node is a fallback. */
     public Hint hint() {
         return hint;
     }
@@ -82,43 +83,42 @@ public final class StoredRecord {
         }
     }
 
-    /** Returns the same record for other owners. */
-    public StoredRecord withHint(Hint others) {
-        return others == hint ? this : new StoredRecord(set, own, others);
+    public StoredRecord withHint(Hint newHint) {
+        return newHint == hint ? this : new StoredRecord(set, own, newHint);
     }
 
     /**
      * Merges a record received from another replica.
      *
      * <p>If the other replica has seen more writes of the own actor than this record contains, this node has lost
-     * writes. Then it gives up the actor, so that no dot is used twice (traps T3).
+     * writes. It then stops using that actor, because its next counter might already identify another version.
      */
     public StoredRecord merge(VersionSet incoming) {
         VersionSet merged = set.merge(incoming);
-        Actor kept = own != null && knowsMoreOf(own, incoming.context()) ? null : own;
+        Actor kept = own != null && lacksWritesOf(own, incoming.context()) ? null : own;
         return merged == set && kept == own ? this : new StoredRecord(merged, kept, hint);
     }
 
     /**
-     * Removes context entries that were truncated or pruned. Actors of the current incarnation stay: their next dots
-     * continue from here.
+     * Removes the given entries from the version vector. Entries of the {@code current} incarnation (this run of the
+     * node) stay, because the node takes the counters of its next writes from them.
      */
     public StoredRecord without(CausalContext pruned, @Nullable Incarnation current) {
-        VersionSet rest = set.without(pruned, actor -> current != null && current.drew(actor));
+        VersionSet rest = set.without(pruned, actor -> current != null && current.hasCreated(actor));
         if (rest == set) {
             return this;
         }
-        return new StoredRecord(rest, own != null && rest.context().highest(own) == 0 ? null : own, hint);
+        return new StoredRecord(rest, own != null && rest.context().highestCounter(own) == 0 ? null : own, hint);
     }
 
-    /** Returns this record with tombstones in place of its values, if the key has expired at a time. */
+    /** Returns this record with tombstones in place of its values, if the key has expired by the given time. */
     public StoredRecord asOf(long wallMillis, boolean isLastWriteOnly) {
         VersionSet rest = set.asOf(wallMillis, isLastWriteOnly);
         return rest == set ? this : new StoredRecord(rest, own, hint);
     }
 
     /** Returns whether a context contains later writes of an actor than this record. */
-    boolean knowsMoreOf(Actor actor, CausalContext context) {
-        return context.highest(actor) > set.context().highest(actor);
+    boolean lacksWritesOf(Actor actor, CausalContext context) {
+        return context.highestCounter(actor) > set.context().highestCounter(actor);
     }
 }

@@ -12,8 +12,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the records of one lane that are staged and not yet in the storage engine. Reads look here first, as in
- * Dynamo's object buffer (Dynamo §6.1). Confined to the lane.
+ * Keeps the records that are <em>staged</em>: added to a {@link CommitBatch}, but not yet in the storage engine. Reads
+ * look here first, as in Dynamo's object buffer (Dynamo §6.1). A key is <em>owned</em> if this node is one of its
+ * primaries; other keys are stored as hints. Confined to one lane (a serial executor that owns some partitions).
  */
 final class UncommittedRecords {
 
@@ -25,50 +26,50 @@ final class UncommittedRecords {
     /**
      * A staged record.
      *
-     * @param isAhead whether the write is acknowledged as soon as the engine accepts its batch
+     * @param isBuffered whether the write is acknowledged as soon as the engine accepts its batch
      */
-    private record Uncommitted(StoredRecord record, CommitBatch batch, boolean isAhead) {}
+    private record Uncommitted(StoredRecord record, CommitBatch batch, boolean isBuffered) {}
 
     UncommittedRecords(WriteBuffer buffer, OwnedKeys owned) {
         this.buffer = buffer;
         this.owned = owned;
     }
 
-    /** Returns the staged record of a key, or its hint if this node is not an owner; null if there is none. */
+    /** Returns the staged record of a key, or its hint if this node is not a primary; null if there is none. */
     @Nullable
     StoredRecord get(StoredKey key) {
         return get(key, owned.owns(key));
     }
 
-    /** Returns the staged record of a key, or its staged hint; null if there is none. */
+    /** Returns the staged record of a key if {@code isOwned}, and otherwise its staged hint; null if there is none. */
     @Nullable
     StoredRecord get(StoredKey key, boolean isOwned) {
-        Uncommitted uncommitted = staged(isOwned).get(key);
+        Uncommitted uncommitted = recordsOrHints(isOwned).get(key);
         return uncommitted == null ? null : uncommitted.record();
     }
 
-    private Map<StoredKey, Uncommitted> staged(boolean isOwned) {
+    private Map<StoredKey, Uncommitted> recordsOrHints(boolean isOwned) {
         return isOwned ? records : hints;
     }
 
     /**
-     * Returns whether a write may be acknowledged before its commit, because its store allows that and the write buffer
-     * has room.
+     * Tries to reserve a slot in the write buffer, which allows a write to be acknowledged before its commit. Returns
+     * false if the store has no write buffer, or the buffer is full.
      */
-    boolean takesAhead(RecordPolicy store) {
-        return store.aheadMax() > 0 && buffer.take(store.aheadMax());
+    boolean tryReserveBuffer(RecordPolicy store) {
+        return store.aheadMax() > 0 && buffer.tryAcquire(store.aheadMax());
     }
 
-    void put(StoredKey key, boolean isOwned, StoredRecord record, CommitBatch batch, boolean isAhead) {
-        staged(isOwned).put(key, new Uncommitted(record, batch, isAhead));
+    void put(StoredKey key, boolean isOwned, StoredRecord record, CommitBatch batch, boolean isBuffered) {
+        recordsOrHints(isOwned).put(key, new Uncommitted(record, batch, isBuffered));
     }
 
     /** Runs a callback when the record of a key is as durable as its store promises. */
     void whenDurable(StoredKey key, Consumer<@Nullable StorageException> done) {
-        Uncommitted uncommitted = staged(owned.owns(key)).get(key);
-        if (uncommitted == null || (uncommitted.isAhead() && uncommitted.batch().isAccepted)) {
+        Uncommitted uncommitted = recordsOrHints(owned.owns(key)).get(key);
+        if (uncommitted == null || (uncommitted.isBuffered() && uncommitted.batch().isAccepted)) {
             done.accept(null);
-        } else if (uncommitted.isAhead()) {
+        } else if (uncommitted.isBuffered()) {
             uncommitted.batch().awaitingAcceptance.add(done);
         } else {
             uncommitted.batch().waiting.add(done);
@@ -80,28 +81,31 @@ final class UncommittedRecords {
      *
      * @param committed receives the records that are now in the engine, and were not changed since
      */
-    void finished(
+    void onBatchEnded(
             CommitBatch batch, @Nullable StorageException failure, BiConsumer<StoredKey, StoredRecord> committed) {
         for (StoredKey key : batch.keys) {
             boolean isOwned = owned.owns(key);
+            // A batch may contain both the record and the hint of a key. Only one of them is cached.
             remove(key, !isOwned, batch);
             StoredRecord latest = remove(key, isOwned, batch);
             if (latest != null && failure == null) {
                 committed.accept(key, latest);
             }
         }
-        if (batch.ahead > 0) {
-            buffer.end(batch.ahead, batch.isAccepted ? failure : null);
+        if (batch.bufferedWrites > 0) {
+            // A failure loses acknowledged writes only if the engine had accepted the batch, so only then is it
+            // reported.
+            buffer.release(batch.bufferedWrites, batch.isAccepted ? failure : null);
         }
     }
 
     /** Removes a record or hint and returns it, unless another batch has staged it since. */
     private @Nullable StoredRecord remove(StoredKey key, boolean isOwned, CommitBatch batch) {
-        Uncommitted latest = staged(isOwned).get(key);
+        Uncommitted latest = recordsOrHints(isOwned).get(key);
         if (latest == null || latest.batch() != batch) {
             return null;
         }
-        staged(isOwned).remove(key);
+        recordsOrHints(isOwned).remove(key);
         return latest.record();
     }
 

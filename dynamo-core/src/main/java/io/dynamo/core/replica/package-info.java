@@ -1,10 +1,10 @@
 /**
- * A node's replica of the data (Dynamo §4.5): reads, merges and writes one record at a time, as an owner of its key or as a
- * fallback with a hint. Hinted handoff, Merkle trees and tombstones take part in the commits as a {@link
+ * A node's replica of the data (Dynamo §4.5): reads, merges and writes one record at a time, as a primary of its key or
+ * as a fallback with a hint. Hinted handoff, Merkle trees and tombstones take part in the commits as a {@link
  * io.dynamo.core.replica.CommitParticipant}.
  *
- * <p>Tasks of a lane read the storage engine directly, but only stage their changes. At the end of a drain all staged
- * changes are committed as one batch:
+ * <p>Tasks of a lane read the storage engine directly, but only stage their changes. At the end of a <em>drain</em>
+ * (one run through the lane's queued tasks), all staged changes are committed as one batch:
  *
  * <pre>
  * request ──► Replica ── stage ──► UncommittedRecords ── end of drain ──► CommitQueue ──► storage engine

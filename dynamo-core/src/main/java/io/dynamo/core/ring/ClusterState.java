@@ -17,122 +17,123 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of the cluster, and the owners of its partitions. Immutable. States are numbered, and the highest number
- * wins.
+ * The members of the cluster and the <em>placement</em>, which assigns the partitions to them. Immutable: a change
+ * returns a <em>successor</em> with a higher number. The members vote on each successor, and the highest number wins.
+ *
+ * <p>The <em>primaries</em> of a partition are the first N nodes of its preference list. While a change moves data, the
+ * state holds both the current and the next placement, and passes through these phases:
  *
  * <pre>
- *          other members, or another N      the next owners              all members
+ *          other members, or another N      the next primaries           all members
  *                                           have the data                know that
  *  STABLE ────────────────────► COPYING ──────────────────► SWITCHING ──────────────────► STABLE
  *                                │   ▲ ▲                         │
  *                                └───┘ └─────────────────────────┘
- *             another change, or its abort     a next owner is dead
+ *             another change, or its abort     a next primary is removed
  * </pre>
  *
- * <p>From COPYING to SWITCHING a write needs a quorum of the current and of the next owners. Reads ask the next owners
- * from SWITCHING on. So each read quorum meets each write quorum, although not all nodes know the same phase.
+ * <p>In COPYING and SWITCHING, a write needs a quorum of both the current and the next primaries. Reads go to the next
+ * primaries from SWITCHING on. So read and write quorums overlap, even while nodes are in different phases.
  */
 public final class ClusterState {
 
-    /** The start of the reason why a node stops when it is no longer a member. */
+    /** The prefix of the error message with which a node stops when it is no longer a member. */
     public static final String REMOVED = "removed from the cluster: ";
 
-    /** Returns the reason why a node is refused for good. */
-    public static String removed(String id) {
+    /** Returns the reason why a node is refused permanently. */
+    public static String removalReason(String id) {
         return REMOVED + "node " + id + " can join again with an empty data directory and cluster.seeds";
     }
 
     /** The address of a member that has not started yet. */
     public static final Address NOWHERE = new Address("nowhere", 0);
 
-    /** More states than a cluster ever goes through by votes. */
+    /** A change that is forced without a vote skips to the next multiple of this number, which votes never reach. */
     private static final long NUMBERS_PER_ERA = 1_000_000_000;
 
-    private final Origin origin;
+    private final ClusterIdentity clusterIdentity;
     private final int firstN;
     private final long number;
     private final Phase phase;
     private final List<Member> members;
     private final List<String> ids;
     private final List<String> voters;
-    private final Placement owners;
+    private final Placement placement;
     private final @Nullable Placement next;
 
-    /** The steps of a change. */
     public enum Phase {
         /** No partition moves. */
         STABLE,
-        /** The next owners copy their partitions. */
+        /** The next primaries copy their partitions. */
         COPYING,
-        /** Reads ask the next owners. */
+        /** Reads go to the next primaries. */
         SWITCHING
     }
 
-    /** How a member belongs to the cluster. */
     public enum Standing {
         /** The member owns partitions, or will. */
         JOINED,
         /** The member is handing its partitions over. */
         LEAVING,
-        /** The member is gone for good. No node waits for it, and it is refused. */
+        /** The member has left permanently. No node waits for it, and it is refused. */
         REMOVED
     }
 
     /**
-     * A member.
+     * A node that belongs, or once belonged, to the cluster.
      *
      * @param address the address at which others reach it
      * @param weight its share of the partitions, relative to the others
-     * @param directory identifies the data directory with which it joined; 0 if it did not join by itself
+     * @param directory identifies the data directory with which it joined; 0 if it has sent no join request
      */
     public record Member(String id, Address address, int weight, String zone, Standing standing, int directory) {
 
-        /** Creates a member that did not join by itself. */
+        /** Creates a member that has sent no join request, such as one that an administrator has announced. */
         public Member(String id, Address address, int weight, String zone, Standing standing) {
             this(id, address, weight, zone, standing, 0);
         }
 
-        /** Returns whether the cluster waits for its first start. */
-        public boolean isExpected() {
+        /** Returns whether an administrator has announced this member, but it has not started yet. */
+        public boolean awaitsFirstStart() {
             return standing != Standing.REMOVED && address.equals(NOWHERE);
         }
 
-        private boolean isOn(int other) {
+        private boolean hasDirectory(int other) {
             return directory != 0 && directory == other;
         }
 
-        Member as(Standing other) {
+        Member withStanding(Standing other) {
             return new Member(id, address, weight, zone, other, directory);
         }
 
-        Member staying() {
-            return standing == Standing.LEAVING ? as(Standing.JOINED) : this;
+        Member withLeaveCancelled() {
+            return standing == Standing.LEAVING ? withStanding(Standing.JOINED) : this;
         }
 
-        Member at(Address other) {
+        Member withAddress(Address other) {
             return new Member(id, other, weight, zone, standing, directory);
         }
 
-        RingMember onRing() {
+        RingMember toRingMember() {
             return new RingMember(id, weight, zone);
         }
     }
 
     ClusterState(
-            Origin origin,
+            ClusterIdentity identity,
             int firstN,
             long number,
             Phase phase,
             List<Member> members,
-            Placement owners,
+            Placement placement,
             @Nullable Placement next) {
-        this.origin = origin;
+        this.clusterIdentity = identity;
         this.firstN = firstN;
         this.number = number;
         this.phase = phase;
         this.members = members.stream().sorted(Comparator.comparing(Member::id)).toList();
         this.ids = this.members.stream().map(Member::id).toList();
-        this.owners = owners;
+        this.placement = placement;
         this.next = next;
         this.voters = this.members.stream()
                 .filter(member -> member.standing() != Standing.REMOVED && isOwner(member))
@@ -140,34 +141,36 @@ public final class ClusterState {
                 .toList();
     }
 
-    /** Creates a state 0 from members, Q and default N, to calculate placements. No node runs on it. */
+    /** Creates a state only to calculate placements, from members, Q and the default N. No node runs on it. */
     public static ClusterState first(List<Member> members, int partitions, int n) {
-        return founded(Origin.NONE, members, partitions, n);
+        return bootstrapped(ClusterIdentity.NONE, members, partitions, n);
     }
 
     /** Creates state 0 of a cluster. Nodes that have the same arguments create the same one. */
-    public static ClusterState founded(Origin origin, List<Member> members, int partitions, int n) {
-        List<RingMember> onRing = members.stream().map(Member::onRing).toList();
-        return new ClusterState(origin, n, 0, Phase.STABLE, members, Placement.of(onRing, partitions), null);
+    public static ClusterState bootstrapped(ClusterIdentity identity, List<Member> members, int partitions, int n) {
+        List<RingMember> onRing = members.stream().map(Member::toRingMember).toList();
+        return new ClusterState(identity, n, 0, Phase.STABLE, members, Placement.of(onRing, partitions), null);
     }
 
-    /** Returns the same state with stores that have their own N. No data moves, so this is for state 0. */
+    /** Returns this state with the given N per store. It moves no data, so it is only safe for state 0. */
     public ClusterState withStores(Map<String, Integer> nByStore) {
-        return with(number, phase, members, owners.withReplicas(nByStore), next);
+        return with(number, phase, members, placement.withReplicas(nByStore), next);
     }
 
-    /** Returns the successor in which new stores get their own N. What was written with the default N moves. */
-    public ClusterState define(Map<String, Integer> nByStore) {
+    /**
+     * Returns the successor in which new stores get their own N. A store may already have data under the default N, so
+     * another N is applied as a change that moves data. An N that equals the default is recorded at once.
+     */
+    public ClusterState defineStores(Map<String, Integer> nByStore) {
         Map<String, Integer> unmoved = new TreeMap<>(nByStore);
         unmoved.values().removeIf(n -> n != defaultN());
-        return withStores(unmoved).change(all -> all, latest().withReplicas(nByStore));
+        return withStores(unmoved).change(all -> all, latestPlacement().withReplicas(nByStore));
     }
 
     private int defaultN() {
-        return owners.replicas().getOrDefault("", firstN);
+        return placement.replicas().getOrDefault("", firstN); // the name "" holds a changed default
     }
 
-    /** Returns the number of this state, which is higher than those of all earlier ones. */
     public long number() {
         return number;
     }
@@ -183,7 +186,7 @@ public final class ClusterState {
 
     /** Returns a member; null if the node never was one. */
     public @Nullable Member member(String id) {
-        // A binary search, as each heartbeat asks.
+        // A binary search, because every heartbeat calls this method.
         int index = Collections.binarySearch(ids, id);
         return index < 0 ? null : members.get(index);
     }
@@ -196,52 +199,51 @@ public final class ClusterState {
                 .toList();
     }
 
-    /** Returns the members that choose the successor: those that own partitions and were not removed. Sorted. */
+    /** Returns the members that vote on the successor: those that own partitions and were not removed. Sorted. */
     public List<String> voters() {
         return voters;
     }
 
-    /** Returns the current owners. */
-    public Placement owners() {
-        return owners;
+    public Placement placement() {
+        return placement;
     }
 
-    /** Returns the next owners; null if no partition moves. */
+    /** Returns the placement after the change in progress; null if no partition moves. */
     public @Nullable Placement next() {
         return next;
     }
 
-    /** Returns the owners that reads ask. */
-    public Placement readers() {
-        return phase == Phase.SWITCHING && next != null ? next : owners;
+    /** Returns the placement that serves reads. */
+    public Placement readPlacement() {
+        return phase == Phase.SWITCHING && next != null ? next : placement;
     }
 
-    /** Returns the other owners among which a write also needs a quorum; null if no partition moves. */
-    public @Nullable Placement others() {
-        return phase == Phase.SWITCHING ? owners : next;
+    /** Returns the placement in which a write needs a quorum besides {@link #readPlacement}; null if none. */
+    public @Nullable Placement secondWritePlacement() {
+        return phase == Phase.SWITCHING ? placement : next;
     }
 
     /**
-     * Returns the partitions of which a node is an owner, now or next.
+     * Returns the partitions of which a node is a primary, in the current or the next placement.
      *
-     * @param n returns the largest N of a store in a placement
+     * @param n returns the largest N that any store has in the given placement
      */
-    public BitSet ownedBy(String id, ToIntFunction<Placement> n) {
-        BitSet owned = owners.storedBy(id, n.applyAsInt(owners));
+    public BitSet primaryPartitions(String id, ToIntFunction<Placement> n) {
+        BitSet owned = placement.storedBy(id, n.applyAsInt(placement));
         if (next != null) {
             owned.or(next.storedBy(id, n.applyAsInt(next)));
         }
         return owned;
     }
 
-    /** Returns whether some store has a different number of next owners than current ones. */
+    /** Returns whether some store has another N in the next placement than in the current one. */
     public boolean changesN() {
-        return next != null && !next.hasSameN(owners);
+        return next != null && !next.hasSameN(placement);
     }
 
-    /** Returns a digest of the current and the next owners. Nodes with different ones refuse each other's requests. */
+    /** Returns a digest of the current and next placements. Nodes refuse requests that carry another digest. */
     public long digest() {
-        return next == null ? owners.digest() : owners.digest() ^ Long.rotateLeft(next.digest(), 1);
+        return next == null ? placement.digest() : placement.digest() ^ Long.rotateLeft(next.digest(), 1);
     }
 
     /**
@@ -251,15 +253,15 @@ public final class ClusterState {
      */
     public ClusterState join(Member member) {
         Member known = member(member.id());
-        if (known != null && known.standing() == Standing.JOINED && !known.isExpected()) {
+        if (known != null && known.standing() == Standing.JOINED && !known.awaitsFirstStart()) {
             throw new IllegalArgumentException("node " + member.id() + " is already a member, at " + known.address());
         }
-        if (known != null && known.standing() == Standing.REMOVED && member.isOn(known.directory())) {
-            // It repeats the request with which it joined, and its join was aborted meanwhile.
-            throw new IllegalArgumentException(removed(member.id()));
+        if (known != null && known.standing() == Standing.REMOVED && member.hasDirectory(known.directory())) {
+            // The node is retrying its join request, but that join has been aborted meanwhile.
+            throw new IllegalArgumentException(removalReason(member.id()));
         }
-        if (!currentIds().contains(member.id()) && currentIds().size() >= owners.partitions()) {
-            throw new IllegalArgumentException("the cluster has a member for each of its " + owners.partitions()
+        if (!currentIds().contains(member.id()) && currentIds().size() >= placement.partitions()) {
+            throw new IllegalArgumentException("the cluster has a member for each of its " + placement.partitions()
                     + " partitions (cluster.partitions): no more nodes can join");
         }
         Member admitted = new Member(
@@ -271,7 +273,10 @@ public final class ClusterState {
         });
     }
 
-    /** Refuses a new node with a mistaken zone. A replacement gets the zone of the member that it replaces instead. */
+    /**
+     * Returns the zone of a joining node. If its configured zone looks forgotten or misspelt, the node is refused,
+     * unless it is already listed (as the replacement of a member, for example): then it keeps the listed zone.
+     */
     private String zoneFor(Member joining) {
         List<Member> placed = members.stream()
                 .filter(one -> one.standing() != Standing.REMOVED || isOwner(one))
@@ -298,7 +303,7 @@ public final class ClusterState {
     }
 
     /**
-     * Returns the successor without members that are dead. Their copies are restored from the other owners.
+     * Returns the successor without members that are dead. Their copies are restored from the other replicas.
      *
      * @throws IllegalArgumentException if one cannot be removed
      */
@@ -307,28 +312,28 @@ public final class ClusterState {
         for (String id : dead) {
             state = state.depart(id, Standing.REMOVED);
         }
-        return state == this ? this : state.numbered(number + 1);
+        return state == this ? this : state.withNumber(number + 1);
     }
 
     /**
-     * Returns this state with a number that no vote has reached. It wins over all states that the members it has removed
-     * may have chosen, should they be alive after all.
+     * Returns this state with a far higher number, for a removal that is forced without a vote because a majority is
+     * lost. If the removed members turn out to be alive, it supersedes any state that they have voted for.
      */
-    public ClusterState overruling() {
-        return numbered((number / NUMBERS_PER_ERA + 1) * NUMBERS_PER_ERA);
+    public ClusterState withForcedNumber() {
+        return withNumber((number / NUMBERS_PER_ERA + 1) * NUMBERS_PER_ERA);
     }
 
-    private ClusterState numbered(long newNumber) {
-        return with(newNumber, phase, members, owners, next);
+    private ClusterState withNumber(long newNumber) {
+        return with(newNumber, phase, members, placement, next);
     }
 
     /**
-     * Returns the successor in which a new node takes over all partitions of a member, which leaves.
+     * Returns the next state, in which the new node {@code successor} takes over all partitions of member {@code id}.
      *
      * @throws IllegalArgumentException if it cannot be replaced
      */
     public ClusterState replace(String id, String successor) {
-        Member member = known(id);
+        Member member = requireMember(id);
         if (!isOwner(member)) {
             throw new IllegalArgumentException("node " + id + " has no partitions that another node could take over");
         }
@@ -339,7 +344,7 @@ public final class ClusterState {
         }
         return change(all -> {
             if (member.standing() == Standing.JOINED) {
-                all.set(all.indexOf(member), member.as(Standing.LEAVING));
+                all.set(all.indexOf(member), member.withStanding(Standing.LEAVING));
             }
             if (known == null || known.standing() == Standing.REMOVED) {
                 all.remove(known);
@@ -349,61 +354,65 @@ public final class ClusterState {
         });
     }
 
-    private Member known(String id) {
+    private Member requireMember(String id) {
         Member member = member(id);
         if (member == null) {
-            throw new IllegalArgumentException("node '" + id + "' is not a member; members are " + joined());
+            throw new IllegalArgumentException("node '" + id + "' is not a member; members are " + joinedIds());
         }
         return member;
     }
 
+    /** Returns the successor in which a member has the standing {@code LEAVING} or {@code REMOVED}. */
     private ClusterState depart(String id, Standing standing) {
-        Member member = known(id);
+        Member member = requireMember(id);
         if (member.standing() == Standing.REMOVED || member.standing() == standing) {
             // The command may be repeated, as its first answer can get lost.
             return this;
         }
         List<Member> all = new ArrayList<>(members);
-        if (joined().equals(List.of(id))) {
+        if (joinedIds().equals(List.of(id))) {
             if (standing == Standing.LEAVING || currentIds().size() == 1) {
                 throw new IllegalArgumentException("node " + id + " is the last member: its data would be lost");
             }
-            // No member is left to take over the partitions of the leaving members.
-            all.replaceAll(Member::staying);
+            // The last joined member is dead, so the leaving members must stay: no other could take their partitions.
+            all.replaceAll(Member::withLeaveCancelled);
         }
-        all.replaceAll(one -> one.id().equals(id) ? one.as(standing) : one);
+        all.replaceAll(one -> one.id().equals(id) ? one.withStanding(standing) : one);
         if (standing != Standing.REMOVED || !isSwitching()) {
             return change(ignored -> all);
         }
-        // If no member gains partitions, the current owners have more data than the next ones.
-        Phase then = phase == Phase.COPYING || latest().givesTo(id, owners) ? Phase.COPYING : phase;
-        return with(number + 1, then, all, owners, next);
+        // A member is removed during a switch, when the placements must not change. If it was to gain partitions,
+        // reads go back to the current placement (COPYING). Otherwise the switch can continue.
+        Phase newPhase =
+                phase == Phase.COPYING || latestPlacement().givesNewPartitionTo(id, placement) ? Phase.COPYING : phase;
+        return with(number + 1, newPhase, all, placement, next);
     }
 
     /**
-     * Returns whether reads move to other owners. Until all members know it, the owners stay the same, even if one
-     * dies.
+     * Returns whether reads are switching to another placement. The placements cannot change until all members have
+     * switched, even if a member dies.
      */
     public boolean isSwitching() {
         return phase == Phase.SWITCHING || isTurningBack();
     }
 
-    /** Returns whether reads ask the current owners again, because a next owner died after reads had switched to it. */
+    /** Returns whether reads are returning to the current placement, because a member of the next one was removed. */
     private boolean isTurningBack() {
         List<String> alive = currentIds();
-        return phase == Phase.COPYING && latest().members().stream().anyMatch(owner -> !alive.contains(owner.id()));
+        return phase == Phase.COPYING
+                && latestPlacement().members().stream().anyMatch(owner -> !alive.contains(owner.id()));
     }
 
-    /** Returns the successor in which another address of a member is known. */
-    public ClusterState moved(String id, Address address) {
+    /** Returns the successor in which a member has a new address. */
+    public ClusterState withAddress(String id, Address address) {
         List<Member> all = new ArrayList<>(members);
-        all.replaceAll(one -> one.id().equals(id) ? one.at(address) : one);
-        return with(number + 1, phase, all, owners, next);
+        all.replaceAll(one -> one.id().equals(id) ? one.withAddress(address) : one);
+        return with(number + 1, phase, all, placement, next);
     }
 
     /**
-     * Returns the successor in which no partition moves: nodes that were joining are removed, leaving ones stay, and so
-     * does N.
+     * Returns the successor in which no partition moves: joining nodes are removed, leaving nodes stay, and every store
+     * keeps its current N.
      *
      * @throws IllegalArgumentException if it is too late
      */
@@ -414,45 +423,45 @@ public final class ClusterState {
         }
         return change(
                 all -> {
-                    all.replaceAll(one -> isOwner(one) ? one.staying() : one.as(Standing.REMOVED));
+                    all.replaceAll(one -> isOwner(one) ? one.withLeaveCancelled() : one.withStanding(Standing.REMOVED));
                     return all;
                 },
-                owners);
+                placement);
     }
 
     /**
-     * Returns the successor in which a store has another N, R or W. Without another N, no partition moves.
+     * Returns the successor in which a store has another N, R or W. Partitions move only if N changes.
      *
-     * @param configured N, R and W that the store has without a change of its own
-     * @param wanted the new ones
+     * @param configured the N, R and W that apply to the store as long as the placement records none for it
      */
-    public ClusterState quorum(StoreQuorum configured, StoreQuorum wanted) {
-        if (latest().quorums().contains(wanted)) {
+    public ClusterState withQuorum(StoreQuorum configured, StoreQuorum wanted) {
+        if (latestPlacement().quorums().contains(wanted)) {
             return this;
         }
-        // The configuration may change meanwhile, and the current owners must not.
-        Placement explicit = owners.with(List.of(configured)).with(owners.quorums());
-        return with(number, phase, members, explicit, next).change(all -> all, latest().with(List.of(wanted)));
+        // The configuration may change meanwhile, so record the current N, R and W in the placement.
+        Placement explicit = placement.withQuorums(List.of(configured)).withQuorums(placement.quorums());
+        return with(number, phase, members, explicit, next)
+                .change(all -> all, latestPlacement().withQuorums(List.of(wanted)));
     }
 
-    /** Returns the successor in which a store is dropped (ADR 0057). A change that is in progress continues. */
+    /** Returns the successor in which a store is dropped (deleted). A change that is in progress continues. */
     public ClusterState drop(String store) {
-        Placement then = next == null ? null : next.without(store, number + 1);
-        return with(number + 1, phase, members, owners.without(store, number + 1), then);
+        Placement target = next == null ? null : next.withStoreDropped(store, number + 1);
+        return with(number + 1, phase, members, placement.withStoreDropped(store, number + 1), target);
     }
 
-    /** Returns the next owners, or the current ones if no partition moves. */
-    public Placement latest() {
-        return next == null ? owners : next;
+    /** Returns the next placement, or the current one if no partition moves. */
+    public Placement latestPlacement() {
+        return next == null ? placement : next;
     }
 
-    /** Returns the random id that the cluster drew when it was founded. */
+    /** Returns the random id that was generated when the cluster was bootstrapped. */
     public long id() {
-        return origin.id();
+        return clusterIdentity.id();
     }
 
-    public Origin origin() {
-        return origin;
+    public ClusterIdentity clusterIdentity() {
+        return clusterIdentity;
     }
 
     /** Returns the cluster's name with its id, such as {@code shop/5f0c…}, which no other cluster has. */
@@ -466,43 +475,45 @@ public final class ClusterState {
     }
 
     private ClusterState with(
-            long newNumber, Phase newPhase, List<Member> all, Placement current, @Nullable Placement then) {
-        return new ClusterState(origin, firstN, newNumber, newPhase, all, current, then);
+            long newNumber, Phase newPhase, List<Member> all, Placement current, @Nullable Placement target) {
+        return new ClusterState(clusterIdentity, firstN, newNumber, newPhase, all, current, target);
     }
 
     private boolean isOwner(Member member) {
-        return owners.members().stream().anyMatch(owner -> owner.id().equals(member.id()));
+        return placement.members().stream().anyMatch(owner -> owner.id().equals(member.id()));
     }
 
-    private List<String> joined() {
+    private List<String> joinedIds() {
         return members.stream()
                 .filter(member -> member.standing() == Standing.JOINED)
                 .map(Member::id)
                 .toList();
     }
 
-    private ClusterState change(UnaryOperator<List<Member>> how) {
-        return change(how, latest());
+    private ClusterState change(UnaryOperator<List<Member>> editMembers) {
+        return change(editMembers, latestPlacement());
     }
 
-    private ClusterState change(UnaryOperator<List<Member>> how, Placement stores) {
+    /** Returns the successor with the edited members, a rebalanced ring, and the N, R and W of {@code stores}. */
+    private ClusterState change(UnaryOperator<List<Member>> editMembers, Placement stores) {
         if (isSwitching()) {
             throw new IllegalStateException("another change is about to end: try again in a second");
         }
-        List<Member> all = how.apply(new ArrayList<>(members));
-        List<RingMember> to = all.stream()
+        List<Member> all = editMembers.apply(new ArrayList<>(members));
+        List<RingMember> nextMembers = all.stream()
                 .filter(member -> member.standing() == Standing.JOINED)
-                .map(Member::onRing)
+                .map(Member::toRingMember)
                 .sorted(Comparator.comparing(RingMember::id))
                 .toList();
-        List<Integer> inUse = Stream.concat(Stream.of(defaultN()), owners.replicas().values().stream())
+        List<Integer> nsInUse = Stream.concat(Stream.of(defaultN()), placement.replicas().values().stream())
                 .distinct()
                 .toList();
-        Placement then = Rebalancing.of(owners, to, inUse).withStoresOf(stores);
-        ClusterStateCodec.checkFits(all.size(), then.replicas().size());
-        return then.digest() == owners.digest()
-                ? with(number + 1, Phase.STABLE, withoutLeaving(all), then, null)
-                : with(number + 1, Phase.COPYING, all, owners, then);
+        Placement target =
+                Rebalancing.nextPlacement(placement, nextMembers, nsInUse).withStoresOf(stores);
+        ClusterStateCodec.checkFits(all.size(), target.replicas().size());
+        return target.digest() == placement.digest()
+                ? with(number + 1, Phase.STABLE, withoutLeaving(all), target, null)
+                : with(number + 1, Phase.COPYING, all, placement, target);
     }
 
     /**
@@ -511,25 +522,26 @@ public final class ClusterState {
      * @throws IllegalStateException if no partition moves
      */
     public ClusterState advance() {
-        Placement then = next;
-        if (then == null) {
+        Placement target = next;
+        if (target == null) {
             throw new IllegalStateException("no partition moves in state " + number);
         }
         if (isTurningBack()) {
-            return with(number, Phase.STABLE, members, owners, null).change(same -> same, then);
+            // All reads are back on the current placement, so plan the change again without the removed member.
+            return with(number, Phase.STABLE, members, placement, null).change(same -> same, target);
         }
         if (phase == Phase.COPYING) {
-            return with(number + 1, Phase.SWITCHING, members, owners, then);
+            return with(number + 1, Phase.SWITCHING, members, placement, target);
         }
         List<Member> all = withoutLeaving(members);
-        // If a next owner was removed meanwhile, its partitions move on at once.
-        return with(number, Phase.STABLE, all, then, null).change(same -> same);
+        // The next placement becomes the current one. If it has a removed member, another change starts at once.
+        return with(number, Phase.STABLE, all, target, null).change(same -> same);
     }
 
-    /** Removes the members that have handed over all their partitions. */
+    /** Marks the leaving members as removed. Call it once they have handed over all their partitions. */
     private static List<Member> withoutLeaving(List<Member> members) {
         return members.stream()
-                .map(member -> member.standing() == Standing.JOINED ? member : member.as(Standing.REMOVED))
+                .map(member -> member.standing() == Standing.JOINED ? member : member.withStanding(Standing.REMOVED))
                 .toList();
     }
 

@@ -21,7 +21,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes a {@link ClusterState}: the same bytes on disk and in messages, with a checksum at the end. */
+/**
+ * Encodes a {@link ClusterState} for disk and messages. The parts are: a header, the members, the current and the next
+ * placement, the generation of each dropped store (the number of the state that dropped it), and a checksum.
+ */
 public final class ClusterStateCodec {
 
     private static final byte FORMAT = 8;
@@ -53,7 +56,7 @@ public final class ClusterStateCodec {
             DataOutputStream out = new DataOutputStream(bytes);
             out.writeByte(FORMAT);
             out.writeLong(state.id());
-            out.writeUTF(state.origin().tokenKey());
+            out.writeUTF(state.clusterIdentity().tokenKey());
             out.writeInt(state.firstN());
             out.writeLong(state.number());
             out.writeByte(PHASES.indexOf(state.phase()));
@@ -67,10 +70,11 @@ public final class ClusterStateCodec {
                 out.writeByte(STANDINGS.indexOf(member.standing()));
                 out.writeInt(member.directory());
             }
-            out.writeInt(state.owners().partitions());
-            write(out, state, state.owners());
-            write(out, state, state.next());
-            for (Map.Entry<String, Long> store : state.owners().generations().entrySet()) {
+            out.writeInt(state.placement().partitions());
+            writePlacement(out, state, state.placement());
+            writePlacement(out, state, state.next());
+            // The generations have no count: they extend up to the checksum.
+            for (Map.Entry<String, Long> store : state.placement().generations().entrySet()) {
                 out.writeUTF(store.getKey());
                 out.writeLong(store.getValue());
             }
@@ -81,16 +85,16 @@ public final class ClusterStateCodec {
         }
     }
 
-    private static void write(DataOutputStream out, ClusterState state, @Nullable Placement placement)
+    private static void writePlacement(DataOutputStream out, ClusterState state, @Nullable Placement placement)
             throws IOException {
         out.writeBoolean(placement != null);
         if (placement != null) {
             List<String> ids = state.members().stream().map(Member::id).toList();
-            int[] places = placement.members().stream()
+            int[] indexes = placement.members().stream()
                     .mapToInt(one -> ids.indexOf(one.id()))
                     .toArray();
             for (int partition = 0; partition < placement.partitions(); partition++) {
-                out.writeShort(places[placement.owner(partition)]);
+                out.writeShort(indexes[placement.owner(partition)]);
             }
             out.writeInt(placement.replicas().size());
             for (Map.Entry<String, Integer> store : placement.replicas().entrySet()) {
@@ -107,11 +111,7 @@ public final class ClusterStateCodec {
         }
     }
 
-    /**
-     * Decodes a state.
-     *
-     * @throws IllegalArgumentException if the bytes are malformed
-     */
+    /** Decodes a state, or throws {@link IllegalArgumentException} if the bytes are malformed. */
     public static ClusterState decode(byte[] bytes) {
         try {
             int end = bytes.length - CHECKSUM_BYTES;
@@ -124,12 +124,12 @@ public final class ClusterStateCodec {
                     != Hashes.crc32c(bytes, 0, end)) {
                 throw new IllegalArgumentException("wrong checksum");
             }
-            Origin origin = new Origin(in.readLong(), in.readUTF());
-            int n = atMost(in.readInt(), Integer.MAX_VALUE);
+            ClusterIdentity identity = new ClusterIdentity(in.readLong(), in.readUTF());
+            int n = checkRange(in.readInt(), Integer.MAX_VALUE);
             long number = in.readLong();
             Phase phase = PHASES.get(in.readByte());
             List<Member> members = new ArrayList<>();
-            for (int left = atMost(in.readUnsignedShort(), MEMBERS_MAX); left > 0; left--) {
+            for (int left = checkRange(in.readUnsignedShort(), MEMBERS_MAX); left > 0; left--) {
                 members.add(new Member(
                         in.readUTF(),
                         new Address(in.readUTF(), in.readInt()),
@@ -138,56 +138,60 @@ public final class ClusterStateCodec {
                         STANDINGS.get(in.readByte()),
                         in.readInt()));
             }
-            int partitions = atMost(in.readInt(), Math.min(PARTITIONS_MAX, in.available() / Short.BYTES));
-            Placement owners = read(in, members, partitions);
-            if (owners == null) {
+            int partitions = checkRange(in.readInt(), Math.min(PARTITIONS_MAX, in.available() / Short.BYTES));
+            Placement placement = readPlacement(in, members, partitions);
+            if (placement == null) {
                 throw new IllegalArgumentException("no owners");
             }
-            Placement next = read(in, members, partitions);
+            Placement next = readPlacement(in, members, partitions);
             SortedMap<String, Long> generations = new TreeMap<>();
             while (in.available() > CHECKSUM_BYTES) {
                 String store = in.readUTF();
-                atMost(store.getBytes(StandardCharsets.UTF_8).length, StoredKey.STORE_BYTES_MAX);
+                checkRange(store.getBytes(StandardCharsets.UTF_8).length, StoredKey.STORE_BYTES_MAX);
                 generations.put(store, in.readLong());
             }
-            Placement then = next == null ? null : next.withGenerations(generations);
-            return new ClusterState(origin, n, number, phase, members, owners.withGenerations(generations), then);
+            Placement target = next == null ? null : next.withGenerations(generations);
+            return new ClusterState(
+                    identity, n, number, phase, members, placement.withGenerations(generations), target);
         } catch (IOException | RuntimeException e) {
             throw new IllegalArgumentException("corrupt cluster state: " + e.getMessage(), e);
         }
     }
 
-    private static int atMost(int value, int most) {
+    private static int checkRange(int value, int most) {
         if (value < 1 || value > most) {
             throw new IllegalArgumentException(value + "; allowed: 1 to " + most);
         }
         return value;
     }
 
-    /** Reads a placement. Its members are those that own a partition. */
-    private static @Nullable Placement read(DataInputStream in, List<Member> members, int partitions)
+    /** Reads a placement; null if the state has none at this place. */
+    private static @Nullable Placement readPlacement(DataInputStream in, List<Member> members, int partitions)
             throws IOException {
         if (!in.readBoolean()) {
             return null;
         }
-        int[] places = new int[partitions];
+        int[] indexes = new int[partitions];
         for (int partition = 0; partition < partitions; partition++) {
-            places[partition] = in.readUnsignedShort();
+            indexes[partition] = in.readUnsignedShort();
         }
-        int[] owning = Arrays.stream(places).sorted().distinct().toArray();
+        // The stored indexes refer to all members, but a placement lists only those that own partitions: renumber them.
+        int[] owning = Arrays.stream(indexes).sorted().distinct().toArray();
         List<RingMember> onRing = Arrays.stream(owning)
-                .mapToObj(place -> members.get(place).onRing())
+                .mapToObj(index -> members.get(index).toRingMember())
                 .toList();
-        Arrays.setAll(places, partition -> Arrays.binarySearch(owning, places[partition]));
+        Arrays.setAll(indexes, partition -> Arrays.binarySearch(owning, indexes[partition]));
+        // Both counts may be 0, so they are shifted by 1 for the range check.
         Map<String, Integer> replicas = new TreeMap<>();
-        for (int left = atMost(in.readInt() + 1, QUORUMS_MAX); left > 1; left--) {
+        for (int left = checkRange(in.readInt() + 1, QUORUMS_MAX); left > 1; left--) {
+            // The StoreQuorum only serves to validate the name and N; its R and W are placeholders.
             StoreQuorum checked = new StoreQuorum(in.readUTF(), in.readInt(), 1, 1);
             replicas.put(checked.store(), checked.n());
         }
         List<StoreQuorum> quorums = new ArrayList<>();
-        for (int left = atMost(in.readInt() + 1, QUORUMS_MAX); left > 1; left--) {
+        for (int left = checkRange(in.readInt() + 1, QUORUMS_MAX); left > 1; left--) {
             quorums.add(new StoreQuorum(in.readUTF(), in.readInt(), in.readInt(), in.readInt()));
         }
-        return Placement.withOwners(onRing, places).withReplicas(replicas).with(quorums);
+        return Placement.withOwners(onRing, indexes).withReplicas(replicas).withQuorums(quorums);
     }
 }

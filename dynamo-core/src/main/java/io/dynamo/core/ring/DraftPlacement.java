@@ -4,13 +4,17 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Holds the placement that {@link Rebalancing} is building, and its cost for all N in use. */
+/**
+ * Holds the partition owners while {@link Rebalancing} reassigns them, and computes the cost of each reassignment. The
+ * cost is a score for moved copies and uneven load; lower is better. A member's <em>quota</em> is the number of
+ * partitions that it is to own. Members are identified by index: first those of the next placement, then leaving ones.
+ */
 final class DraftPlacement {
 
     private final int[] owners;
-    // By member: first those of the next placement, then those that leave.
+    // By member: its quota minus the partitions that it owns; negative if it owns too many.
     private final int[] lacking;
-    private final int staying;
+    private final int nextMemberCount;
     private final List<DraftReplicas> replicas;
 
     /**
@@ -18,7 +22,7 @@ final class DraftPlacement {
      *
      * @param members the members of the next placement
      * @param quotas how many partitions each of them is to own
-     * @param ns each N that a store has
+     * @param ns the distinct values of N that the stores use
      */
     DraftPlacement(Placement from, List<RingMember> members, int[] quotas, List<Integer> ns) {
         List<RingMember> all = new ArrayList<>(members);
@@ -26,34 +30,34 @@ final class DraftPlacement {
         int[] indexes = from.members().stream().mapToInt(all::indexOf).toArray();
         owners = new int[from.partitions()];
         lacking = Arrays.copyOf(quotas, all.size());
-        staying = members.size();
+        nextMemberCount = members.size();
         for (int partition = 0; partition < owners.length; partition++) {
             owners[partition] = indexes[from.owner(partition)];
             lacking[owners[partition]]--;
         }
-        // Walks and uneven copies add up over all N, but one N alone can move too many copies, so that is weighted
-        // more.
+        // Costs are summed over all values of N, but needless moves must stay rare for each single N. So that the sum
+        // of the other costs does not outweigh it, a needless move costs as much as there are values of N.
         replicas = ns.stream()
-                .map(n -> new DraftReplicas(from, all, staying, owners, lacking, n, ns.size()))
+                .map(n -> new DraftReplicas(from, all, nextMemberCount, owners, lacking, n, ns.size()))
                 .toList();
     }
 
-    /** Returns the index of the owner, by partition; not to be changed. */
+    /** Returns the index of the owner of each partition. The caller must not modify the array. */
     int[] owners() {
         return owners;
     }
 
     /** Returns the member that lacks most partitions; -1 if none lacks any. */
-    int neediest() {
+    int memberWithLargestDeficit() {
         int neediest = 0;
-        for (int member = 1; member < staying; member++) {
+        for (int member = 1; member < nextMemberCount; member++) {
             neediest = lacking[member] > lacking[neediest] ? member : neediest;
         }
         return lacking[neediest] > 0 ? neediest : -1;
     }
 
     /** Returns whether the owner of a partition has more than its quota. */
-    boolean isSpare(int partition) {
+    boolean isSurplus(int partition) {
         return lacking[owners[partition]] < 0;
     }
 
@@ -73,7 +77,7 @@ final class DraftPlacement {
         owners[partition] = member;
         double cost = 0;
         for (DraftReplicas ofOneN : replicas) {
-            cost += ofOneN.follow(partition, former);
+            cost += ofOneN.onOwnerChanged(partition, former);
         }
         return cost;
     }

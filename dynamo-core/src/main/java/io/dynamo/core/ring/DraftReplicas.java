@@ -4,100 +4,107 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Tracks the replicas of a {@link DraftPlacement} for one N, and what they cost. The owner of a partition has copies of
- * the ones before it as well, so reassigning it changes several preference lists.
+ * Tracks the replicas of a {@link DraftPlacement} for one N, and computes the cost of reassigning a partition. The
+ * replicas of a partition are found by a <em>walk</em> clockwise along the ring, so a new owner also changes the
+ * replicas of the preceding partitions. The cost is the sum of three penalties:
+ *
+ * <ul>
+ *   <li>copies that move needlessly, that is, between two members that both stay;
+ *   <li>members that hold more or fewer copies than their weights call for;
+ *   <li>long walks, which occur where neighbouring partitions have the same owner or zone.
+ * </ul>
  */
 final class DraftReplicas {
 
-    /** A longer walk to the replicas of a partition is cut short: the cost is an estimate. */
+    /** The maximum number of partitions that a walk visits. This bounds the work, but makes the cost an estimate. */
     private static final int WALK_MAX = 32;
 
-    /** The cost of one step of a walk. Members and zones that take turns on the ring keep later changes cheap. */
-    private static final double STEP = 0.03;
+    /** The cost of one step of a walk. Short walks keep later changes cheap. */
+    private static final double STEP_COST = 0.03;
 
-    /**
-     * The cost of a member with more or fewer copies than is fair: this factor times the squared difference, divided by
-     * its fair share.
-     */
-    private static final double UNEVEN = 0.5;
+    /** The weight of the penalty for a member's deviation from its fair share of the copies. */
+    private static final double UNEVENNESS_COST = 0.5;
 
     private final int n;
-    private final int needless;
+    private final int needlessMoveCost;
+    // These four arrays are indexed by partition. Owners and replicas are member indexes.
     private final int[] owners;
-    private final int[][] current;
+    private final int[][] originalReplicas;
     private final int[][] replicas;
-    private final int[] walked;
-    // By member: first those of the next placement, then those that leave.
+    private final int[] walkLengths;
+    // The remaining arrays are indexed by member: first those of the next placement, then those that leave.
     private final int[] zones;
-    private final boolean[] isPresent;
-    // The copies of a member, and N for each partition that it lacks.
+    private final boolean[] isExistingMember;
+    // The copies that a member is expected to hold: those that it has, plus N per partition that it still lacks.
     private final int[] copies;
     private final double[] fairCopies;
-    private final int staying;
+    private final int nextMemberCount;
     private final int zoneCount;
-    private double cost;
+    private double cost; // accumulated during one call of onOwnerChanged
 
     /**
      * Begins with the current owners.
      *
      * @param all the members of the next placement, and then those that leave
      * @param staying the number of members of the next placement
-     * @param owners the index of the owner, by partition; the draft changes it, and then calls {@link #follow}
-     * @param lacking how many partitions each member still has to get
+     * @param owners the index of the owner, by partition; the draft changes it, and then calls {@link #onOwnerChanged}
+     * @param lacking how many partitions each member must still get to reach its quota (its target number)
      * @param needless the cost of a copy that moves needlessly
      */
     DraftReplicas(Placement from, List<RingMember> all, int staying, int[] owners, int[] lacking, int n, int needless) {
-        this.needless = needless;
+        this.needlessMoveCost = needless;
         this.n = n;
         this.owners = owners;
-        this.staying = staying;
+        this.nextMemberCount = staying;
         List<RingMember> members = all.subList(0, staying);
         List<String> names = all.stream().map(RingMember::zone).distinct().toList();
         int[] indexes = from.members().stream().mapToInt(all::indexOf).toArray();
         double weights = members.stream().mapToLong(RingMember::weight).sum();
-        current = new int[owners.length][];
+        originalReplicas = new int[owners.length][];
         replicas = new int[owners.length][0];
-        walked = new int[owners.length];
+        walkLengths = new int[owners.length];
         zones = all.stream().mapToInt(member -> names.indexOf(member.zone())).toArray();
-        isPresent = new boolean[all.size()];
+        isExistingMember = new boolean[all.size()];
         copies = Arrays.stream(lacking).map(partitions -> n * partitions).toArray();
         fairCopies = members.stream()
                 .mapToDouble(member -> member.weight() / weights * n * owners.length)
                 .toArray();
         zoneCount = (int) Arrays.stream(zones, 0, staying).distinct().count();
         for (int partition = 0; partition < owners.length; partition++) {
-            isPresent[owners[partition]] = true;
-            current[partition] = Arrays.stream(from.preferenceList(partition))
+            isExistingMember[owners[partition]] = true;
+            originalReplicas[partition] = Arrays.stream(from.preferenceList(partition))
                     .limit(n)
                     .map(old -> indexes[old])
                     .toArray();
         }
         for (int partition = 0; partition < owners.length; partition++) {
-            update(partition);
+            recomputeReplicas(partition);
         }
     }
 
     /** Updates the replicas after a partition has changed its owner, and returns the cost. */
-    double follow(int partition, int former) {
+    double onOwnerChanged(int partition, int former) {
         cost = 0;
+        // The former owner now lacks one more partition, and the new owner one fewer; see the field "copies".
         addCopies(former, n);
         addCopies(owners[partition], -n);
-        for (int back = 0; back < walked[Math.floorMod(partition - back, owners.length)]; back++) {
-            update(Math.floorMod(partition - back, owners.length));
+        // Recompute this partition, and each preceding one whose walk reaches it.
+        for (int back = 0; back < walkLengths[Math.floorMod(partition - back, owners.length)]; back++) {
+            recomputeReplicas(Math.floorMod(partition - back, owners.length));
         }
         return cost;
     }
 
-    private void update(int partition) {
-        count(partition, -1);
+    private void recomputeReplicas(int partition) {
+        addToTotals(partition, -1);
         walk(partition);
-        count(partition, 1);
+        addToTotals(partition, 1);
     }
 
-    /** Finds the first N of the preference list, in any order: a zone repeats only if there are fewer than N. */
+    /** Finds the first N members of the preference list, unordered. A zone repeats only if there are under N zones. */
     private void walk(int partition) {
-        int[] found = new int[Math.min(n, staying)];
-        int repeats = found.length - zoneCount;
+        int[] found = new int[Math.min(n, nextMemberCount)];
+        int repeats = found.length - zoneCount; // how many replicas must share a zone with another one
         int filled = 0;
         int step = 0;
         for (; step < Math.min(WALK_MAX, owners.length) && filled < found.length; step++) {
@@ -113,22 +120,23 @@ final class DraftReplicas {
                 found[filled++] = owner;
             }
         }
-        walked[partition] = step;
+        walkLengths[partition] = step;
         replicas[partition] = filled == found.length ? found : Arrays.copyOf(found, filled);
     }
 
-    /** A copy moves needlessly if it neither goes to a new member nor comes from one that leaves. */
-    private void count(int partition, int sign) {
+    /** Adds a partition's replicas to the copy counts and the cost (sign 1), or subtracts them (sign -1). */
+    private void addToTotals(int partition, int sign) {
         int gained = 0;
         for (int member : replicas[partition]) {
             addCopies(member, sign);
-            gained += isPresent[member] && !contains(current[partition], member) ? 1 : 0;
+            gained += isExistingMember[member] && !contains(originalReplicas[partition], member) ? 1 : 0;
         }
         int lost = 0;
-        for (int member : current[partition]) {
-            lost += member < staying && !contains(replicas[partition], member) ? 1 : 0;
+        for (int member : originalReplicas[partition]) {
+            lost += member < nextMemberCount && !contains(replicas[partition], member) ? 1 : 0;
         }
-        cost += sign * (needless * Math.min(gained, lost) + STEP * walked[partition]);
+        // A move is needless if one existing member gains a copy while another, which stays, loses one.
+        cost += sign * (needlessMoveCost * Math.min(gained, lost) + STEP_COST * walkLengths[partition]);
     }
 
     private void addCopies(int member, int more) {
@@ -137,13 +145,13 @@ final class DraftReplicas {
         cost += unevenness(member);
     }
 
-    /** Returns how far from its fair share of the copies a member will be, once it has its quota. */
+    /** Returns the penalty for the gap between the expected and the fair copies of a member; 0 if it leaves. */
     private double unevenness(int member) {
-        if (member >= staying) {
+        if (member >= nextMemberCount) {
             return 0;
         }
         double off = copies[member] - fairCopies[member];
-        return UNEVEN * off * off / fairCopies[member];
+        return UNEVENNESS_COST * off * off / fairCopies[member];
     }
 
     static boolean contains(int[] members, int member) {

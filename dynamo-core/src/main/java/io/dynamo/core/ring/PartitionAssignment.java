@@ -6,31 +6,37 @@ import java.util.List;
 /**
  * Assigns the partitions of a new cluster to its members, in proportion to their weights (Dynamo §6.2, strategy 3).
  *
- * <p>Partitions are assigned in ring order. Each goes to the zone, and in it to the member, that is furthest below its
- * share. So a member's partitions are spread evenly, and every stretch of the ring has all zones. If several members
- * are about equally far below their shares, the one that has been near the current neighbours least often gets it. So
- * the load of a failed node falls on many others (P15).
+ * <p>The <em>quota</em> of a member or zone is the number of partitions that it is to own. To spread them evenly, the
+ * ring is cut into that many equal <em>stretches</em>, and one partition is <em>due</em> in each. For example, a quota
+ * of 4 means one partition in each quarter of the ring. Each partition, in ring order, is assigned in three steps:
+ *
+ * <ol>
+ *   <li>Choose the zone whose next partition is due first.
+ *   <li>In that zone, find the member that is due first. All members due before its stretch ends are candidates.
+ *   <li>Choose the candidate that has least often been near the owners of the neighbouring partitions. With varied
+ *       neighbours, the load of a failed node falls on many others.
+ * </ol>
  */
 final class PartitionAssignment {
 
-    // A member's partitions keep this distance where shares allow it: then N = 5 consecutive partitions have distinct
-    // owners.
-    private static final int APART = 4;
-    private static final long REPEATED = 1L << 32;
+    // Partitions up to this far apart are neighbours, and get different owners if possible. That suffices for N = 5.
+    private static final int MIN_DISTANCE = 4;
+    /** The penalty for owning a neighbouring partition. It outweighs any sum of {@code neighbourCounts}. */
+    private static final long SAME_OWNER_PENALTY = 1L << 32;
 
     private final int[] owners;
     private final int[] quotas;
-    private final int[] given;
+    private final int[] given; // by member: the number of partitions assigned so far
     private final int[] zoneOf;
     private final int[] zoneQuotas;
     private final int[] zoneGiven;
-    // How often two members own partitions within that distance of each other.
-    private final int[][] near;
+    // How often two members own neighbouring partitions.
+    private final int[][] neighbourCounts;
 
     private PartitionAssignment(List<RingMember> members, int partitions) {
         int count = members.size();
         owners = new int[partitions];
-        quotas = Quotas.of(members, partitions);
+        quotas = Quotas.forNewCluster(members, partitions);
         given = new int[count];
         List<String> zones = members.stream().map(RingMember::zone).distinct().toList();
         zoneOf = members.stream().mapToInt(m -> zones.indexOf(m.zone())).toArray();
@@ -39,7 +45,7 @@ final class PartitionAssignment {
         for (int i = 0; i < count; i++) {
             zoneQuotas[zoneOf[i]] += quotas[i];
         }
-        near = new int[count][count];
+        neighbourCounts = new int[count][count];
     }
 
     /**
@@ -48,22 +54,21 @@ final class PartitionAssignment {
      *
      * @return the index of the owner, by partition
      */
-    static int[] deal(List<RingMember> members, int partitions) {
-        PartitionAssignment partitionAssignment = new PartitionAssignment(members, partitions);
-        Arrays.fill(partitionAssignment.owners, -1);
+    static int[] assign(List<RingMember> members, int partitions) {
+        PartitionAssignment assignment = new PartitionAssignment(members, partitions);
+        Arrays.fill(assignment.owners, -1);
         for (int partition = 0; partition < partitions; partition++) {
-            partitionAssignment.give(
-                    partition, partitionAssignment.memberOf(partitionAssignment.nextZone(), partition));
+            assignment.give(partition, assignment.nextMember(assignment.nextZone(), partition));
         }
-        return partitionAssignment.owners;
+        return assignment.owners;
     }
 
     private void give(int partition, int member) {
-        for (int distance = -APART; distance <= APART; distance++) {
+        for (int distance = -MIN_DISTANCE; distance <= MIN_DISTANCE; distance++) {
             int neighbour = ownerAt(partition + distance);
             if (neighbour >= 0) {
-                near[member][neighbour]++;
-                near[neighbour][member]++;
+                neighbourCounts[member][neighbour]++;
+                neighbourCounts[neighbour][member]++;
             }
         }
         owners[partition] = member;
@@ -81,17 +86,17 @@ final class PartitionAssignment {
         return next;
     }
 
-    private int memberOf(int zone, int partition) {
+    private int nextMember(int zone, int partition) {
         int mostDue = -1;
         for (int i = 0; i < quotas.length; i++) {
-            if (isOpen(i, zone) && (mostDue < 0 || isDueBefore(i, mostDue, given, quotas))) {
+            if (canTakePartition(i, zone) && (mostDue < 0 || isDueBefore(i, mostDue, given, quotas))) {
                 mostDue = i;
             }
         }
         int best = mostDue;
         long leastCrowded = Long.MAX_VALUE;
         for (int i = 0; i < quotas.length; i++) {
-            if (isOpen(i, zone) && isDueBeforeEndOf(mostDue, i)) {
+            if (canTakePartition(i, zone) && isDueBeforeEndOf(mostDue, i)) {
                 long crowded = crowding(i, partition);
                 if (crowded < leastCrowded) {
                     best = i;
@@ -102,41 +107,39 @@ final class PartitionAssignment {
         return best;
     }
 
-    private boolean isOpen(int member, int zone) {
+    private boolean canTakePartition(int member, int zone) {
         return zoneOf[member] == zone && given[member] < quotas[member];
     }
 
-    /**
-     * Returns whether the next partition of one member is due at an earlier point of the ring than that of the other.
-     */
+    /** Returns whether {@code a} is due before {@code b}. It compares {@code duePoint / quota}, cross-multiplied. */
     private static boolean isDueBefore(int a, int b, int[] given, int[] quotas) {
-        return due(a, given) * quotas[b] < due(b, given) * quotas[a];
+        return duePoint(a, given) * quotas[b] < duePoint(b, given) * quotas[a];
     }
 
-    /** Returns whether a member is due before the end of the stretch in which another must get its next partition. */
+    /** Returns whether {@code member} is due before the current stretch of {@code other} ends. */
     private boolean isDueBeforeEndOf(int other, int member) {
-        long end = 2L * quotas.length * (given[other] + 1);
-        return due(member, given) * quotas[other] < end * quotas[member];
+        long end = 2L * quotas.length * (given[other] + 1); // in the unit of duePoint
+        return duePoint(member, given) * quotas[other] < end * quotas[member];
     }
 
     /**
-     * Returns the point of the ring at which the next partition is due. There is one in each stretch of 1/quota of the
-     * ring. Each member has another offset in its stretches: otherwise members with small shares would be adjacent. The
-     * unit is a stretch / (2 * number of members).
+     * Returns where the next partition of a member (or zone) is due. With M members, that is {@code given[index]} whole
+     * stretches plus {@code (index + 0.5) / M} of a stretch; this offset keeps members from being due at the same
+     * point. The result is multiplied by 2M to make it an integer.
      */
-    private static long due(int index, int[] given) {
+    private static long duePoint(int index, int[] given) {
         return 2L * given.length * given[index] + 2L * index + 1;
     }
 
-    /** Returns how badly a member fits here: it owns a partition nearby, or it was often near the same members. */
+    /** Returns a penalty that grows if the member owns a neighbouring partition, or has often had these neighbours. */
     private long crowding(int member, int partition) {
         long crowding = 0;
-        for (int distance = -APART; distance <= APART; distance++) {
+        for (int distance = -MIN_DISTANCE; distance <= MIN_DISTANCE; distance++) {
             int neighbour = ownerAt(partition + distance);
             if (neighbour == member) {
-                crowding += REPEATED * (APART + 1 - Math.abs(distance));
+                crowding += SAME_OWNER_PENALTY * (MIN_DISTANCE + 1 - Math.abs(distance));
             } else if (neighbour >= 0) {
-                crowding += near[member][neighbour];
+                crowding += neighbourCounts[member][neighbour];
             }
         }
         return crowding;

@@ -18,19 +18,21 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The first owner and the preference list of each partition (Dynamo §4.3). Immutable; every node computes the same placement
+ * The owner and the preference list of each partition (Dynamo §4.3). Immutable; every node computes the same placement
  * from the same members.
  *
- * <p>A preference list starts at the first owner of the partition and walks the ring clockwise, taking each physical
- * node once. Its first N nodes own the partition's keys; the others are fallbacks for them (§4.6). The placement
- * records each N that differs from the configured default.
+ * <p>A preference list starts at the owner of the partition and walks the ring clockwise, taking each physical node
+ * once. Its first N nodes are the primaries of the partition's keys; the others are fallbacks (§4.6).
+ *
+ * <p>The placement also holds what all nodes must agree on for each store (a named set of keys): its own N, R and W, if
+ * any, and its <em>generation</em>, which changes when the store is dropped and so separates new data from old.
  */
 public final class Placement {
 
     private final List<RingMember> members;
-    private final int[] owners;
-    private final int[][] lists;
-    private final SortedMap<String, Integer> replicas;
+    private final int[] owners; // by partition: an index into members
+    private final int[][] preferenceLists;
+    private final SortedMap<String, Integer> replicas; // N by store name
     private final List<StoreQuorum> quorums;
     private final SortedMap<String, Long> generations;
     private final long digest;
@@ -46,13 +48,13 @@ public final class Placement {
         this.replicas = replicas;
         this.quorums = quorums;
         this.generations = generations;
-        this.lists = new int[owners.length][];
+        this.preferenceLists = new int[owners.length][];
         List<String> names = members.stream().map(RingMember::zone).distinct().toList();
         int[] zones = members.stream()
                 .mapToInt(member -> names.indexOf(member.zone()))
                 .toArray();
         for (int partition = 0; partition < owners.length; partition++) {
-            lists[partition] = walk(partition, zones, names.size());
+            preferenceLists[partition] = buildPreferenceList(partition, zones, names.size());
         }
         this.digest = computeDigest();
     }
@@ -70,7 +72,7 @@ public final class Placement {
         checkCount(sorted.size(), partitions);
         checkIds(sorted);
         return new Placement(
-                sorted, PartitionAssignment.deal(sorted, partitions), new TreeMap<>(), List.of(), new TreeMap<>());
+                sorted, PartitionAssignment.assign(sorted, partitions), new TreeMap<>(), List.of(), new TreeMap<>());
     }
 
     /**
@@ -108,8 +110,8 @@ public final class Placement {
         }
     }
 
-    /** Returns the same placement with more changed quorums. The last one for each store wins. */
-    Placement with(Collection<StoreQuorum> changed) {
+    /** Returns a copy with the given N, R and W of stores. If a store occurs twice, its last entry wins. */
+    Placement withQuorums(Collection<StoreQuorum> changed) {
         SortedMap<String, StoreQuorum> byStore = new TreeMap<>();
         Stream.concat(quorums.stream(), changed.stream()).forEach(quorum -> byStore.put(quorum.store(), quorum));
         SortedMap<String, Integer> all = new TreeMap<>(replicas);
@@ -117,20 +119,20 @@ public final class Placement {
         return new Placement(members, owners, all, List.copyOf(byStore.values()), generations);
     }
 
-    /** Returns the same placement with an N for stores that have none of their own yet. */
+    /** Returns a copy with the given N per store. A store that already has its own N keeps it. */
     Placement withReplicas(Map<String, Integer> nByStore) {
         SortedMap<String, Integer> all = new TreeMap<>(nByStore);
         all.putAll(replicas);
         return new Placement(members, owners, all, quorums, generations);
     }
 
-    /** Returns the same owners of partitions with the N, R and W of another placement. */
+    /** Returns a copy with the N, R, W and generations that the stores have in another placement. */
     Placement withStoresOf(Placement other) {
         return new Placement(members, owners, other.replicas, other.quorums, other.generations);
     }
 
     /** Returns the same placement in which a store begins a new generation, without an N, R or W of its own. */
-    Placement without(String store, long generation) {
+    Placement withStoreDropped(String store, long generation) {
         SortedMap<String, Integer> otherReplicas = new TreeMap<>(replicas);
         otherReplicas.remove(store);
         List<StoreQuorum> otherQuorums =
@@ -149,7 +151,7 @@ public final class Placement {
         return Collections.unmodifiableSortedMap(generations);
     }
 
-    /** Returns the N of each store that has its own. The empty name stands for a changed default. */
+    /** Returns the N of each store that has its own. The name "" holds the default N, if that was changed. */
     public SortedMap<String, Integer> replicas() {
         return Collections.unmodifiableSortedMap(replicas);
     }
@@ -164,26 +166,16 @@ public final class Placement {
         return replicas.equals(other.replicas);
     }
 
-    /**
-     * Returns the members.
-     *
-     * @return the members, sorted by id; preference lists contain their indexes
-     */
+    /** Returns the members, sorted by id. Owners and preference lists are indexes into this list. */
     public List<RingMember> members() {
         return members;
     }
 
-    /** Returns the number of partitions. */
     public int partitions() {
         return owners.length;
     }
 
-    /**
-     * Returns the first owner of a partition, its coordinator by default.
-     *
-     * @param partition 0 to Q-1
-     * @return the index of the member
-     */
+    /** Returns the index of the member that owns a partition, and thus comes first in its preference list. */
     public int owner(int partition) {
         return owners[partition];
     }
@@ -191,9 +183,9 @@ public final class Placement {
     /** Returns the partitions that a node stores if each has n replicas. */
     BitSet storedBy(String id, int n) {
         BitSet stored = new BitSet();
-        for (int partition = 0; partition < lists.length; partition++) {
-            for (int rank = 0; rank < Math.min(n, lists[partition].length); rank++) {
-                if (members.get(lists[partition][rank]).id().equals(id)) {
+        for (int partition = 0; partition < preferenceLists.length; partition++) {
+            for (int rank = 0; rank < Math.min(n, preferenceLists[partition].length); rank++) {
+                if (members.get(preferenceLists[partition][rank]).id().equals(id)) {
                     stored.set(partition);
                 }
             }
@@ -202,9 +194,9 @@ public final class Placement {
     }
 
     /** Returns how many partitions each member stores if each partition has n replicas. */
-    int[] copies(int n) {
+    int[] copyCounts(int n) {
         int[] copies = new int[members.size()];
-        for (int[] list : lists) {
+        for (int[] list : preferenceLists) {
             for (int rank = 0; rank < Math.min(n, list.length); rank++) {
                 copies[list[rank]]++;
             }
@@ -213,7 +205,7 @@ public final class Placement {
     }
 
     /** Returns whether a node owns a partition that had a different owner in an earlier placement. */
-    boolean givesTo(String id, Placement earlier) {
+    boolean givesNewPartitionTo(String id, Placement earlier) {
         return IntStream.range(0, owners.length)
                 .anyMatch(partition -> isOwner(id, partition) && !earlier.isOwner(id, partition));
     }
@@ -222,46 +214,37 @@ public final class Placement {
         return members.get(owners[partition]).id().equals(id);
     }
 
-    /**
-     * Returns the preference list of a partition: all members that own any, each once, the owner first.
-     *
-     * @param partition 0 to Q-1
-     * @return indexes of members; not to be changed
-     */
+    /** Returns the preference list of a partition as member indexes. The caller must not modify the array. */
     public int[] preferenceList(int partition) {
-        return lists[partition];
+        return preferenceLists[partition];
     }
 
-    /**
-     * Returns a digest of the members and the owners, with N and the generations of the stores.
-     *
-     * @return equal for equal placements
-     */
+    /** Returns a digest of the members and the owners, with N and the generations of the stores. */
     public long digest() {
         return digest;
     }
 
-    /** Walks the ring clockwise. A node whose zone is in the list already comes after one node of each other zone. */
-    private int[] walk(int partition, int[] zones, int zoneCount) {
+    /** Builds a preference list in clockwise passes over the ring. Each pass takes at most one node per zone. */
+    private int[] buildPreferenceList(int partition, int[] zones, int zoneCount) {
         int[] clockwise = distinctClockwise(partition);
         if (zoneCount == 1) {
             return clockwise;
         }
         int[] list = new int[clockwise.length];
         boolean[] taken = new boolean[clockwise.length];
-        boolean[] inRound = new boolean[zoneCount];
+        boolean[] isZoneUsedInPass = new boolean[zoneCount];
         for (int filled = 0; filled < list.length; ) {
             boolean progress = false;
             for (int i = 0; i < clockwise.length; i++) {
                 int zone = zones[clockwise[i]];
-                if (!taken[i] && !inRound[zone]) {
+                if (!taken[i] && !isZoneUsedInPass[zone]) {
                     taken[i] = true;
-                    inRound[zone] = true;
+                    isZoneUsedInPass[zone] = true;
                     list[filled++] = clockwise[i];
                     progress = true;
                 }
             }
-            Arrays.fill(inRound, false);
+            Arrays.fill(isZoneUsedInPass, false);
             if (!progress) {
                 throw new IllegalStateException("a pass over the zones added no member to the list");
             }
@@ -269,6 +252,7 @@ public final class Placement {
         return list;
     }
 
+    /** Returns the members in the order in which a clockwise walk from a partition first meets them. */
     private int[] distinctClockwise(int partition) {
         int[] list = new int[members.size()];
         boolean[] taken = new boolean[members.size()];

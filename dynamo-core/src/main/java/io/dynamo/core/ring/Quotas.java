@@ -6,21 +6,25 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Computes how many partitions each member gets: shares by largest remainder, and at least one each. */
+/**
+ * Computes each member's <em>quota</em>: the number of partitions that it is to own. Quotas are proportional to
+ * weights, and at least 1. They are rounded down, and the partitions left over go to the members with the largest
+ * remainders.
+ */
 final class Quotas {
 
     /**
-     * A member's holdings before a change.
+     * A member's weight, and what it holds before the change; 0 partitions and 0 surplus for a new member.
      *
-     * @param partitions those that it owns
-     * @param surplus its copies beyond N for each of these
+     * @param partitions the number of partitions that it owns
+     * @param surplus how many more copies it stores than the N per owned partition that are expected; breaks ties
      * @param limit the maximum number of partitions that it may own afterwards
      */
     private record Claim(int weight, int partitions, int surplus, int limit) {}
 
     private Quotas() {}
 
-    static int[] of(List<RingMember> members, int partitions) {
+    static int[] forNewCluster(List<RingMember> members, int partitions) {
         return divide(
                 members.stream()
                         .map(member -> new Claim(member.weight(), 0, 0, partitions))
@@ -28,26 +32,27 @@ final class Quotas {
                 partitions);
     }
 
-    /** A member whose share is above its limit leaves the rest to the others, as far as they can take it. */
+    /** Divides the partitions, but caps each member at its limit if the others can take the excess. */
     private static int[] divideWithinLimits(List<Claim> members, int partitions) {
         int[] quotas = divide(members, partitions);
-        int full = IntStream.range(0, quotas.length)
+        int capped = IntStream.range(0, quotas.length)
                 .filter(i -> quotas[i] > members.get(i).limit())
                 .findFirst()
                 .orElse(-1);
-        if (full < 0 || members.stream().mapToLong(Claim::limit).sum() < partitions) {
+        if (capped < 0 || members.stream().mapToLong(Claim::limit).sum() < partitions) {
             return quotas;
         }
+        // Fix the first member that exceeds its limit at that limit, and divide the rest among the others.
         List<Claim> others = new ArrayList<>(members);
-        int limit = others.remove(full).limit();
+        int limit = others.remove(capped).limit();
         int[] rest = divideWithinLimits(others, partitions - limit);
-        Arrays.setAll(quotas, i -> i == full ? limit : rest[i < full ? i : i - 1]);
+        Arrays.setAll(quotas, i -> i == capped ? limit : rest[i < capped ? i : i - 1]);
         return quotas;
     }
 
     /**
-     * If several members have the same claim to one more partition, a member that already has it keeps it, starting
-     * with the one that has the fewest copies.
+     * Divides the partitions by weight. If remainders are equal, a leftover partition goes to a member that currently
+     * owns more than its quota, so that less data moves, and then to the one with the smallest surplus.
      */
     private static int[] divide(List<Claim> members, int partitions) {
         long total = members.stream().mapToLong(Claim::weight).sum();
@@ -68,6 +73,7 @@ final class Quotas {
             quotas[most]++;
             remainders[most] -= total;
         }
+        // Raising small quotas to 1 may have handed out too many partitions: take them back from the weakest claims.
         for (; left < 0; left++) {
             int least = IntStream.range(0, quotas.length)
                     .boxed()
@@ -81,14 +87,14 @@ final class Quotas {
     }
 
     /**
-     * Divides the partitions among the zones, and those of each zone among its members. A zone that comes or goes changes
-     * the shares of all others in proportion.
+     * Returns the quotas after a membership change. It divides the partitions first among the zones, in proportion to
+     * their wanted shares, and then within each zone among its members.
      *
      * @param members the members of the next placement
-     * @param part how far the zones go from their current shares (0) to those by weight (1)
+     * @param fraction interpolates each zone's share between its current one (0) and the one by weight (1)
      * @param limit a member gets no more partitions once it owns this many
      */
-    static int[] byZone(Placement from, List<RingMember> members, int n, double part, int limit) {
+    static int[] byZone(Placement from, List<RingMember> members, int n, double fraction, int limit) {
         List<Claim> claims = claims(from, members, n, limit);
         int[] quotas = divideWithinLimits(claims, from.partitions());
         List<String> names = members.stream().map(RingMember::zone).distinct().toList();
@@ -97,12 +103,13 @@ final class Quotas {
                         .filter(member -> members.get(member).zone().equals(name))
                         .toArray())
                 .toArray(int[][]::new);
-        // Each member is guaranteed one partition; the rest are divided among the zones.
+        // Each member is guaranteed one partition, and "wanted" is what a zone should get beyond those. A zone that
+        // has no more partitions than members so far, such as a new one, aims directly at its exact share by weight.
         double[] wanted = new double[zones.length];
         for (int zone = 0; zone < zones.length; zone++) {
             int exact = Arrays.stream(zones[zone]).map(member -> quotas[member]).sum();
-            long kept = share(from, names.get(zone));
-            wanted[zone] = (kept <= zones[zone].length ? exact : kept + part * (exact - kept)) - zones[zone].length;
+            long held = partitionsInZone(from, names.get(zone));
+            wanted[zone] = (held <= zones[zone].length ? exact : held + fraction * (exact - held)) - zones[zone].length;
         }
         int left = from.partitions() - members.size();
         for (int zone = 0; zone < zones.length; zone++) {
@@ -120,8 +127,8 @@ final class Quotas {
     }
 
     private static List<Claim> claims(Placement from, List<RingMember> members, int n, int limit) {
-        int[] owned = from.copies(1);
-        int[] copies = from.copies(n);
+        int[] owned = from.copyCounts(1);
+        int[] copies = from.copyCounts(n);
         return members.stream()
                 .map(member -> {
                     int i = from.members().indexOf(member);
@@ -132,7 +139,7 @@ final class Quotas {
                 .toList();
     }
 
-    private static long share(Placement placement, String zone) {
+    private static long partitionsInZone(Placement placement, String zone) {
         return IntStream.range(0, placement.partitions())
                 .filter(partition -> placement
                         .members()

@@ -8,43 +8,45 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Gives each member its share of the partitions after members have joined or left, and moves few copies (Dynamo §6.2,
- * strategy 3).
+ * Computes the next placement after members have joined or left (Dynamo §6.2, strategy 3). It aims to give each member
+ * its share of the partitions while moving at most 1.2 times as many copies as necessary, for each N in use.
  *
- * <p>Members below their share take partitions from members above their share or gone, each time the partition that
- * costs least. If one member replaces another, it gets exactly the other's partitions.
- *
- * <p>A partition that changes its zone can move copies in both zones. So zones go all the way to their exact shares, or
- * a part of it, or keep what they have: whichever spreads the copies most evenly and moves at most 1.2 times as many as
- * necessary, for each N in use. Later changes continue from there.
- *
- * <p>A member holds at most one copy of a partition. If it owns much more than 1/N of the ring, each further partition
- * moves copies between the others. So if too many copies move, members get partitions only up to a limit. The limit is
- * lowered until few enough move.
+ * <ol>
+ *   <li>A new member that replaces a leaving one, with the same weight and zone, gets exactly that one's partitions.
+ *   <li>Several candidate sets of {@link Quotas} (partitions per member) are computed. Giving a partition to another
+ *       zone can move copies in both zones, so the candidates correct the shares of the zones fully, partly or not at
+ *       all.
+ *   <li>For each candidate, members below their quota take partitions from members above it, the cheapest first (see
+ *       {@link DraftReplicas}). Of the results that move few enough copies, the most even one wins.
+ *   <li>If all results move too many copies, steps 2 and 3 are repeated with a decreasing limit on the partitions per
+ *       member. A member that owns much more than 1/N of the ring already has a copy of nearly everything, so giving it
+ *       more partitions mostly shifts copies between the other members.
+ * </ol>
  */
 final class Rebalancing {
 
-    private static final double MOVED_MAX = 1.2;
+    private static final double MOVED_MAX = 1.2; // the acceptable ratio of moved copies to necessary ones
 
-    /** How far the zones may go from their current shares to their exact ones. */
-    private static final double[] PARTS_OF_THE_WAY = {1, 0.5, 0.25, 0.125, 0};
+    /** How much of the gap between a zone's current share and its share by weight a candidate closes. */
+    private static final double[] ZONE_FRACTIONS = {1, 0.5, 0.25, 0.125, 0};
 
-    /** The fractions of that distance to try with each lower limit; fewer, to bound the work. */
+    /** Replaces {@link #ZONE_FRACTIONS} once the partitions per member are limited, to bound the work. */
     private static final double[] ALL_OR_NOTHING = {1, 0};
 
     /** Each limit on a member's partitions is this fraction of the previous limit. */
-    private static final double NEXT_LIMIT = 0.8;
+    private static final double LIMIT_FACTOR = 0.8;
 
+    /** Prefers fewer moved copies, but treats all ratios up to {@link #MOVED_MAX} as equal; then prefers evenness. */
     private static final Comparator<Option> BETTER_FIRST = Comparator.<Option>comparingDouble(
                     option -> Math.max(MOVED_MAX, option.moved()))
             .thenComparingDouble(Option::unevenness);
 
-    /** A member chooses among this many partitions each time; on a large ring among fewer, to bound the work. */
+    /** How many partitions are compared for each reassignment; fewer if the total would exceed the next constant. */
     private static final int CHOICES = 64;
 
-    private static final int CHOICES_IN_ALL = 1 << 19;
+    private static final int TOTAL_CHOICES_MAX = 1 << 19;
 
-    /** Costs that differ by less are equal, and the first partition is taken. */
+    /** Costs that differ by less than this count as equal, and the earlier partition is taken. */
     private static final double ROUNDING = 1e-9;
 
     private final Placement from;
@@ -54,7 +56,8 @@ final class Rebalancing {
     /**
      * A possible next placement.
      *
-     * @param moved the copies that move, divided by those that new members get or leaving ones had; for the worst N
+     * @param moved the highest ratio, over all N, of moved copies to necessary ones (those that new members get or
+     *     leaving members had)
      * @param unevenness lowest if the members have partitions and copies in proportion to their weights
      */
     private record Option(Placement placement, double moved, double unevenness) {}
@@ -66,21 +69,20 @@ final class Rebalancing {
     }
 
     /**
-     * Computes the next placement.
+     * Computes the next placement; returns the current one if the members have not changed.
      *
      * @param members the members of the next placement, sorted by id
-     * @param ns each N that a store has, the default one first
-     * @return the next placement; the current one if it suits the members
+     * @param ns the distinct values of N that the stores use, the default N first
      * @throws IllegalArgumentException if there are more members than partitions, or one has another weight or zone
      */
-    static Placement of(Placement current, List<RingMember> members, List<Integer> ns) {
+    static Placement nextPlacement(Placement current, List<RingMember> members, List<Integer> ns) {
         Placement.checkCount(members.size(), current.partitions());
         current.members().forEach(owner -> checkUnchanged(owner, members));
-        Placement from = withHeirs(current, members);
-        return from.members().equals(members) ? from : new Rebalancing(from, members, ns).best();
+        Placement from = withReplacements(current, members);
+        return from.members().equals(members) ? from : new Rebalancing(from, members, ns).findBestPlacement();
     }
 
-    /** A state has one weight and zone for each id, and the current preference lists depend on them. */
+    /** Rejects a new weight or zone for a current owner, because the current preference lists depend on them. */
     private static void checkUnchanged(RingMember owner, List<RingMember> members) {
         if (members.stream().anyMatch(member -> member.id().equals(owner.id()) && !member.equals(owner))) {
             throw new IllegalArgumentException("node " + owner.id() + " still owns partitions with node.weight = "
@@ -89,58 +91,59 @@ final class Rebalancing {
         }
     }
 
-    private Placement best() {
-        // Half of 1/N of the ring is enough for copies of most partitions. No limit is below the average share.
+    private Placement findBestPlacement() {
+        // Do not lower the limit on partitions per member below the average share, or below 1/(2N) of the ring.
         int lowest = from.partitions() / Math.min(members.size(), 2 * Collections.max(ns));
         List<int[]> tried = new ArrayList<>();
         Option best = null;
         int limit = from.partitions();
         do {
-            for (double part : limit == from.partitions() ? PARTS_OF_THE_WAY : ALL_OR_NOTHING) {
-                int[] quotas = Quotas.byZone(from, members, ns.get(0), part, limit);
+            for (double fraction : limit == from.partitions() ? ZONE_FRACTIONS : ALL_OR_NOTHING) {
+                int[] quotas = Quotas.byZone(from, members, ns.get(0), fraction, limit);
                 if (tried.stream().noneMatch(other -> Arrays.equals(quotas, other))) {
                     tried.add(quotas);
-                    Option option = option(fill(quotas));
+                    Option option = evaluate(fillQuotas(quotas));
                     best = best == null || BETTER_FIRST.compare(option, best) < 0 ? option : best;
                 }
             }
-            limit = (int) (limit * NEXT_LIMIT);
+            limit = (int) (limit * LIMIT_FACTOR);
         } while (Objects.requireNonNull(best).moved() > MOVED_MAX && limit > lowest);
         return best.placement();
     }
 
     /** Gives the partitions of each member that leaves to a new member with its weight and zone, if there is one. */
-    private static Placement withHeirs(Placement current, List<RingMember> members) {
-        List<RingMember> heirs = new ArrayList<>(current.members());
+    private static Placement withReplacements(Placement current, List<RingMember> members) {
+        List<RingMember> newOwners = new ArrayList<>(current.members());
         for (RingMember added : members) {
-            if (!heirs.contains(added)) {
-                heirs.stream()
+            if (!newOwners.contains(added)) {
+                newOwners.stream()
                         .filter(old ->
                                 old.weight() == added.weight() && old.zone().equals(added.zone()))
                         .filter(old -> !members.contains(old))
                         .findFirst()
-                        .ifPresent(old -> heirs.set(heirs.indexOf(old), added));
+                        .ifPresent(old -> newOwners.set(newOwners.indexOf(old), added));
             }
         }
-        if (heirs.equals(current.members())) {
+        if (newOwners.equals(current.members())) {
             return current;
         }
         List<RingMember> sorted =
-                heirs.stream().sorted(Comparator.comparing(RingMember::id)).toList();
+                newOwners.stream().sorted(Comparator.comparing(RingMember::id)).toList();
         int[] owners = new int[current.partitions()];
-        Arrays.setAll(owners, partition -> sorted.indexOf(heirs.get(current.owner(partition))));
+        Arrays.setAll(owners, partition -> sorted.indexOf(newOwners.get(current.owner(partition))));
         return Placement.withOwners(sorted, owners);
     }
 
-    private Placement fill(int[] quotas) {
+    /** Repeatedly gives the member furthest below its quota the cheapest partition of a member above its quota. */
+    private Placement fillQuotas(int[] quotas) {
         DraftPlacement draft = new DraftPlacement(from, members, quotas, ns);
-        int choicesMax = Math.min(CHOICES, CHOICES_IN_ALL / from.partitions());
+        int choicesMax = Math.min(CHOICES, TOTAL_CHOICES_MAX / from.partitions());
         int partition = 0;
-        for (int taker = draft.neediest(); taker >= 0; taker = draft.neediest()) {
+        for (int taker = draft.memberWithLargestDeficit(); taker >= 0; taker = draft.memberWithLargestDeficit()) {
             int best = -1;
             double least = Double.MAX_VALUE;
             for (int looked = 0, choices = 0; looked < from.partitions() && choices < choicesMax; looked++) {
-                if (draft.isSpare(partition)) {
+                if (draft.isSurplus(partition)) {
                     choices++;
                     double cost = draft.costOfGiving(partition, taker);
                     if (cost < least - ROUNDING) {
@@ -155,13 +158,13 @@ final class Rebalancing {
         return Placement.withOwners(members, draft.owners());
     }
 
-    private Option option(Placement next) {
-        double moved = ns.stream().mapToDouble(n -> moved(next, n)).max().orElseThrow();
+    private Option evaluate(Placement next) {
+        double moved = ns.stream().mapToDouble(n -> movedRatio(next, n)).max().orElseThrow();
         double copies = ns.stream().mapToDouble(n -> unevenness(next, n)).sum();
-        return new Option(next, moved, copies + unevenness(next, 1));
+        return new Option(next, moved, copies + unevenness(next, /* n= */ 1)); // n = 1 counts ownership
     }
 
-    private double moved(Placement next, int n) {
+    private double movedRatio(Placement next, int n) {
         int[] indexBefore = indexes(next, from);
         int[] indexAfter = indexes(from, next);
         int moved = 0;
@@ -182,8 +185,9 @@ final class Rebalancing {
         return (double) moved / Math.max(1, necessary);
     }
 
+    /** Sums copies² / weight over the members. The sum is smallest when copies are proportional to weights. */
     private static double unevenness(Placement placement, int n) {
-        int[] copies = placement.copies(n);
+        int[] copies = placement.copyCounts(n);
         double sum = 0;
         for (int member = 0; member < copies.length; member++) {
             sum += (double) copies[member]

@@ -7,15 +7,15 @@ import java.nio.ByteBuffer;
 /**
  * The ring of key positions, divided into Q equal partitions (Dynamo §4.2, §6.2 strategy 3).
  *
- * <p>A key's position is the upper half of its MD5 hash (P13), or that of its {@linkplain KeyGroups group}.
- * Partition p contains the positions from p/Q of the ring
- * (inclusive) to (p+1)/Q (exclusive). Its token is at its end: a key belongs to the first token <em>larger</em> than
- * its position, even if it is exactly on one (P14, traps T34). If Q is not a power of two, boundaries are rounded up to
- * the next position.
+ * <p>A key's position is the upper half of its MD5 hash. If the key begins with a {@linkplain KeyGroups group}, such as
+ * <code>{alice}</code>, only the group is hashed, so that its keys share a partition. Partition p contains the
+ * positions from p/Q of the ring (inclusive) to (p+1)/Q (exclusive). Its token is at its end: a key belongs to the
+ * first token <em>larger</em> than its position, even if it is exactly on a token. If Q is not a power of two,
+ * boundaries are rounded up to the next position.
  */
 public final class Ring {
 
-    /** The name of the hash, which is stored in data directories and compared in handshakes. */
+    /** The name of the hash, which is stored in data directories and compared in heartbeats. */
     public static final String HASH = "md5";
 
     private Ring() {}
@@ -36,22 +36,12 @@ public final class Ring {
         return new Hash(placed.getLong(0), whole.getLong(Long.BYTES));
     }
 
-    /**
-     * Returns a key's position: the upper 64 bits of its hash.
-     *
-     * @return an unsigned number
-     */
+    /** Returns a key's position: the upper 64 bits of its hash, unsigned. */
     public static long position(byte[] key) {
         return hash(key).position();
     }
 
-    /**
-     * Returns the partition of a position.
-     *
-     * @param position a position from {@link #position}
-     * @param partitions the number of partitions, Q
-     * @return 0 to Q-1
-     */
+    /** Returns the partition, 0 to Q-1, that contains a {@link #position}. {@code partitions} is Q. */
     public static int partition(long position, int partitions) {
         // Upper half of the 128-bit product position * Q, unsigned: exact for every Q, not only powers of two.
         long high = Math.multiplyHigh(position, partitions);

@@ -8,7 +8,6 @@ package io.dynamo.core.ring;
  */
 public record RingMember(String id, int weight, String zone) {
 
-    /** Checks the range. */
     public RingMember {
         if (id.isBlank() || weight < 1) {
             throw new IllegalArgumentException("member '" + id + "' has weight " + weight

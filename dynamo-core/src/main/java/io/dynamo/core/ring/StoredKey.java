@@ -6,8 +6,11 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key as the storage engine sees it: {@code [partition, 2 bytes][length of the store's name][store][key]}. So a
- * partition is one range of the engine, and a store one range of a partition.
+ * A key as the storage engine sees it: {@code [partition, 2 bytes][length of the store's name][store][key]}. The engine
+ * sorts keys, so each partition is a contiguous range, and so is each store within it.
+ *
+ * <p>This class also builds the keys of {@code KeySpace.MERKLE}, a separate key space of the engine. It holds a digest
+ * of each record, sorted by <em>tree position</em>: the hash of the key that locates it in the Merkle tree.
  */
 public final class StoredKey {
 
@@ -27,34 +30,26 @@ public final class StoredKey {
         this.partition = partition;
         this.bytes = bytes;
         this.treePosition = treePosition;
-        // The tree position is part of a hash; keys of several stores may share it.
+        // The tree position is already a hash of the key. Equal keys of different stores share it.
         this.hash = (int) (treePosition >>> Integer.SIZE);
     }
 
-    /**
-     * Creates the stored key of an application's key.
-     *
-     * @param partitions the number of partitions, Q
-     */
+    /** Creates the stored key of an application's key, on a ring with the given number of partitions. */
     public static StoredKey of(String store, byte[] key, int partitions) {
         Ring.Hash place = Ring.hash(key);
         int partition = Ring.partition(place.position(), partitions);
-        return new StoredKey(store, partition, join(store, partition, key), place.treePosition());
+        return new StoredKey(store, partition, engineKey(store, partition, key), place.treePosition());
     }
 
     /** Returns the engine's form of an application's key, or of a prefix, in a given partition. */
-    public static byte[] join(String store, int partition, byte[] key) {
+    public static byte[] engineKey(String store, int partition, byte[] key) {
         byte[] prefix = storeRange(store, partition);
         byte[] bytes = Arrays.copyOf(prefix, prefix.length + key.length);
         System.arraycopy(key, 0, bytes, prefix.length, key.length);
         return bytes;
     }
 
-    /**
-     * Parses a key of the engine.
-     *
-     * @param bytes a key of the records space
-     */
+    /** Parses the key under which the engine stores a record. */
     public static StoredKey parse(byte[] bytes) {
         return parse(
                 bytes,
@@ -88,28 +83,24 @@ public final class StoredKey {
         return new byte[] {(byte) (partition >>> 8), (byte) partition};
     }
 
-    /**
-     * Returns the end of a partition's range.
-     *
-     * @return the first key after it; null for the last possible partition
-     */
+    /** Returns the first key after a partition's range; null for the last possible partition. */
     public static byte @Nullable [] endOfPartition(int partition) {
         return partition == (1 << (Byte.SIZE * PARTITION_BYTES)) - 1 ? null : partitionRange(partition + 1);
     }
 
     /**
-     * Returns the beginning of a partition's digests in {@code KeySpace.MERKLE}: the name of a store has at least one byte.
-     * Smaller keys belong to its {@link Queue}s.
+     * Returns the first key of a partition's digests in {@code KeySpace.MERKLE}. Their third byte is the length of a
+     * store's name, which is at least 1. Keys with a 0 there belong to the partition's {@link Queue}s.
      */
-    public static byte[] digestsOf(int partition) {
+    public static byte[] firstDigestKey(int partition) {
         return new byte[] {(byte) (partition >>> 8), (byte) partition, 1};
     }
 
-    /** The lists of records in {@code KeySpace.MERKLE} that are due at a later time. */
+    /** The queues of records that need cleanup later. Their keys begin with {@code [partition][0][mark]}. */
     public enum Queue {
         /** Records with a value that expires. */
         EXPIRY(0),
-        /** Records that are deleted, or have obsolete version-vector entries. */
+        /** Records whose tombstones, or version-vector entries that are no longer needed, are to be removed. */
         PURGE(1);
 
         private final byte mark;
@@ -139,21 +130,13 @@ public final class StoredKey {
         return Arrays.copyOf(key, key.length + 1);
     }
 
-    /**
-     * Returns whether a store may have this name.
-     *
-     * @return false if it is empty or too long
-     */
+    /** Returns whether a store may have this name: it must be neither empty nor too long. */
     public static boolean isStoreName(String store) {
         int length = store.getBytes(StandardCharsets.UTF_8).length;
         return length > 0 && length <= STORE_BYTES_MAX;
     }
 
-    /**
-     * Returns the first key after all keys with a prefix.
-     *
-     * @param prefix the prefix; not all 0xff
-     */
+    /** Returns the first key after all keys with a prefix. The prefix must not consist only of 0xff bytes. */
     public static byte[] endOf(byte[] prefix) {
         int last = prefix.length - 1;
         while (prefix[last] == (byte) 0xff) {
@@ -164,25 +147,15 @@ public final class StoredKey {
         return end;
     }
 
-    /** Returns the store's name. */
     public String store() {
         return store;
     }
 
-    /**
-     * Returns the key's partition.
-     *
-     * @return 0 to Q-1
-     */
     public int partition() {
         return partition;
     }
 
-    /**
-     * Returns the engine's key.
-     *
-     * @return the bytes; not to be changed
-     */
+    /** Returns the engine's key. The caller must not modify the array. */
     public byte[] bytes() {
         return bytes;
     }
@@ -207,11 +180,7 @@ public final class StoredKey {
         return tree;
     }
 
-    /**
-     * Parses a key of the {@code MERKLE} space.
-     *
-     * @param tree the result of {@link #treeKey()}
-     */
+    /** Parses a result of {@link #treeKey()}. */
     public static StoredKey ofTreeKey(byte[] tree) {
         int prefix = prefixLength(tree);
         byte[] bytes = new byte[tree.length - Long.BYTES];

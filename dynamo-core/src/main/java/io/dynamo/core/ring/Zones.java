@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Detects a forgotten or misspelt {@code node.zone}. It would create an extra zone, so that one region holds more
- * replicas of a key than its quorums assume (ADR 0058).
+ * Detects a forgotten or misspelt {@code node.zone}. Replicas are spread over zones, so an accidental extra zone would
+ * give one location more replicas of a key than intended. The empty string means that a node has no zone.
  */
 public final class Zones {
 
@@ -15,16 +15,16 @@ public final class Zones {
 
     private Zones() {}
 
-    /** Returns the zone that a node gets among members in the given zones. */
+    /** Returns {@code zone}, except that {@link #UNNAMED} becomes "" if some existing members have no zone. */
     public static String resolve(String zone, List<String> existing) {
         return zone.equals(UNNAMED) && existing.contains("") ? "" : zone;
     }
 
-    /** Returns why a new node cannot join members in the given zones. */
+    /** Returns why a new node cannot join members in the given zones; empty if it can. */
     public static Optional<String> joinRefusal(String id, String zone, List<String> existing) {
         return !zone.isEmpty() && existing.contains(zone)
                 ? Optional.empty()
-                : conflict(
+                : describeConflict(
                         id,
                         zone,
                         existing,
@@ -33,15 +33,15 @@ public final class Zones {
                                 : "");
     }
 
-    /** Returns why the given nodes cannot bootstrap a cluster together. */
+    /** Returns why the given nodes cannot bootstrap a cluster together; empty if they can. */
     public static Optional<String> bootstrapRefusal(List<Member> members) {
         List<String> zones = members.stream().map(Member::zone).toList();
         return members.stream()
-                .flatMap(member -> conflict(member.id(), member.zone(), zones, "").stream())
+                .flatMap(member -> describeConflict(member.id(), member.zone(), zones, "").stream())
                 .findFirst();
     }
 
-    private static Optional<String> conflict(String id, String zone, List<String> zones, String hint) {
+    private static Optional<String> describeConflict(String id, String zone, List<String> zones, String hint) {
         List<String> others = zones.stream()
                 .filter(other -> !other.equals(zone))
                 .distinct()

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * if the two differ by more than {@code clock.skew-max} (ADR 0029). An even number of clocks has two medians, so the
  * time is an interval. It is a single instant while most clocks agree with this node's.
  *
- * <p>Any thread may read the time; the control lane updates the readings.
+ * <p>Any thread may read the time. Only the control lane (the serial executor for heartbeats) updates the readings.
  */
 public final class MedianClock {
 
@@ -24,7 +24,7 @@ public final class MedianClock {
     private final String node;
     private final long skewMillisMax;
     private final NodeRuntime runtime;
-    // The other members' wall clocks minus this node's monotonic clock, which does not jump.
+    // A reading of each other member's clock: its wall time minus this node's monotonic time, which does not jump.
     private final Map<String, Long> offsetsMillis = new TreeMap<>();
     private volatile long[] sortedOffsetsMillis = {};
     private boolean wasSkewed;
@@ -36,10 +36,11 @@ public final class MedianClock {
     }
 
     /**
-     * Records a member's clock from its answer to a heartbeat. The answer may be as old as the round trip, so the previous
-     * reading moves only by what this delay cannot explain. The first reading starts from this node's time.
+     * Records a member's clock from its heartbeat response. By now, that clock shows between {@code wallMillis} and one
+     * round trip later. The previous estimate is kept if it lies in that range, and otherwise moves to the nearer end.
+     * The first estimate is this node's own time.
      */
-    public void heard(String member, long wallMillis, long roundTripNanos) {
+    public void recordReading(String member, long wallMillis, long roundTripNanos) {
         long now = monotonicMillis();
         long expected = now + offsetsMillis.getOrDefault(member, millis() - now);
         long latest = wallMillis + TimeUnit.NANOSECONDS.toMillis(roundTripNanos);
@@ -55,14 +56,17 @@ public final class MedianClock {
     }
 
     /** Records another member's reading of a clock, unless this node knows that clock already. */
-    public void heardOf(String member, long wallMillis, long roundTripNanos) {
+    public void recordIndirectReading(String member, long wallMillis, long roundTripNanos) {
         if (!member.equals(node) && !offsetsMillis.containsKey(member)) {
-            heard(member, wallMillis, roundTripNanos);
+            recordReading(member, wallMillis, roundTripNanos);
         }
     }
 
-    /** Forgets the clocks of former members, and wrong clocks that can no longer be read: they must not gain a majority. */
-    public void retain(Collection<String> members, Predicate<String> isLinked) {
+    /**
+     * Drops the clocks of former members. Also drops skewed clocks of members that are not connected
+     * ({@code isLinked}), because outdated readings must not form a majority.
+     */
+    public void dropStaleReadings(Collection<String> members, Predicate<String> isLinked) {
         long min = earliestMillis() - monotonicMillis() - skewMillisMax;
         long max = latestMillis() - monotonicMillis() + skewMillisMax;
         offsetsMillis.keySet().retainAll(members);
@@ -84,14 +88,14 @@ public final class MedianClock {
         wasSkewed = !problem.isEmpty();
     }
 
-    /** Returns the start of the interval, which decides whether a key has expired. */
+    /** Returns the earliest time that it may be now (the lower median). It decides whether a key has expired. */
     public long earliestMillis() {
-        return corrected(runtime.wallMillis(), false);
+        return medianOrOwn(runtime.wallMillis(), false);
     }
 
-    /** Returns the end of the interval, from which a new lifetime counts. */
+    /** Returns the latest time that it may be now (the upper median). A new key's time to live counts from it. */
     public long latestMillis() {
-        return corrected(runtime.wallMillis(), true);
+        return medianOrOwn(runtime.wallMillis(), true);
     }
 
     /** Returns the time in the interval that is nearest to this node's clock. */
@@ -103,15 +107,15 @@ public final class MedianClock {
     public long micros() {
         long ownMicros = runtime.wallMicros();
         long own = TimeUnit.MICROSECONDS.toMillis(ownMicros);
-        long correction = clamp(own, corrected(own, false), corrected(own, true)) - own;
+        long correction = clamp(own, medianOrOwn(own, false), medianOrOwn(own, true)) - own;
         return ownMicros + TimeUnit.MILLISECONDS.toMicros(correction);
     }
 
     /** Describes the skew of this node's clock; empty if it is within the limit. */
     public String problem() {
         long own = runtime.wallMillis();
-        long ahead = own - corrected(own, false);
-        long skew = Math.max(ahead, corrected(own, true) - own);
+        long ahead = own - medianOrOwn(own, false);
+        long skew = Math.max(ahead, medianOrOwn(own, true) - own);
         return skew == 0
                 ? ""
                 : "its clock is " + skew + " ms " + (skew == ahead ? "ahead of" : "behind")
@@ -119,10 +123,12 @@ public final class MedianClock {
                         + skewMillisMax + " ms; synchronise the clocks";
     }
 
-    private long corrected(long own, boolean isUpperMedian) {
+    /** Returns the lower or upper median of all clocks, or {@code own} if that is within the allowed skew of it. */
+    private long medianOrOwn(long own, boolean isUpperMedian) {
         long[] others = sortedOffsetsMillis;
         int rank = (others.length + (isUpperMedian ? 1 : 0)) / 2;
-        // Among all clocks, that rank is held by the own one or by one of these two.
+        // The median of all clocks has index rank. If this node's clock lies between others[rank - 1] and others[rank],
+        // it is the median itself; otherwise the nearer of those two is.
         long now = monotonicMillis();
         long below = rank == 0 ? Long.MIN_VALUE : now + others[rank - 1];
         long median = clamp(own, below, rank == others.length ? Long.MAX_VALUE : now + others[rank]);

@@ -4,8 +4,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A map from partition numbers to a lane's state for them. It is read for every request: open addressing in flat arrays
- * avoids the cache misses of a table of objects.
+ * Maps partition numbers to values. Not thread-safe. Every request reads such a map, so it uses open addressing in flat
+ * arrays, which avoids the cache misses of a table of objects.
  */
 public final class PerPartition<V> {
 
@@ -17,21 +17,13 @@ public final class PerPartition<V> {
 
     public PerPartition() {}
 
-    /**
-     * Returns the value of a partition.
-     *
-     * @return the value; null if there is none
-     */
+    /** Returns the value of a partition, or null if there is none. */
     @SuppressWarnings("unchecked") // only put fills it
     public @Nullable V get(int partition) {
         return used == 0 ? null : (V) values[slot(partition)];
     }
 
-    /**
-     * Stores the value of a partition.
-     *
-     * @param partition the partition's number, not negative
-     */
+    /** Stores the value of a partition, whose number must not be negative. */
     public void put(int partition, V value) {
         if (2 * used >= numbers.length) {
             grow();
@@ -44,10 +36,9 @@ public final class PerPartition<V> {
         values[slot] = value;
     }
 
-    /** Removes the value of a partition. */
     public void remove(int partition) {
         if (used > 0) {
-            // Keep the number: a lane has few partitions, and this one may come back.
+            // Leave the slot assigned: there are few partitions, and this one may be added again.
             values[slot(partition)] = null;
         }
     }
@@ -55,7 +46,7 @@ public final class PerPartition<V> {
     /** Returns the slot of a partition, or the one it would get. */
     private int slot(int partition) {
         int mask = numbers.length - 1;
-        // Partition numbers of one lane are equal modulo the number of lanes: use the high bits of the product.
+        // The numbers in one map often have equal low bits, so use the high bits of a multiplicative (Fibonacci) hash.
         int slot = (partition * 0x9E3779B9) >>> Integer.numberOfLeadingZeros(mask);
         while (numbers[slot] != partition && numbers[slot] != FREE) {
             slot = slot + 1 & mask;

@@ -13,7 +13,7 @@ public final class StopReason {
     private static final Logger LOG = LoggerFactory.getLogger(StopReason.class);
 
     private final String node;
-    private volatile boolean isBroken;
+    private volatile boolean isBroken; // set without allocating, so it works when the heap is full
     private volatile boolean isRemoved;
     private volatile String reason = "";
 
@@ -32,17 +32,17 @@ public final class StopReason {
         return !isBroken && reason.isEmpty();
     }
 
-    public void set(String why) {
+    public void set(String newReason) {
         if (reason.isEmpty()) {
-            reason = why;
-            LOG.error("node {}: stopped serving: {}", node, why);
+            reason = newReason;
+            LOG.error("node {}: stopped serving: {}", node, newReason);
         }
     }
 
     /** Stops the node because it is no longer a member, which is not an error. */
-    public void removed() {
+    public void markRemoved() {
         if (reason.isEmpty()) {
-            reason = ClusterState.removed(node);
+            reason = ClusterState.removalReason(node);
             isRemoved = true;
             LOG.info("node {}: {}", node, reason);
         }
@@ -57,11 +57,11 @@ public final class StopReason {
      *
      * @param cause the exception, or the error of a JVM without memory or stack
      */
-    public void broken(Throwable cause) {
+    public void markBroken(Throwable cause) {
         // Do this first: with a full heap anything else may fail, even the first use of a string literal.
         isBroken = true;
         if (reason.isEmpty()) {
-            // Every client may see the reason, and the message of an exception may name a key.
+            // Omit the exception's message: it may name a key, and every client can see the reason.
             reason = BROKEN + ": "
                     + (cause instanceof VirtualMachineError
                             ? cause

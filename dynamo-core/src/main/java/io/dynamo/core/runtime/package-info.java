@@ -14,7 +14,9 @@
  * <p>Only {@code SystemRuntime} creates threads and reads clocks. All other code gets a {@link
  * io.dynamo.internal.runtime.NodeRuntime}, which the simulator replaces.
  *
- * <p>Start with {@link io.dynamo.core.runtime.Lane}. {@link io.dynamo.core.runtime.NodeServices} has what all parts of a node share. May use {@code datadir}, {@code metrics} and the packages below them. Called from any thread.
+ * <p>Start with {@link io.dynamo.core.runtime.Lane}. {@link io.dynamo.core.runtime.NodeServices} holds the services
+ * that all parts of a node share. May use {@code datadir}, {@code metrics} and the packages below them. Called from any
+ * thread.
  */
 @NullMarked
 package io.dynamo.core.runtime;

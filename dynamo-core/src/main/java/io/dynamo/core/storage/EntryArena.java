@@ -5,21 +5,23 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the entries of a hash table packed in a few byte arrays. An entry is
- * {@code [key length, 4 bytes][value length, 4 bytes][key][value]}, aligned to 16 bytes. Its address has
- * {@value #ADDRESS_BITS} bits. A large value is not copied: its entry refers to the original array.
+ * Stores the entries of a hash table packed in a few byte arrays, the chunks. An entry is {@code [key length, 4
+ * bytes][value length, 4 bytes][key][value]}, aligned to 16 bytes. Its address is the chunk's number, followed by 12
+ * bits for its offset in units of 16 bytes. A large value is not copied: in its place, the entry holds an index into a
+ * list of the original arrays.
  *
- * <p>If memory runs out during a call, the previous content stays intact.
+ * <p>Entries are appended, and released space is not reused: {@link PackedHashTable} copies the live entries to a new
+ * arena instead. If memory runs out during a call, the previous content stays intact.
  */
 final class EntryArena {
 
-    /** The size of an address. The addresses 0 and 1 are never used. */
+    /** The size of an address. No address is 0 or 1, which the hash table uses to mark free and removed slots. */
     static final int ADDRESS_BITS = 36;
 
     /** Values of at least this size are not copied. */
-    static final int LARGE = 4 << 10;
+    static final int LARGE_VALUE_BYTES = 4 << 10;
 
-    private static final int HEADER = 2 * Integer.BYTES;
+    private static final int HEADER_BYTES = 2 * Integer.BYTES;
     private static final int UNIT = 16;
     private static final int UNITS_BITS = 12;
     private static final int CHUNK_BYTES_MIN = 256;
@@ -27,13 +29,13 @@ final class EntryArena {
 
     // Chunk 0 is never used, so that no address is 0 or 1.
     private byte[][] chunks;
-    private int last;
-    private int end;
-    private byte[] @Nullable [] large;
+    private int lastChunk;
+    private int endOffset;
+    private byte[] @Nullable [] largeValues;
     private int largeCount;
-    private long live;
-    private long wasted;
-    // A frozen copy may still read the entries before this address.
+    private long liveBytes;
+    private long wastedBytes;
+    // A snapshot from freeze() may still read the entries before this address, so they must not be overwritten.
     private long frozenBefore;
 
     EntryArena() {
@@ -42,27 +44,27 @@ final class EntryArena {
 
     private EntryArena(byte[][] chunks, byte[] @Nullable [] large) {
         this.chunks = chunks;
-        this.large = large;
+        this.largeValues = large;
     }
 
     /** Returns a read-only snapshot, safe for any thread. */
     EntryArena freeze() {
-        frozenBefore = ((long) last << UNITS_BITS) + end / UNIT;
-        return new EntryArena(chunks.clone(), large.clone());
+        frozenBefore = ((long) lastChunk << UNITS_BITS) + endOffset / UNIT;
+        return new EntryArena(chunks.clone(), largeValues.clone());
     }
 
     /** Returns whether so much space is wasted that the arena should be compacted. */
     boolean isSparse() {
-        return wasted > live / 4 + CHUNK_BYTES_MIN;
+        return wastedBytes > liveBytes / 4 + CHUNK_BYTES_MIN;
     }
 
     /** Returns the size of the arrays. */
     long bytes() {
         long bytes = 0;
-        for (int chunk = 1; chunk <= last; chunk++) {
+        for (int chunk = 1; chunk <= lastChunk; chunk++) {
             bytes += chunks[chunk].length;
         }
-        for (byte[] value : large) {
+        for (byte[] value : largeValues) {
             bytes += value == null ? 0 : value.length;
         }
         return bytes;
@@ -70,10 +72,10 @@ final class EntryArena {
 
     // ---- reading
 
-    boolean holds(long address, byte[] key) {
+    boolean hasKey(long address, byte[] key) {
         byte[] chunk = chunk(address);
         int offset = offset(address);
-        int start = offset + HEADER;
+        int start = offset + HEADER_BYTES;
         return readInt(chunk, offset) == key.length
                 && Arrays.equals(chunk, start, start + key.length, key, 0, key.length);
     }
@@ -81,18 +83,18 @@ final class EntryArena {
     /** Compares the key of an entry with another key. */
     int compare(long address, byte[] key) {
         return Arrays.compareUnsigned(
-                chunk(address), offset(address) + HEADER, valueStart(address), key, 0, key.length);
+                chunk(address), offset(address) + HEADER_BYTES, valueStart(address), key, 0, key.length);
     }
 
     /** Returns a copy of the key. */
     byte[] key(long address) {
-        return Arrays.copyOfRange(chunk(address), offset(address) + HEADER, valueStart(address));
+        return Arrays.copyOfRange(chunk(address), offset(address) + HEADER_BYTES, valueStart(address));
     }
 
     /** Returns a copy of the value, or the value itself if it is large. */
     byte[] value(long address) {
         int length = valueLength(address);
-        if (length >= LARGE) {
+        if (length >= LARGE_VALUE_BYTES) {
             return largeValue(address);
         }
         int start = valueStart(address);
@@ -108,11 +110,11 @@ final class EntryArena {
     }
 
     private int valueStart(long address) {
-        return offset(address) + HEADER + keyLength(address);
+        return offset(address) + HEADER_BYTES + keyLength(address);
     }
 
     private byte[] largeValue(long address) {
-        byte[] value = large[readInt(chunk(address), valueStart(address))];
+        byte[] value = largeValues[readInt(chunk(address), valueStart(address))];
         if (value == null) {
             throw new IllegalStateException("a large value is missing although its entry exists");
         }
@@ -128,8 +130,8 @@ final class EntryArena {
     }
 
     private static int readInt(byte[] chunk, int offset) {
-        // A ByteBuffer would be allocated on each look-up, and Lincheck cannot follow a VarHandle into an array of
-        // bytes.
+        // Decoded by hand: a ByteBuffer would be allocated on each look-up, and Lincheck, which tests this class for
+        // races, cannot analyze a VarHandle over a byte array.
         return chunk[offset] << 24
                 | (chunk[offset + 1] & 0xff) << 16
                 | (chunk[offset + 2] & 0xff) << 8
@@ -140,14 +142,14 @@ final class EntryArena {
 
     /** Adds an entry; returns its address. */
     long append(byte[] key, byte[] value) {
-        int place = value.length < LARGE ? 0 : keep(value);
+        int largeIndex = value.length < LARGE_VALUE_BYTES ? 0 : addLargeValue(value);
         long address = allocate(size(key.length, value.length));
         ByteBuffer chunk = ByteBuffer.wrap(chunk(address)).position(offset(address));
         chunk.putInt(key.length).putInt(value.length).put(key);
-        if (value.length < LARGE) {
+        if (value.length < LARGE_VALUE_BYTES) {
             chunk.put(value);
         } else {
-            chunk.putInt(place);
+            chunk.putInt(largeIndex);
         }
         return address;
     }
@@ -155,12 +157,12 @@ final class EntryArena {
     /** Copies an entry from another arena; returns its new address. */
     long append(EntryArena source, long address) {
         int valueLength = source.valueLength(address);
-        int place = valueLength < LARGE ? 0 : keep(source.largeValue(address));
+        int largeIndex = valueLength < LARGE_VALUE_BYTES ? 0 : addLargeValue(source.largeValue(address));
         int size = size(source.keyLength(address), valueLength);
         long copy = allocate(size);
         System.arraycopy(source.chunk(address), offset(address), chunk(copy), offset(copy), size);
-        if (valueLength >= LARGE) {
-            ByteBuffer.wrap(chunk(copy)).putInt(valueStart(copy), place);
+        if (valueLength >= LARGE_VALUE_BYTES) {
+            ByteBuffer.wrap(chunk(copy)).putInt(valueStart(copy), largeIndex);
         }
         return copy;
     }
@@ -170,7 +172,7 @@ final class EntryArena {
         int keyLength = keyLength(address);
         int before = valueLength(address);
         if (address < frozenBefore
-                || Math.max(before, value.length) >= LARGE
+                || Math.max(before, value.length) >= LARGE_VALUE_BYTES
                 || size(keyLength, before) != size(keyLength, value.length)) {
             return false;
         }
@@ -183,42 +185,43 @@ final class EntryArena {
     /** Marks the space of an entry as wasted. */
     void release(long address) {
         int valueLength = valueLength(address);
-        if (valueLength >= LARGE) {
-            large[readInt(chunk(address), valueStart(address))] = null;
+        if (valueLength >= LARGE_VALUE_BYTES) {
+            largeValues[readInt(chunk(address), valueStart(address))] = null;
         }
         int size = size(keyLength(address), valueLength);
-        live -= size;
-        wasted += size;
+        liveBytes -= size;
+        wastedBytes += size;
     }
 
-    private int keep(byte[] value) {
-        if (largeCount == large.length) {
-            large = Arrays.copyOf(large, 2 * largeCount + 2);
+    private int addLargeValue(byte[] value) {
+        if (largeCount == largeValues.length) {
+            largeValues = Arrays.copyOf(largeValues, 2 * largeCount + 2);
         }
-        large[largeCount] = value;
+        largeValues[largeCount] = value;
         return largeCount++;
     }
 
     private static int size(int keyLength, int valueLength) {
-        int bytes = HEADER + keyLength + (valueLength < LARGE ? valueLength : Integer.BYTES);
+        int bytes = HEADER_BYTES + keyLength + (valueLength < LARGE_VALUE_BYTES ? valueLength : Integer.BYTES);
+        // Rounds up to a multiple of UNIT.
         return bytes + UNIT - 1 & -UNIT;
     }
 
     /** Allocates space after the last entry, or in a new chunk. */
     private long allocate(int size) {
-        if (last == 0 || end + size > chunks[last].length) {
-            if (last + 1 == chunks.length) {
+        if (lastChunk == 0 || endOffset + size > chunks[lastChunk].length) {
+            if (lastChunk + 1 == chunks.length) {
                 chunks = Arrays.copyOf(chunks, 2 * chunks.length);
             }
-            // Start small: there may be thousands of tables.
-            long fitting = Math.min(CHUNK_BYTES_MAX, Math.max(CHUNK_BYTES_MIN, live / 4));
-            chunks[last + 1] = new byte[(int) Math.max(size, fitting)];
-            last++;
-            end = 0;
+            // Chunks start small and grow with the live data, because there may be thousands of tables.
+            long preferredBytes = Math.min(CHUNK_BYTES_MAX, Math.max(CHUNK_BYTES_MIN, liveBytes / 4));
+            chunks[lastChunk + 1] = new byte[(int) Math.max(size, preferredBytes)];
+            lastChunk++;
+            endOffset = 0;
         }
-        long address = ((long) last << UNITS_BITS) + end / UNIT;
-        end += size;
-        live += size;
+        long address = ((long) lastChunk << UNITS_BITS) + endOffset / UNIT;
+        endOffset += size;
+        liveBytes += size;
         return address;
     }
 }

@@ -6,8 +6,9 @@ import java.util.TreeSet;
 import java.util.function.ToLongFunction;
 
 /**
- * Keeps the addresses of a table's entries in the order of their keys. Writes only note their key; the next scan merges
- * these keys into a new array, so that earlier scans keep theirs. Not thread-safe.
+ * Keeps the addresses of a hash table's entries (their places in an {@link EntryArena}) sorted by key. A write only
+ * marks its key as changed. The next scan merges the changed keys into a new array, so that running scans can keep
+ * using the old one. Not thread-safe.
  */
 final class KeyOrder {
     private final EntryArena entries;
@@ -19,8 +20,8 @@ final class KeyOrder {
         this.entries = entries;
     }
 
-    /** Notes a key that is added, removed or moved to another address. */
-    void change(byte[] key) {
+    /** Marks a key that is added, removed or moved to another address. */
+    void markChanged(byte[] key) {
         changed.add(key);
     }
 
@@ -42,11 +43,13 @@ final class KeyOrder {
         long[] merged = new long[count];
         int from = 0;
         int to = 0;
+        // For each changed key: copy the entries before it, skip its old address, and add its current one if it has
+        // one.
         for (byte[] key : changed) {
-            int place = placeOf(key, sorted, entries);
+            int place = lowerBound(key, sorted, entries);
             System.arraycopy(sorted, from, merged, to, place - from);
             to += place - from;
-            from = place < sorted.length && entries.holds(sorted[place], key) ? place + 1 : place;
+            from = place < sorted.length && entries.hasKey(sorted[place], key) ? place + 1 : place;
             long address = addressOf.applyAsLong(key);
             if (address != 0) {
                 merged[to++] = address;
@@ -59,7 +62,7 @@ final class KeyOrder {
     }
 
     /** Returns the index of the first entry whose key is not below this one. */
-    static int placeOf(byte[] key, long[] sorted, EntryArena entries) {
+    static int lowerBound(byte[] key, long[] sorted, EntryArena entries) {
         int low = 0;
         int high = sorted.length;
         while (low < high) {

@@ -25,7 +25,7 @@ public final class MemoryStorageProvider implements StorageProvider {
     public Opener configure(PluginConfig config) {
         long bytesMax = config.declareBuiltIn("storage.memory")
                 .optional("max-bytes", config::bytes)
-                .orElse(defaultOfEach(1));
+                .orElse(defaultBytesMaxPerNode(1));
         return () -> new MemoryStorageEngine(bytesMax);
     }
 
@@ -34,11 +34,11 @@ public final class MemoryStorageProvider implements StorageProvider {
      *
      * @param nodes the number of nodes that share the heap
      */
-    public static long defaultOfEach(int nodes) {
+    public static long defaultBytesMaxPerNode(int nodes) {
         return defaultBytesMax(Runtime.getRuntime().maxMemory() / nodes);
     }
 
-    /** Returns a quarter of the heap, as the rest of the application needs room too. */
+    /** Returns a quarter of the heap, at most 256 MiB, as the rest of the application needs room too. */
     static long defaultBytesMax(long heapBytes) {
         return Math.min(DEFAULT_MAX_BYTES, heapBytes / 4);
     }

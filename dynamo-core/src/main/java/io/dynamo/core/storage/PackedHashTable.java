@@ -11,21 +11,22 @@ import org.jspecify.annotations.Nullable;
  * object per entry, and a look-up touches two places in memory.
  *
  * <p>A new value overwrites the old one if it needs as much space, else it is appended. Once a fifth of the space is
- * wasted, the table is compacted. Thread: one at a time, except for {@link Frozen}.
+ * wasted, the table is compacted. Not thread-safe, except for {@link Frozen}.
  */
 final class PackedHashTable {
 
-    // An index entry is the address of the record; its upper bits are the first bits of the key's hash.
-    private static final long ADDRESS = (1L << EntryArena.ADDRESS_BITS) - 1;
+    // The index is an array of longs with linear probing. A slot is FREE, REMOVED, or holds an entry: its address in
+    // the low 36 bits, and the top 28 bits of its key's hash in the rest, which spares most comparisons of keys.
+    private static final long ADDRESS_MASK = (1L << EntryArena.ADDRESS_BITS) - 1;
     private static final long FREE = 0;
     // A removed entry stays until the index is rebuilt. Otherwise a look-up would stop there and miss later entries.
     private static final long REMOVED = 1;
 
-    private long[] index = indexFor(0);
-    private int placesTaken;
+    private long[] index = newIndex(0);
+    private int usedSlots;
     private int count;
     private EntryArena entryArena = new EntryArena();
-    // Key order is maintained only for tables that are scanned.
+    // Null until the table is scanned, and again after a compaction or many writes without a scan.
     private @Nullable KeyOrder order;
 
     /** Returns a copy of the value, or the value itself if it is large; null if there is none. */
@@ -36,22 +37,22 @@ final class PackedHashTable {
 
     /** Stores a value; returns the length of the previous value, or -1. */
     int put(byte[] key, byte[] value) {
-        change(key);
+        markChanged(key);
         long hash = hash(key);
-        int place = find(key, hash);
-        if (place < 0) {
-            // This order leaves the table intact if memory runs out.
+        int slot = findSlot(key, hash);
+        if (slot < 0) {
+            // Allocate first and change the index last, so that the table stays intact if memory runs out.
             long address = entryArena.append(key, value);
             makeRoom();
-            index[freePlace(index, hash)] = (hash & ~ADDRESS) | address;
-            placesTaken++;
+            index[freeSlot(index, hash)] = (hash & ~ADDRESS_MASK) | address;
+            usedSlots++;
             count++;
             return -1;
         }
-        long before = index[place] & ADDRESS;
+        long before = index[slot] & ADDRESS_MASK;
         int lengthBefore = entryArena.valueLength(before);
         if (!entryArena.replace(before, value)) {
-            index[place] = (hash & ~ADDRESS) | entryArena.append(key, value);
+            index[slot] = (hash & ~ADDRESS_MASK) | entryArena.append(key, value);
             release(before);
         }
         return lengthBefore;
@@ -59,14 +60,14 @@ final class PackedHashTable {
 
     /** Removes a key; returns the length of its value, or -1. */
     int remove(byte[] key) {
-        int place = find(key, hash(key));
-        if (place < 0) {
+        int slot = findSlot(key, hash(key));
+        if (slot < 0) {
             return -1;
         }
-        long before = index[place] & ADDRESS;
+        long before = index[slot] & ADDRESS_MASK;
         int lengthBefore = entryArena.valueLength(before);
-        change(key);
-        index[place] = REMOVED;
+        markChanged(key);
+        index[slot] = REMOVED;
         count--;
         release(before);
         return lengthBefore;
@@ -78,7 +79,7 @@ final class PackedHashTable {
             KeyOrder fresh = new KeyOrder(entryArena);
             for (long entry : index) {
                 if (isEntry(entry)) {
-                    fresh.change(entryArena.key(entry & ADDRESS));
+                    fresh.markChanged(entryArena.key(entry & ADDRESS_MASK));
                 }
             }
             order = fresh;
@@ -92,24 +93,25 @@ final class PackedHashTable {
 
         /** Returns the entries of a range in order. Without an upper bound, {@code to} is null. */
         Iterator<Map.Entry<byte[], byte[]>> range(byte[] from, byte @Nullable [] to) {
-            int first = KeyOrder.placeOf(from, sorted, entryArena);
-            int end = to == null ? sorted.length : KeyOrder.placeOf(to, sorted, entryArena);
+            int first = KeyOrder.lowerBound(from, sorted, entryArena);
+            int end = to == null ? sorted.length : KeyOrder.lowerBound(to, sorted, entryArena);
             return Arrays.stream(sorted, first, Math.max(first, end))
                     .mapToObj(address -> Map.entry(entryArena.key(address), entryArena.value(address)))
                     .iterator();
         }
     }
 
-    private void change(byte[] key) {
+    private void markChanged(byte[] key) {
         if (order != null) {
-            order.change(key);
+            order.markChanged(key);
             order = order.isStale() ? null : order;
         }
     }
 
+    /** Returns the address of a key's entry; 0 if there is none. */
     private long addressOf(byte[] key) {
-        int place = find(key, hash(key));
-        return place < 0 ? 0 : index[place] & ADDRESS;
+        int slot = findSlot(key, hash(key));
+        return slot < 0 ? 0 : index[slot] & ADDRESS_MASK;
     }
 
     /** Returns the size of the arrays. */
@@ -126,59 +128,63 @@ final class PackedHashTable {
 
     private void compact() {
         EntryArena fresh = new EntryArena();
-        long[] freshIndex = indexFor(count);
+        long[] freshIndex = newIndex(count);
         for (long entry : index) {
             if (isEntry(entry)) {
-                freshIndex[freePlace(freshIndex, entry)] =
-                        (entry & ~ADDRESS) | fresh.append(entryArena, entry & ADDRESS);
+                freshIndex[freeSlot(freshIndex, entry)] =
+                        (entry & ~ADDRESS_MASK) | fresh.append(entryArena, entry & ADDRESS_MASK);
             }
         }
         entryArena = fresh;
         order = null;
         index = freshIndex;
-        placesTaken = count;
+        usedSlots = count;
     }
 
     // ---- the index: open addressing, half full at most
 
-    private static long[] indexFor(int count) {
+    /** Returns an empty index whose size is a power of two, and more than three times the number of entries. */
+    private static long[] newIndex(int count) {
         return new long[Math.max(8, Integer.highestOneBit(3 * count + 2) << 1)];
     }
 
     /** Makes room in the index for one more entry. */
     private void makeRoom() {
-        if (2 * (placesTaken + 1) <= index.length) {
+        if (2 * (usedSlots + 1) <= index.length) {
             return;
         }
-        long[] fresh = indexFor(count);
+        long[] fresh = newIndex(count);
         for (long entry : index) {
             if (isEntry(entry)) {
-                fresh[freePlace(fresh, entry)] = entry;
+                fresh[freeSlot(fresh, entry)] = entry;
             }
         }
         index = fresh;
-        placesTaken = count;
+        usedSlots = count;
     }
 
-    private int find(byte[] key, long hash) {
-        for (int place = firstSlot(index, hash); index[place] != FREE; place = place + 1 & index.length - 1) {
-            long entry = index[place];
-            if (((entry ^ hash) & ~ADDRESS) == 0 && entry != REMOVED && entryArena.holds(entry & ADDRESS, key)) {
-                return place;
+    /** Returns the slot of a key, or -1. The probe wraps around at the end of the index. */
+    private int findSlot(byte[] key, long hash) {
+        for (int slot = firstSlot(index, hash); index[slot] != FREE; slot = slot + 1 & index.length - 1) {
+            long entry = index[slot];
+            if (((entry ^ hash) & ~ADDRESS_MASK) == 0
+                    && entry != REMOVED
+                    && entryArena.hasKey(entry & ADDRESS_MASK, key)) {
+                return slot;
             }
         }
         return -1;
     }
 
-    private static int freePlace(long[] index, long hash) {
-        int place = firstSlot(index, hash);
-        while (index[place] != FREE) {
-            place = place + 1 & index.length - 1;
+    private static int freeSlot(long[] index, long hash) {
+        int slot = firstSlot(index, hash);
+        while (index[slot] != FREE) {
+            slot = slot + 1 & index.length - 1;
         }
-        return place;
+        return slot;
     }
 
-    /** Returns the preferred place of a hash. Works for index entries, too: they contain the bits that are used. */
+    /** Returns the slot at which probing starts: the top bits of a hash, or of an index entry, which has the same. */
     private static int firstSlot(long[] index, long hash) {
         int shift = Integer.SIZE + Integer.numberOfLeadingZeros(index.length - 1);
         return (int) (hash >>> Math.max(EntryArena.ADDRESS_BITS, shift));

@@ -21,9 +21,10 @@ final class PrefixTables {
     private static final int FAN_OUT = 256;
     private static final int LOCKS = 64;
 
+    // A row for each first byte of a key, and in it a table for each second byte. Both are created on demand.
     private final AtomicReferenceArray<@Nullable AtomicReferenceArray<@Nullable PackedHashTable>> tables =
             new AtomicReferenceArray<>(FAN_OUT);
-    // Only one lane uses a partition, so threads hardly ever wait.
+    // Each lock guards many tables. The tasks of a partition run one at a time, so threads hardly ever wait.
     private final ReentrantLock[] locks = new ReentrantLock[LOCKS];
 
     PrefixTables() {
@@ -51,7 +52,7 @@ final class PrefixTables {
         int prefix = prefix(key);
         ReentrantLock lock = lock(prefix);
         try {
-            return make(prefix).put(key, value);
+            return findOrCreate(prefix).put(key, value);
         } finally {
             lock.unlock();
         }
@@ -72,12 +73,10 @@ final class PrefixTables {
         }
     }
 
-    /**
-     * Returns the current entries of a range. Without an upper bound, {@code to} is null.
-     */
+    /** Returns the current entries of a range. Without an upper bound, {@code to} is null. */
     Iterator<Map.Entry<byte[], byte[]>> range(byte[] from, byte @Nullable [] to) {
         List<PackedHashTable.Frozen> found = new ArrayList<>();
-        for (int prefix = prefix(from), last = lastBelow(to); prefix <= last; prefix++) {
+        for (int prefix = prefix(from), last = lastPrefixBelow(to); prefix <= last; prefix++) {
             PackedHashTable table = find(prefix);
             if (table != null) {
                 ReentrantLock lock = lock(prefix);
@@ -141,7 +140,7 @@ final class PrefixTables {
         return row == null ? null : row.get(prefix & 0xff);
     }
 
-    private PackedHashTable make(int prefix) {
+    private PackedHashTable findOrCreate(int prefix) {
         AtomicReferenceArray<@Nullable PackedHashTable> row = tables.get(prefix >>> 8);
         if (row == null) {
             AtomicReferenceArray<@Nullable PackedHashTable> fresh = new AtomicReferenceArray<>(FAN_OUT);
@@ -158,13 +157,13 @@ final class PrefixTables {
         return table;
     }
 
-    /** Returns the last prefix of the keys below this one. */
-    private static int lastBelow(byte @Nullable [] to) {
+    /** Returns the highest prefix that a key below the bound {@code to} can have; null means no bound. */
+    private static int lastPrefixBelow(byte @Nullable [] to) {
         if (to == null) {
             return FAN_OUT * FAN_OUT - 1;
         }
-        // A range usually ends at the first key of the next partition, which is a bare prefix. A bare prefix that ends
-        // in 0 is an exception: the shorter key 1 sorts before 1,0 and shares its prefix.
+        // The bound is exclusive, so if it is exactly a two-byte prefix, the table of that prefix is not needed. The
+        // exception is a prefix that ends in 0: the key [1] sorts before the bound [1, 0] and is in the same table.
         boolean isPrefixItself = to.length == 2 && to[1] != 0;
         return isPrefixItself ? prefix(to) - 1 : prefix(to);
     }

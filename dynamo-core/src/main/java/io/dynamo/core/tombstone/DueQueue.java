@@ -12,17 +12,21 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists records of a lane by the time at which they are due. An entry is written in the same batch as its record, so
- * that restarts lose none and no scan of all records is needed. An entry only says when to look; the record itself
- * decides. Confined to the lane.
+ * A persistent queue of records, ordered by the time at which a value expires or a tombstone may be removed. An entry
+ * is written in the same batch as its record, so a restart loses none. It only says when to check the record, and the
+ * caller decides from the record itself. Not thread-safe.
+ *
+ * <p>An entry is an engine key without a value: {@code [partition][queue][time][rest of the record's key]}. The queues
+ * share the key space of the Merkle trees. Scanning over deleted entries is slow, so each scan is limited to a range of
+ * time, its {@link Horizon}.
  */
 final class DueQueue {
 
     static final long NEVER = Long.MAX_VALUE;
 
     private static final int PARTITION_BYTES = 2;
-    private static final int TIME = 4;
-    private static final int HEAD = TIME + Long.BYTES;
+    private static final int TIME_OFFSET = 4;
+    private static final int PREFIX_BYTES = TIME_OFFSET + Long.BYTES;
     private static final byte[] NOTHING = {};
     private static final long LOOKAHEAD_MILLIS_MIN = 60_000;
     private static final Horizon UNKNOWN = new Horizon(0, LOOKAHEAD_MILLIS_MIN);
@@ -37,8 +41,8 @@ final class DueQueue {
     /**
      * Where the next scan of a partition begins, and how far it looks.
      *
-     * @param earliestMillis no entry is earlier, so no scan is needed until then, and scans skip the deleted entries
-     * @param lookaheadMillis short in a busy partition, where many later entries are deleted; doubles in a quiet one
+     * @param earliestMillis a lower bound of all entries; scans start here, and none is needed before this time
+     * @param lookaheadMillis how far past the current time a scan searches for the next entry; doubles if it finds none
      */
     private record Horizon(long earliestMillis, long lookaheadMillis) {
 
@@ -52,15 +56,16 @@ final class DueQueue {
         this.queue = queue;
     }
 
-    /** Moves the entry of a record; at {@link #NEVER} it has none. */
+    /** Moves the entry of a record to another time. {@link #NEVER} as either time means that there is no entry. */
     void move(StoredKey key, long fromMillis, long toMillis, CommitBatch batch) {
         if (fromMillis != NEVER && fromMillis != toMillis) {
             batch.writes().delete(KeySpace.MERKLE, entry(key, fromMillis));
         }
         if (toMillis != NEVER) {
             batch.writes().put(KeySpace.MERKLE, entry(key, toMillis), NOTHING);
-            // Wait for the commit: an earlier scan would miss the entry.
-            batch.follow(hasFailed ->
+            // Move the start of scans back only after the commit. An earlier scan would not see the entry, and would
+            // move the start past it again.
+            batch.addFollower(hasFailed ->
                     horizons.put(key.partition(), horizon(key.partition()).with(toMillis)));
         }
     }
@@ -71,19 +76,19 @@ final class DueQueue {
      * @param after the last entry of the previous page; null for the first page
      * @throws StorageException if the storage cannot be read
      */
-    List<Due> due(int partition, long nowMillis, @Nullable Due after, int most) {
+    List<Due> readDue(int partition, long nowMillis, @Nullable Due after, int limit) {
         if (!mayBeDue(partition, nowMillis)) {
             return List.of();
         }
         Horizon horizon = horizon(partition);
         byte[] from = after == null
-                ? head(partition, horizon.earliestMillis())
+                ? prefix(partition, horizon.earliestMillis())
                 : StoredKey.after(entry(after.key(), after.millis()));
         long endMillis = nowMillis + horizon.lookaheadMillis();
         long firstMillis = endMillis;
         List<Due> due = new ArrayList<>();
-        try (StorageEngine.Scan scan = engine.scan(KeySpace.MERKLE, from, head(partition, endMillis))) {
-            while (due.size() < most && scan.hasNext()) {
+        try (StorageEngine.Scan scan = engine.scan(KeySpace.MERKLE, from, prefix(partition, endMillis))) {
+            while (due.size() < limit && scan.hasNext()) {
                 Due next = parse(scan.next().getKey());
                 firstMillis = Math.min(firstMillis, next.millis());
                 if (next.millis() > nowMillis) {
@@ -93,6 +98,7 @@ final class DueQueue {
             }
         }
         if (after == null) {
+            // The first page has found the earliest entry, or none before endMillis. The next scan can start there.
             long lookaheadMillis = firstMillis == endMillis ? 2 * horizon.lookaheadMillis() : LOOKAHEAD_MILLIS_MIN;
             horizons.put(partition, new Horizon(firstMillis, lookaheadMillis));
         }
@@ -108,8 +114,8 @@ final class DueQueue {
         return Objects.requireNonNullElse(horizons.get(partition), UNKNOWN);
     }
 
-    private byte[] head(int partition, long millis) {
-        return ByteBuffer.allocate(HEAD)
+    private byte[] prefix(int partition, long millis) {
+        return ByteBuffer.allocate(PREFIX_BYTES)
                 .put(queue.range(partition))
                 .putLong(millis)
                 .array();
@@ -117,17 +123,17 @@ final class DueQueue {
 
     private byte[] entry(StoredKey key, long millis) {
         int rest = key.bytes().length - PARTITION_BYTES;
-        return ByteBuffer.allocate(HEAD + rest)
-                .put(head(key.partition(), millis))
+        return ByteBuffer.allocate(PREFIX_BYTES + rest)
+                .put(prefix(key.partition(), millis))
                 .put(key.bytes(), PARTITION_BYTES, rest)
                 .array();
     }
 
     private static Due parse(byte[] entry) {
-        int rest = entry.length - HEAD;
+        int rest = entry.length - PREFIX_BYTES;
         ByteBuffer key = ByteBuffer.allocate(PARTITION_BYTES + rest)
                 .put(entry, 0, PARTITION_BYTES)
-                .put(entry, HEAD, rest);
-        return new Due(StoredKey.parse(key.array()), ByteBuffer.wrap(entry).getLong(TIME));
+                .put(entry, PREFIX_BYTES, rest);
+        return new Due(StoredKey.parse(key.array()), ByteBuffer.wrap(entry).getLong(TIME_OFFSET));
     }
 }

@@ -13,8 +13,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces the values of expired keys by tombstones with the same dots, which frees their bytes. Readers already see
- * them as such, so each owner does this on its own (ADR 0029). Confined to the lane.
+ * Replaces the values of expired keys by tombstones with the same version ids, which frees their bytes. Readers already
+ * treat expired values as deleted, so each primary does this without asking the others (ADR 0029). Not thread-safe.
  */
 public final class ExpiringValues implements CommitParticipant {
 
@@ -33,7 +33,7 @@ public final class ExpiringValues implements CommitParticipant {
     }
 
     @Override
-    public void staged(StoredKey key, StoredRecord before, StoredRecord after, boolean isOwned, CommitBatch batch) {
+    public void onStaged(StoredKey key, StoredRecord before, StoredRecord after, boolean isOwned, CommitBatch batch) {
         if (isOwned && policy.isPurgeEnabled()) {
             queue.move(key, dueMillis(key, before.set()), dueMillis(key, after.set()), batch);
         }
@@ -57,14 +57,14 @@ public final class ExpiringValues implements CommitParticipant {
      */
     @Nullable
     Due drop(int partition, long nowMillis, @Nullable Due after) {
-        List<Due> page = queue.due(partition, nowMillis, after, PAGE);
+        List<Due> page = queue.readDue(partition, nowMillis, after, PAGE);
         page.forEach(due -> drop(due, nowMillis));
         return page.isEmpty() ? null : page.get(page.size() - 1);
     }
 
     private void drop(Due due, long nowMillis) {
         StoredKey key = due.key();
-        StoredRecord record = Tombstones.readable(replica, engine, key);
+        StoredRecord record = Tombstones.readQueuedRecord(replica, engine, key);
         if (record == null) {
             return;
         }

@@ -13,8 +13,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a purge request to several members, possibly including this node, and collects the answers. Members that do not
- * answer are asked again until the tries are used up.
+ * Sends one step of a {@link PurgeRound} (the agreement to remove tombstones) to several members, possibly including
+ * this node, and collects the answers. Members that do not answer are asked again until the tries are used up.
  */
 final class MemberPoll {
 
@@ -22,9 +22,10 @@ final class MemberPoll {
     private final PurgeRequest request;
     private final Consumer<Map<String, PurgeResponse>> done;
     private final Map<String, PurgeResponse> answers = new TreeMap<>();
-    private final List<Peer> silent = new ArrayList<>();
+    private final List<Peer> unresponsive = new ArrayList<>();
     private final List<PeerRequest> requests = new ArrayList<>();
-    private int open;
+    // The responses still awaited, plus one while requests are being sent.
+    private int pending;
     private int triesLeft;
 
     private MemberPoll(
@@ -38,8 +39,8 @@ final class MemberPoll {
     /**
      * Starts a poll.
      *
-     * @param tries how often a silent member is asked
-     * @param done receives the answers by member; silent members are missing
+     * @param tries how often an unresponsive member is asked
+     * @param done receives the answers by member; unresponsive members are missing
      */
     static void ask(
             PurgeLane purgeLane,
@@ -55,46 +56,47 @@ final class MemberPoll {
     private void ask(List<Peer> members) {
         triesLeft--;
         requests.clear();
-        // One more than the members, so that early answers do not end the poll before all members have been asked.
-        open = members.size() + 1;
+        // The extra count keeps an immediate response from ending the poll before all members have been asked.
+        pending = members.size() + 1;
         for (Peer member : members) {
             if (member.isSelf()) {
-                purgeLane.handler.answer(new Caller.Id(member.id(), 0), request, answer -> answered(member, answer));
+                // A local call sends no message, so it has no request number and uses 0.
+                purgeLane.handler.answer(new Caller.Id(member.id(), 0), request, answer -> onAnswer(member, answer));
             } else {
                 requests.add(PeerRequest.ask(
                         purgeLane.requests,
                         member,
                         request,
-                        answer -> answered(member, answer instanceof PurgeResponse purge ? purge : null)));
+                        answer -> onAnswer(member, answer instanceof PurgeResponse purge ? purge : null)));
             }
         }
-        end();
+        countDown();
     }
 
     void stop() {
-        requests.forEach(PeerRequest::forget);
+        requests.forEach(PeerRequest::cancel);
     }
 
-    private void answered(Peer member, @Nullable PurgeResponse answer) {
+    private void onAnswer(Peer member, @Nullable PurgeResponse answer) {
         if (answer == null) {
-            silent.add(member);
+            unresponsive.add(member);
         } else {
             answers.put(member.id(), answer);
         }
-        end();
+        countDown();
     }
 
-    private void end() {
-        if (--open > 0) {
+    private void countDown() {
+        if (--pending > 0) {
             return;
         }
-        if (silent.isEmpty() || triesLeft == 0) {
+        if (unresponsive.isEmpty() || triesLeft == 0) {
             purgeLane.memberPolls.remove(this);
             done.accept(answers);
         } else {
-            List<Peer> again = List.copyOf(silent);
-            silent.clear();
-            ask(again);
+            List<Peer> toRetry = List.copyOf(unresponsive);
+            unresponsive.clear();
+            ask(toRetry);
         }
     }
 }

@@ -13,10 +13,13 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds version-vector entries of ended incarnations, and decides when they can be pruned. Other owners that have not
- * pruned them yet still send them, and so do clients with old tokens: entries pruned recently are removed from
- * everything received. They are kept in memory only: entries that reappear after a restart are pruned again. Confined
- * to the lane.
+ * Decides when obsolete version-vector entries can be pruned (removed). Each entry belongs to an actor (writer id) of
+ * one <em>incarnation</em>, a run of a node that lasts until a restart or a failed commit. An entry is obsolete if its
+ * incarnation has ended and none of the record's current versions was written under it. Not thread-safe.
+ *
+ * <p>Primaries that have not pruned yet, and clients with old contexts, still send such entries. So the most recently
+ * pruned entries are remembered and removed from everything received. They are kept in memory only: entries that
+ * reappear after a restart are pruned again.
  */
 final class ObsoleteEntries {
 
@@ -27,44 +30,37 @@ final class ObsoleteEntries {
         this.policy = policy;
     }
 
-    /** Returns when a record will have enough obsolete entries for a purge round; {@link Long#MAX_VALUE} for never. */
+    /** Returns when {@code policy.entries()} obsolete entries will be old enough; {@link Long#MAX_VALUE} for never. */
     long dueMillis(VersionSet set) {
         if (!policy.isPurgeEnabled() || policy.entries() == 0 || set.context().entries() <= policy.entries()) {
             return Long.MAX_VALUE;
         }
-        Map<Actor, Long> ends = EndedIncarnations.ends(set.context());
+        Map<Actor, Long> ends = EndedIncarnations.endTimes(set.context());
         List<Long> sorted = ends.keySet().stream()
-                .filter(actor -> !set.hasLiveOf(actor))
+                .filter(actor -> !set.hasLiveVersionOf(actor))
                 .map(ends::get)
                 .sorted()
                 .toList();
         return sorted.size() < policy.entries() ? Long.MAX_VALUE : sorted.get(policy.entries() - 1) + policy.millis();
     }
 
-    /**
-     * Returns the entries that may be pruned: their incarnations ended so long ago that no client retries a write of
-     * theirs.
-     */
+    /** Returns the obsolete entries whose incarnations ended so long ago that no client still retries their writes. */
     CausalContext prunable(VersionSet set, long nowMillis) {
         return EndedIncarnations.endedBefore(set.context(), nowMillis - policy.millis())
-                .only(actor -> !set.hasLiveOf(actor));
+                .only(actor -> !set.hasLiveVersionOf(actor));
     }
 
-    /**
-     * Returns whether all of these entries may be pruned. Never true for entries under which this node still writes.
-     */
+    /** Returns whether all of these entries may be pruned. False for entries under which this node still writes. */
     boolean mayPrune(VersionSet set, CausalContext entries, long nowMillis, @Nullable Incarnation current) {
         List<Actor> actors = entries.actors();
         return current != null
-                && actors.stream().noneMatch(current::drew)
+                && actors.stream().noneMatch(current::hasCreated)
                 && prunable(set, nowMillis)
                         .only(new TreeSet<>(actors)::contains)
                         .equals(entries);
     }
 
-    /**
-     * Remembers the last batch pruned in a partition. Entries of earlier batches may reappear, and are pruned again.
-     */
+    /** Remembers the last batch pruned in a partition. Entries of earlier batches may return, and are pruned again. */
     void pruned(int partition, Map<StoredKey, CausalContext> batch) {
         pruned.put(partition, batch);
     }

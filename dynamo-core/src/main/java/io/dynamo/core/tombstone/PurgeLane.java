@@ -28,18 +28,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes expired values, tombstones and obsolete version-vector entries in the partitions of one lane. In partitions
- * where this node is the first owner, starts a {@link PurgeSweep} regularly. Also answers the rounds of other nodes.
+ * Schedules the removal of expired values, tombstones and obsolete version-vector entries in the partitions of one lane
+ * (a serial executor that owns some partitions), to which it is confined.
  *
- * <p>Confined to the lane.
+ * <p>Every second, it replaces expired values by tombstones. A tombstone is purged (removed for good) only after all
+ * members have agreed in a {@link PurgeRound}. So at each purge interval, this class checks every partition, and starts
+ * a {@link PurgeSweep}, a series of rounds, if records are due, this node is first in the preference list, and all
+ * members are connected. It also answers the purge requests of other nodes.
  */
 public final class PurgeLane implements PartitionListener {
 
     private static final Logger LOG = LoggerFactory.getLogger(PurgeLane.class);
     static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** The entries that an owner checks when it starts no round, to correct outdated ones. */
-    private static final int GLANCE = 16;
+    /** How many entries of the purge queue a primary checks if it cannot start a sweep, to correct outdated ones. */
+    private static final int SPOT_CHECK_ENTRIES = 16;
 
     final LaneServices services;
     final PurgeLimits limits;
@@ -55,12 +58,13 @@ public final class PurgeLane implements PartitionListener {
     private final SortedSet<Integer> checking = new TreeSet<>();
     // Running polls; closing the lane abandons them.
     final List<MemberPoll> memberPolls = new ArrayList<>();
+    // The members that block purging, by partition; and for other threads, the number of partitions by member.
     private final SortedMap<Integer, List<String>> blockedBy = new TreeMap<>();
     private volatile Map<String, Integer> blocked = Collections.emptyMap();
     private boolean isClosed;
 
     /**
-     * Creates the purging of a lane; {@link #start} begins it.
+     * Creates the scheduler of a lane, which does nothing until {@link #start} is called.
      *
      * @param sources everything on the lane that sends or merges records
      */
@@ -104,8 +108,10 @@ public final class PurgeLane implements PartitionListener {
     /** Starts the regular checks, if purging is enabled. */
     public void start() {
         if (everyNanos > 0) {
-            later(services.runtime().random("purge-" + requests.number()).nextLong(everyNanos), this::lookAtAll);
-            later(SECOND_NANOS, this::expire);
+            schedule(
+                    services.runtime().random("purge-" + requests.laneNumber()).nextLong(everyNanos),
+                    this::checkAllPartitions);
+            schedule(SECOND_NANOS, this::expire);
         }
     }
 
@@ -126,8 +132,8 @@ public final class PurgeLane implements PartitionListener {
     }
 
     /**
-     * Forgets what recent rounds have proved, because a member has returned on an old disk, which may hold older
-     * versions. Rounds that have not committed here remove nothing, and pruned entries may be needed again.
+     * Discards the results of recent rounds, because a member has returned on an old disk, which may hold older
+     * versions. Rounds that have not committed here will remove nothing, and pruned entries are accepted again.
      */
     public void invalidateProofs() {
         handler.forgetRounds();
@@ -145,7 +151,7 @@ public final class PurgeLane implements PartitionListener {
         return isClosed;
     }
 
-    void later(long nanos, Runnable task) {
+    void schedule(long nanos, Runnable task) {
         services.lane().schedule(nanos, () -> {
             if (!isClosed) {
                 task.run();
@@ -153,8 +159,8 @@ public final class PurgeLane implements PartitionListener {
         });
     }
 
-    /** Runs a task that needs no other member, when the node has room for that many records. */
-    void locally(int records, Consumer<Runnable> task) {
+    /** Runs a task once the limit on local work admits that many records. It must call its argument when it ends. */
+    void runLocalWork(int records, Consumer<Runnable> task) {
         limits.local.start(records, services.lane(), release -> {
             if (!isClosed) {
                 task.accept(release);
@@ -162,24 +168,25 @@ public final class PurgeLane implements PartitionListener {
         });
     }
 
+    /** Returns the time on the slowest clock among the members; 0 until the clocks of a majority are known. */
     private long slowestMillis() {
-        return services.routing().slowestMillis(services.runtime());
+        return services.routing().slowestClockMillis(services.runtime());
     }
 
     private void expire() {
-        expire(slowestMillis(), 0, null);
+        expire(slowestMillis(), /* from= */ 0, /* after= */ null);
     }
 
-    /** Drops the expired values from a partition on, one page for each commit. */
+    /** Drops the expired values of partition {@code from} and all later ones, one page per commit. */
     private void expire(long nowMillis, int from, @Nullable Due after) {
         for (int partition : partitions.tailSet(from, true)) {
             if (expiring.mayBeDue(partition, nowMillis)) {
                 Due start = partition == from ? after : null;
-                locally(ExpiringValues.PAGE, release -> expirePage(nowMillis, partition, start, release));
+                runLocalWork(ExpiringValues.PAGE, release -> expirePage(nowMillis, partition, start, release));
                 return;
             }
         }
-        later(SECOND_NANOS, this::expire);
+        schedule(SECOND_NANOS, this::expire);
     }
 
     private void expirePage(long nowMillis, int partition, @Nullable Due after, Runnable release) {
@@ -196,76 +203,83 @@ public final class PurgeLane implements PartitionListener {
             LOG.debug("cannot look for expired values in partition {}, will retry: {}", partition, e.getMessage());
         }
         release.run();
-        expire(nowMillis, partition + 1, null);
+        expire(nowMillis, partition + 1, /* after= */ null);
     }
 
-    private void lookAtAll() {
-        List.copyOf(partitions).forEach(this::look);
-        later(everyNanos, this::lookAtAll);
+    private void checkAllPartitions() {
+        List.copyOf(partitions).forEach(this::checkPartition);
+        schedule(everyNanos, this::checkAllPartitions);
     }
 
-    private void look(int partition) {
+    private void checkPartition(int partition) {
         if (checking.contains(partition) || !isStable(partition)) {
             return;
         }
         if (!tombstones.mayBeDue(partition, services.runtime().wallMillis())) {
             blockedBy(partition, List.of());
-        } else if (leads(partition)) {
+        } else if (mayStartRound(partition)) {
             checking.add(partition);
-            new PurgeSweep(this, partition, slowestMillis(), refusing -> checked(partition, refusing)).next();
+            new PurgeSweep(this, partition, slowestMillis(), refusing -> onChecked(partition, refusing))
+                    .startNextRound();
         } else {
             checking.add(partition);
-            locally(GLANCE, release -> {
-                boolean isAnyDue = !due(partition, services.runtime().wallMillis(), null, GLANCE)
+            // This node cannot lead a round now. If it should and records are due, report the disconnected members.
+            runLocalWork(SPOT_CHECK_ENTRIES, release -> {
+                boolean isAnyDue = !readDuePage(partition, services.runtime().wallMillis(), null, SPOT_CHECK_ENTRIES)
                         .candidates()
                         .isEmpty();
-                checked(partition, isAnyDue && isFirstOwner(partition) ? unavailable(partition) : List.of());
+                onChecked(
+                        partition, isAnyDue && isFirstPrimary(partition) ? disconnectedMembers(partition) : List.of());
                 release.run();
             });
         }
     }
 
-    private void checked(int partition, List<String> blockingMembers) {
+    private void onChecked(int partition, List<String> blockingMembers) {
         checking.remove(partition);
         blockedBy(partition, blockingMembers);
     }
 
-    /** Returns whether this node may start a round in a partition now. */
-    boolean leads(int partition) {
+    boolean mayStartRound(int partition) {
         return isStable(partition)
-                && isFirstOwner(partition)
-                && unavailable(partition).isEmpty();
+                && isFirstPrimary(partition)
+                && disconnectedMembers(partition).isEmpty();
     }
 
-    /** A next owner has no part in purging yet, and could bring back versions that it copied earlier. */
+    /**
+     * Returns whether this node is not recovering lost data of the partition, and no membership change is in progress.
+     * A future primary does not take part in purging yet, and could bring back versions that it has already copied.
+     */
     private boolean isStable(int partition) {
         return !services.recovery().isIncomplete(partition)
                 && !services.routing().isMoving();
     }
 
-    private boolean isFirstOwner(int partition) {
+    private boolean isFirstPrimary(int partition) {
         return services.routing().ownRank(partition) == 0;
     }
 
-    /** Returns the members that are not linked. */
-    private List<String> unavailable(int partition) {
+    private List<String> disconnectedMembers(int partition) {
         return Arrays.stream(services.routing().preferenceList(partition))
                 .filter(peer -> !peer.isLinked())
                 .map(Peer::id)
                 .toList();
     }
 
-    /** Returns a page of {@link Tombstones#due}; an empty one if the storage cannot be read. */
-    Tombstones.Page due(int partition, long nowMillis, @Nullable Due after, int most) {
+    /** Returns a page of {@link Tombstones#readDuePage}; an empty one if the storage cannot be read. */
+    Tombstones.Page readDuePage(int partition, long nowMillis, @Nullable Due after, int limit) {
         try {
-            return tombstones.due(partition, nowMillis, after, most);
+            return tombstones.readDuePage(partition, nowMillis, after, limit);
         } catch (StorageException e) {
             LOG.warn("cannot look for tombstones to purge in partition {}, will retry: {}", partition, e.getMessage());
             return new Tombstones.Page(List.of(), null);
         }
     }
 
-    /** Starts a {@link PurgeRound}; {@code done} receives the members that did not agree to all of the batch. */
+    /**
+     * Starts a {@link PurgeRound} with the next epoch (round number). {@code waiting} runs when the round begins to
+     * wait for old messages to expire, and {@code done} receives the members that did not agree to all of the batch.
+     */
     void startRound(List<Candidate> batch, Runnable waiting, Consumer<List<String>> done) {
         int partition = batch.get(0).key().partition();
         epochs.merge(partition, tombstones.epoch(partition), Math::max);

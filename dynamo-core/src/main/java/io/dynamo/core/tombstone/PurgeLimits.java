@@ -7,10 +7,13 @@ import io.dynamo.core.wire.PurgeProtocol.PurgeRequest;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Bounds the expiry and purging that all lanes of a node have in flight. Amounts are in records. Thread-safe. */
+/**
+ * Bounds the work that a node has in flight to drop expired values and to purge (remove) tombstones in
+ * {@link PurgeRound}s. Amounts are weights, and a small record weighs 1. Thread-safe.
+ */
 public final class PurgeLimits {
 
-    /** A record weighs one more for each multiple of this size in its key and version-vector entries. */
+    /** A record has a weight of 1, plus 1 for each multiple of this size in its key and version-vector entries. */
     private static final int RECORD_BYTES = 128;
 
     /** The messages and syncs of a round cost about as much as this many records. */
@@ -19,10 +22,10 @@ public final class PurgeLimits {
     /** Limits the memory of running rounds to about 60 MB, which allows about 10,000 purges per second. */
     private static final int RUNNING_MAX = 1_024 * PurgeRequest.ITEMS_MAX;
 
-    /** The work that needs no other member. It has its own window, so that an unresponsive member cannot stop it. */
+    /** Limits the work that needs no other member. It is separate so that an unresponsive member cannot block it. */
     final WorkWindow local;
 
-    /** The steps of rounds that wait for answers. */
+    /** Limits the steps of rounds that are waiting for responses. */
     final WorkWindow polls;
 
     /** The weight of all running rounds, including those that wait for old messages to expire. */

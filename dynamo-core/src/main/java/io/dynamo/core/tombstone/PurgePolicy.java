@@ -6,16 +6,16 @@ import io.dynamo.core.versioning.VersionSet;
 import java.util.function.Predicate;
 
 /**
- * Defines how old deleted records and obsolete version-vector entries must be before a purge round may remove them.
+ * Defines how old deleted records and obsolete version-vector entries must be before they are removed for good.
  *
  * @param millis the minimum age, by the wall clock of each member
  * @param isPurgeEnabled whether this node looks for records to purge; it agrees to purges of other nodes in any case
- * @param entries the number of obsolete entries from which a record is examined; 0 for never
+ * @param entries the number of obsolete entries that a record must have before they are removed; 0 for never
  * @param isLastWriteOnly whether the last write wins in a store, so that its readers see one version of a record
  */
 public record PurgePolicy(long millis, boolean isPurgeEnabled, int entries, Predicate<String> isLastWriteOnly) {
 
-    /** Returns whether a record has versions that lost to its last write. */
+    /** Returns whether a record of a last-write-wins store has siblings, of which readers see only the winner. */
     boolean hasLosers(StoredKey key, VersionSet set) {
         return set.versions().size() > 1 && isLastWriteOnly.test(key.store());
     }

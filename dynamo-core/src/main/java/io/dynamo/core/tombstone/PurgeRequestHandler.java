@@ -18,17 +18,26 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Answers the steps of a purge round, from this node or another one. Confined to the lane. */
+/**
+ * Answers the four steps of a {@link PurgeRound}, in which all members agree to <em>purge</em> (remove for good)
+ * deleted records, or to <em>prune</em> (remove) obsolete version-vector entries. The steps are PREPARE, QUIESCE,
+ * CONFIRM and COMMIT, and this node or another one leads them. Each response lists the indexes of the items that this
+ * node agrees to, so an empty list is a refusal.
+ *
+ * <p>The <em>epoch</em> is the number of a round within its partition. A COMMIT with epoch 0 belongs to no round: with
+ * it, another primary reports a purge that this node has missed. Confined to one lane (a serial executor that owns some
+ * partitions).
+ */
 final class PurgeRequestHandler {
 
-    /** A round always ends well within this multiple of its wait time. */
-    private static final int WATCH_WAITS = 10;
+    /** The state of a round is kept for this multiple of {@link PurgeRound#messageExpiryNanos}; rounds end much sooner. */
+    private static final int RETENTION_FACTOR = 10;
 
     private final LaneServices services;
     private final Tombstones tombstones;
     private final ResurrectionSources resurrectionSources;
     private final PerPartition<Prepared> prepared = new PerPartition<>();
-    private final Map<Round, Watch> watches = new LinkedHashMap<>();
+    private final Map<Round, RoundState> roundStates = new LinkedHashMap<>();
 
     /**
      * An answer to PREPARE, kept so that a repeated request gets the same answer.
@@ -38,8 +47,8 @@ final class PurgeRequestHandler {
     private record Prepared(
             Caller.Id caller, long epoch, @Nullable List<Integer> agreed) {
 
-        boolean isOf(Caller.Id other, PurgeRequest same) {
-            return caller.equals(other) && epoch == same.epoch();
+        boolean isOf(Caller.Id other, PurgeRequest request) {
+            return caller.equals(other) && epoch == request.epoch();
         }
     }
 
@@ -53,10 +62,10 @@ final class PurgeRequestHandler {
     /**
      * What this node remembers of a round from QUIESCE on.
      *
-     * @param hints the number of hints stored before
+     * @param hints the count of hints ever stored by this lane at the first QUIESCE, to detect those stored later
      * @param confirmed the records that this node has confirmed, and may be ordered to remove
      */
-    private record Watch(long sinceNanos, long hints, Map<StoredKey, Digest> confirmed) {}
+    private record RoundState(long sinceNanos, long hints, Map<StoredKey, Digest> confirmed) {}
 
     PurgeRequestHandler(LaneServices services, Tombstones tombstones, ResurrectionSources resurrectionSources) {
         this.services = services;
@@ -71,6 +80,7 @@ final class PurgeRequestHandler {
      */
     void answer(Caller.Id caller, PurgeRequest request, Consumer<@Nullable PurgeResponse> done) {
         String sender = caller.node();
+        // Refuse all rounds during a membership change: a future primary may have copied an older version.
         if (services.routing().isMoving() && request.epoch() != 0) {
             done.accept(new PurgeResponse(request.epoch(), List.of()));
             return;
@@ -99,27 +109,27 @@ final class PurgeRequestHandler {
     }
 
     /**
-     * PREPARE: agrees to the items whose durable record is the same here. The answer and the number of the round are
-     * synced first, so a disk with a lower number is an old copy.
+     * PREPARE: agrees to the items whose durable record is the same here. The records and the epoch are synced before
+     * the response, so if this node later starts with a lower epoch, its disk is known to be an old copy.
      */
     private void prepare(
             Caller.Id caller, PurgeRequest request, List<Candidate> items, Consumer<@Nullable PurgeResponse> done) {
         int partition = request.partition();
-        long known = tombstones.epoch(partition);
+        long knownEpoch = tombstones.epoch(partition);
         Prepared before = prepared.get(partition);
         if (before != null && before.isOf(caller, request)) {
             if (before.agreed() != null) {
-                done.accept(new PurgeResponse(known, before.agreed()));
+                done.accept(new PurgeResponse(knownEpoch, before.agreed()));
             }
             return;
         }
-        if (request.epoch() <= known || services.recovery().isIncomplete(partition)) {
-            done.accept(new PurgeResponse(known, List.of()));
+        if (request.epoch() <= knownEpoch || services.recovery().isIncomplete(partition)) {
+            done.accept(new PurgeResponse(knownEpoch, List.of()));
             return;
         }
-        List<Integer> agreed = places(items, tombstones::agrees);
+        List<Integer> agreed = indexesWhere(items, tombstones::agrees);
         prepared.put(partition, new Prepared(caller, request.epoch(), null));
-        tombstones.sync(partition, request.epoch(), failure -> {
+        tombstones.syncEpoch(partition, request.epoch(), failure -> {
             if (failure == null) {
                 prepared.put(partition, new Prepared(caller, request.epoch(), agreed));
                 done.accept(new PurgeResponse(request.epoch(), agreed));
@@ -130,104 +140,108 @@ final class PurgeRequestHandler {
     }
 
     /** Returns the indexes of the items that a condition accepts. */
-    private static List<Integer> places(List<Candidate> items, Predicate<Candidate> which) {
-        List<Integer> places = new ArrayList<>(items.size());
-        for (int place = 0; place < items.size(); place++) {
-            if (which.test(items.get(place))) {
-                places.add(place);
+    private static List<Integer> indexesWhere(List<Candidate> items, Predicate<Candidate> isAccepted) {
+        List<Integer> indexes = new ArrayList<>(items.size());
+        for (int index = 0; index < items.size(); index++) {
+            if (isAccepted.test(items.get(index))) {
+                indexes.add(index);
             }
         }
-        return places;
+        return indexes;
     }
 
     /**
-     * QUIESCE: agrees to an item if nothing on this node can bring back an older version. All owners have prepared, so
-     * requests that begin from now on see the tombstone; earlier ones must have ended. The answer is synced, because a
-     * crash must not bring back a delivered hint.
+     * QUIESCE: agrees to an item if nothing on this node can bring back an older version. All primaries have prepared,
+     * so requests that begin from now on see the tombstone; earlier ones must have ended. The answer is synced, because
+     * a crash must not bring back a delivered hint.
      */
     private void quiesce(
             String sender, PurgeRequest request, List<Candidate> items, Consumer<@Nullable PurgeResponse> done) {
         int partition = request.partition();
-        long known = tombstones.epoch(partition);
-        if (request.epoch() < known) {
-            done.accept(new PurgeResponse(known, List.of()));
+        long knownEpoch = tombstones.epoch(partition);
+        if (request.epoch() < knownEpoch) {
+            done.accept(new PurgeResponse(knownEpoch, List.of()));
             return;
         }
-        Watch watch = watches.computeIfAbsent(Round.of(sender, request), this::watch);
-        List<Integer> agreed = places(
+        RoundState state = roundStates.computeIfAbsent(Round.of(sender, request), this::newRoundState);
+        List<Integer> agreed = indexesWhere(
                 items,
-                item -> tombstones.hasStayedWithoutHint(item.key(), watch.hints())
-                        && !resurrectionSources.isAny(item.key(), watch.sinceNanos()));
-        List<StoredKey> clear =
-                agreed.stream().map(place -> items.get(place).key()).toList();
-        tombstones.sync(
+                item -> tombstones.hasStayedWithoutHint(item.key(), state.hints())
+                        && !resurrectionSources.mayResurrect(item.key(), state.sinceNanos()));
+        List<StoredKey> agreedKeys =
+                agreed.stream().map(index -> items.get(index).key()).toList();
+        tombstones.syncEpoch(
                 partition,
                 request.epoch(),
-                clear,
+                agreedKeys,
                 failure -> done.accept(failure == null ? new PurgeResponse(request.epoch(), agreed) : null));
     }
 
     /** Withdraws from all running rounds, as a restart does. */
     void forgetRounds() {
-        watches.clear();
+        roundStates.clear();
     }
 
-    private Watch watch(Round round) {
-        services.lane().schedule(WATCH_WAITS * PurgeRound.waitNanos(services), () -> watches.remove(round));
-        return new Watch(services.runtime().nanoTime(), tombstones.hints(), new LinkedHashMap<>());
+    private RoundState newRoundState(Round round) {
+        services.lane()
+                .schedule(RETENTION_FACTOR * PurgeRound.messageExpiryNanos(services), () -> roundStates.remove(round));
+        return new RoundState(services.runtime().nanoTime(), tombstones.hintCount(), new LinkedHashMap<>());
     }
 
     /**
-     * CONFIRM: agrees to an item if no hint was stored for it since QUIESCE. A frame that was in the network then may
-     * have brought one. After a restart the node does not know, and agrees to nothing. Each member knows its own
-     * incarnation, so no entry of a running one is pruned, whatever the clocks say.
+     * CONFIRM: agrees to an item if no hint was stored for it since QUIESCE; a message that was in flight then may have
+     * brought one. A node that has restarted since cannot know that, and agrees to nothing. It also refuses to prune
+     * the entries of an incarnation (one run of a node) that it knows to be running, whatever the clocks say.
      */
     private void confirm(
             String sender, PurgeRequest request, List<Candidate> items, Consumer<@Nullable PurgeResponse> done) {
-        Watch watch = watches.get(Round.of(sender, request));
-        long known = tombstones.epoch(request.partition());
-        if (watch == null) {
-            done.accept(new PurgeResponse(known, List.of()));
+        RoundState state = roundStates.get(Round.of(sender, request));
+        long knownEpoch = tombstones.epoch(request.partition());
+        if (state == null) {
+            done.accept(new PurgeResponse(knownEpoch, List.of()));
             return;
         }
-        // A start with a clock that is behind makes the previous incarnation look too old for retries.
+        // An incarnation counts as ended when the next one starts. If the clock was behind at this node's start, its
+        // previous incarnation seems to have ended earlier than it did, and its writes may still be retried. So prune
+        // only once the current one has run for as long as writes may be retried.
         IncarnationStore incarnations = services.node().incarnations();
         boolean mayPrune = incarnations.hasRunFor(services.settings().requests().idTtl());
-        List<Integer> agreed = places(
+        List<Integer> agreed = indexesWhere(
                 items,
                 item -> (item.isPurge() || mayPrune)
-                        && item.entries().actors().stream().noneMatch(incarnations.runs()::isRunning)
-                        && tombstones.hasStayedWithoutHint(item.key(), watch.hints())
+                        && item.entries().actors().stream().noneMatch(incarnations.knownIncarnations()::isRunning)
+                        && tombstones.hasStayedWithoutHint(item.key(), state.hints())
                         && !tombstones.hasHint(item.key()));
         agreed.stream()
                 .map(items::get)
                 .filter(item -> services.replica().owns(item.key()))
-                .forEach(item -> watch.confirmed().put(item.key(), item.digest()));
-        done.accept(new PurgeResponse(known, agreed));
+                .forEach(item -> state.confirmed().put(item.key(), item.digest()));
+        done.accept(new PurgeResponse(knownEpoch, agreed));
     }
 
     /**
      * COMMIT: removes the items that this node has confirmed in the same round. A record that was written since PREPARE
-     * has seen the tombstone, and stays.
+     * is no longer the tombstone that the members agreed on, and stays.
      */
     private void commit(
             String sender, PurgeRequest request, List<Candidate> items, Consumer<@Nullable PurgeResponse> done) {
         int partition = request.partition();
-        // Round 0: another owner repeats a purge that this node missed. Only that owner has to remember it.
+        // Epoch 0: another primary reports a purge that this node missed. It needs no confirmation and is not
+        // remembered.
         boolean isRepeated = request.epoch() == 0;
-        Watch watch = watches.remove(Round.of(sender, request));
-        List<Integer> agreed = places(
+        RoundState state = roundStates.remove(Round.of(sender, request));
+        List<Integer> agreed = indexesWhere(
                 items,
                 item -> isRepeated
-                        || (watch != null
-                                && item.digest().equals(watch.confirmed().get(item.key()))));
-        for (int place : agreed) {
-            Candidate item = items.get(place);
+                        || (state != null
+                                && item.digest().equals(state.confirmed().get(item.key()))));
+        for (int index : agreed) {
+            Candidate item = items.get(index);
             if (tombstones.remove(item) && !item.isPurge()) {
                 services.stats().pruned();
             }
         }
-        tombstones.committed(partition, request.epoch());
+        tombstones.recordCommit(partition, request.epoch());
         PurgeResponse answer = new PurgeResponse(tombstones.epoch(partition), agreed);
         if (isRepeated || agreed.isEmpty()) {
             done.accept(answer);

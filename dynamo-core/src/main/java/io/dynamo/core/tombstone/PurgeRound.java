@@ -17,13 +17,23 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Removes some deleted records, or obsolete version-vector entries, from all owners, after all members have agreed. See
- * the package for the steps. A member that does not agree ends the round; the records are tried again at the next
- * regular check.
+ * Leads one round that removes a batch of deleted records or obsolete version-vector entries from all primaries.
+ * That is safe only if no older version is left anywhere, because it would bring the deleted value back. The steps are:
+ *
+ * <ol>
+ *   <li>PREPARE: the primaries check that they have the same records on disk.
+ *   <li>QUIESCE: all members check that nothing on them can bring back an older version. This is repeated every second
+ *     until they all agree or time runs out. The round then waits for messages in flight to expire.
+ *   <li>CONFIRM: all members check that they have not restarted or stored a hint for the keys meanwhile.
+ *   <li>COMMIT: the primaries remove the items.
+ * </ol>
+ *
+ * <p>Each step keeps only the items that every member asked agrees to. The others are left for a later round.
+ * The <em>epoch</em> is the round's number in its partition. A primary refuses a number that it has already seen.
  */
 final class PurgeRound {
 
-    private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long QUIESCE_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long QUIESCE_MIN_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final int TRIES = 3;
 
@@ -31,11 +41,11 @@ final class PurgeRound {
     private final int partition;
     private final String store;
     private final long epoch;
-    private final Peer[] list;
+    private final Peer[] preferenceList;
     private final Runnable waiting;
     private final Consumer<Ended> done;
     private final long startNanos;
-    private final long placement;
+    private final long placementDigest;
     private final SortedSet<String> blockedBy = new TreeSet<>();
     private List<Candidate> items;
 
@@ -49,59 +59,60 @@ final class PurgeRound {
 
     /**
      * @param batch the candidates, at least one, all of one store and partition
-     * @param list the preference list of the partition, which contains all members
-     * @param waiting called when the round begins to wait for old frames; the next round may start then
+     * @param preferenceList the preference list of the partition, which contains all members
+     * @param waiting called when the round begins to wait for old messages; the next round may start then
      */
     PurgeRound(
             PurgeLane purgeLane,
             List<Candidate> batch,
             long epoch,
-            Peer[] list,
+            Peer[] preferenceList,
             Runnable waiting,
             Consumer<Ended> done) {
         this.purgeLane = purgeLane;
         this.partition = batch.get(0).key().partition();
         this.store = batch.get(0).key().store();
         this.epoch = epoch;
-        this.list = list;
+        this.preferenceList = preferenceList;
         this.waiting = waiting;
         this.done = done;
         this.items = batch;
         this.startNanos = purgeLane.services.runtime().nanoTime();
-        this.placement = placement();
+        this.placementDigest = placementDigest();
     }
 
-    private long placement() {
+    private long placementDigest() {
         return purgeLane.services.routing().digest();
     }
 
     void start() {
-        poll(Step.PREPARE, owners(), 1, this::prepared);
+        poll(Step.PREPARE, primaries(), /* tries= */ 1, this::onPrepared);
     }
 
-    private List<Peer> owners() {
-        List<Peer> owners = new ArrayList<>();
-        for (Peer peer : list) {
-            if (purgeLane.services.owners().owner(items.get(0).key(), peer.id()) != null) {
-                owners.add(peer);
+    private List<Peer> primaries() {
+        List<Peer> primaries = new ArrayList<>();
+        for (Peer peer : preferenceList) {
+            if (purgeLane.services.primaries().primary(items.get(0).key(), peer.id()) != null) {
+                primaries.add(peer);
             }
         }
-        return owners;
+        return primaries;
     }
 
-    private void poll(Step step, List<Peer> members, int tries, Consumer<Map<String, PurgeResponse>> taken) {
+    /** Sends a step to the members, as soon as the node's limit on concurrent polls allows it. */
+    private void poll(Step step, List<Peer> members, int tries, Consumer<Map<String, PurgeResponse>> onAnswers) {
         purgeLane.limits.polls.resume(PurgeLimits.weight(items), purgeLane.services.lane(), release -> {
-            // If the placement has changed, a member that has joined meanwhile was not asked.
-            if (purgeLane.isClosed() || placement != placement()) {
+            // Give up if the assignment of partitions has changed: a member that has joined meanwhile was not asked.
+            if (purgeLane.isClosed() || placementDigest != placementDigest()) {
                 end(epoch);
                 release.run();
                 return;
             }
             MemberPoll.ask(purgeLane, members, tries, request(step), answers -> {
                 if (!purgeLane.isClosed()) {
-                    taken.accept(answers);
+                    onAnswers.accept(answers);
                 }
-                // The next step is queued first, so that it goes before new rounds.
+                // Free the capacity only now that the next step is queued, so that it runs before new rounds.
                 release.run();
             });
         });
@@ -114,8 +125,8 @@ final class PurgeRound {
         return new PurgeRequest(step, partition, epoch, store, asked);
     }
 
-    private void prepared(Map<String, PurgeResponse> answers) {
-        keepAgreed(owners(), answers);
+    private void onPrepared(Map<String, PurgeResponse> answers) {
+        keepAgreed(primaries(), answers);
         long highest = epoch;
         for (PurgeResponse answer : answers.values()) {
             highest = Math.max(highest, answer.epoch());
@@ -132,51 +143,55 @@ final class PurgeRound {
         List<Candidate> agreed = new ArrayList<>(items);
         for (Peer member : members) {
             PurgeResponse answer = answers.get(member.id());
-            List<Integer> places = answer == null ? List.of() : answer.agreed();
-            if (places.size() < items.size()) {
+            List<Integer> indexes = answer == null ? List.of() : answer.agreed();
+            if (indexes.size() < items.size()) {
                 blockedBy.add(member.id());
             }
-            agreed.retainAll(places.stream()
-                    .filter(place -> place >= 0 && place < items.size())
-                    .map(place -> items.get(place))
+            agreed.retainAll(indexes.stream()
+                    .filter(index -> index >= 0 && index < items.size())
+                    .map(index -> items.get(index))
                     .collect(Collectors.toCollection(LinkedHashSet::new)));
         }
         items = agreed;
     }
 
     private void quiesce() {
-        poll(Step.QUIESCE, List.of(list), 1, answers -> {
-            boolean isClear = answers.size() == list.length
-                    && answers.values().stream()
-                            .allMatch(answer -> answer.agreed().size() == items.size());
-            long limitNanos = Math.max(QUIESCE_MIN_NANOS, waitNanos(purgeLane.services));
-            if (isClear || purgeLane.services.runtime().nanoTime() - startNanos >= limitNanos) {
-                quiesced(answers);
-            } else {
-                purgeLane.later(AGAIN_NANOS, this::quiesce);
-            }
-        });
+        poll(
+                Step.QUIESCE,
+                List.of(preferenceList),
+                /* tries= */ 1,
+                answers -> {
+                    boolean isClear = answers.size() == preferenceList.length
+                            && answers.values().stream()
+                                    .allMatch(answer -> answer.agreed().size() == items.size());
+                    long limitNanos = Math.max(QUIESCE_MIN_NANOS, messageExpiryNanos(purgeLane.services));
+                    if (isClear || purgeLane.services.runtime().nanoTime() - startNanos >= limitNanos) {
+                        onQuiesced(answers);
+                    } else {
+                        purgeLane.schedule(QUIESCE_RETRY_NANOS, this::quiesce);
+                    }
+                });
     }
 
-    private void quiesced(Map<String, PurgeResponse> answers) {
-        keepAgreed(List.of(list), answers);
+    private void onQuiesced(Map<String, PurgeResponse> answers) {
+        keepAgreed(List.of(preferenceList), answers);
         if (items.isEmpty()) {
             end(epoch);
         } else {
-            purgeLane.later(waitNanos(purgeLane.services), this::confirm);
+            purgeLane.schedule(messageExpiryNanos(purgeLane.services), this::confirm);
             waiting.run();
         }
     }
 
     private void confirm() {
-        poll(Step.CONFIRM, List.of(list), TRIES, answers -> {
-            keepAgreed(List.of(list), answers);
+        poll(Step.CONFIRM, List.of(preferenceList), TRIES, answers -> {
+            keepAgreed(List.of(preferenceList), answers);
             if (items.isEmpty()) {
                 end(epoch);
             } else {
-                // All members learn of the commit, so that any of them can recognize a snapshot.
-                // An owner that misses the commit learns of it by anti-entropy.
-                poll(Step.COMMIT, List.of(list), TRIES, ordered -> end(epoch));
+                // All members learn of the commit, so that any of them can recognize a disk restored from a snapshot.
+                // A primary that misses the commit learns of it by anti-entropy.
+                poll(Step.COMMIT, List.of(preferenceList), TRIES, ignored -> end(epoch));
             }
         });
     }
@@ -185,8 +200,8 @@ final class PurgeRound {
         done.accept(new Ended(List.copyOf(blockedBy), highest));
     }
 
-    /** Returns the lifetime of a frame and one tenth more, as clocks run at slightly different speeds. */
-    static long waitNanos(LaneServices services) {
+    /** Returns the lifetime of a message and one tenth more, as clocks run at slightly different speeds. */
+    static long messageExpiryNanos(LaneServices services) {
         return services.settings().requests().messageLifetime().toNanos() / 10 * 11;
     }
 }

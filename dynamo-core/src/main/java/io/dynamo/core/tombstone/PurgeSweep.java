@@ -14,9 +14,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Purges all records of a partition that were due at one time, in as many rounds as that takes. A round starts as soon
- * as the previous one waits, so a sweep takes little more than one wait, however many records it has. Confined to the
- * lane.
+ * Purges (removes for good) all tombstones and obsolete version-vector entries of a partition that were due at the
+ * start of the sweep. It reads the queue of due records page by page, splits each page into batches, and runs one
+ * {@link PurgeRound} per batch, in which all members must agree to the removal.
+ *
+ * <p>Once the members have agreed, a round spends most of its time waiting for old messages to expire. The next round
+ * starts as soon as that wait begins, so a sweep takes little longer than one round. Not thread-safe.
  */
 final class PurgeSweep {
 
@@ -28,11 +31,13 @@ final class PurgeSweep {
     private final Consumer<List<String>> done;
     private final Deque<List<Candidate>> batches = new ArrayDeque<>();
     private final SortedSet<String> blockedBy = new TreeSet<>();
+    // The queue entry after which the next page begins; null before the first page and after the last one.
     private @Nullable Due last;
-    // The next page is read only if the members agreed to some of this one. Otherwise they would refuse it, too.
+    // Whether to read another page. Set only when the members agree to part of the current page: if they refuse all of
+    // it, they would probably refuse the next one too.
     private boolean wantsPage = true;
     // The number of running rounds, plus one while the sweep is still starting new ones.
-    private int open = 1;
+    private int pending = 1;
 
     /**
      * @param done receives the members that did not agree to all records
@@ -44,10 +49,10 @@ final class PurgeSweep {
         this.done = done;
     }
 
-    /** Starts the next round when the node has room for it. */
-    void next() {
+    /** Starts the next round when the node's limit on concurrent polls allows it. */
+    void startNextRound() {
         if (batches.isEmpty() && !wantsPage) {
-            endOne();
+            countDown();
             return;
         }
         purgeLane.limits.polls.start(PurgeRequest.ITEMS_MAX, purgeLane.services.lane(), release -> {
@@ -57,72 +62,72 @@ final class PurgeSweep {
     }
 
     private void startRound() {
-        if (purgeLane.isClosed() || !purgeLane.leads(partition)) {
-            endOne();
+        if (purgeLane.isClosed() || !purgeLane.mayStartRound(partition)) {
+            countDown();
         } else if (purgeLane.limits.isFull()) {
-            purgeLane.later(PurgeLane.SECOND_NANOS, this::next);
+            purgeLane.schedule(PurgeLane.SECOND_NANOS, this::startNextRound);
         } else if (!batches.isEmpty() || readPage()) {
-            new Turn().start(batches.remove());
+            new RunningRound().start(batches.remove());
         } else {
-            endOne();
+            countDown();
         }
     }
 
     /** Splits the next page into batches of one store and a limited size; returns whether there are any. */
     private boolean readPage() {
-        Tombstones.Page page = purgeLane.due(partition, dueMillis, last, PurgeRequest.ITEMS_MAX);
+        Tombstones.Page page = purgeLane.readDuePage(partition, dueMillis, last, PurgeRequest.ITEMS_MAX);
         last = page.last();
         wantsPage = false;
         List<Candidate> batch = new ArrayList<>();
         int bytes = 0;
-        for (Candidate one : page.candidates().stream()
-                .sorted(Comparator.comparing(one -> one.key().store()))
+        for (Candidate candidate : page.candidates().stream()
+                .sorted(Comparator.comparing(candidate -> candidate.key().store()))
                 .toList()) {
-            int size = one.bytes();
+            int size = candidate.bytes();
             if (batch.isEmpty()
                     || bytes + size > BYTES_MAX
-                    || !one.key().store().equals(batch.get(0).key().store())) {
+                    || !candidate.key().store().equals(batch.get(0).key().store())) {
                 batch = new ArrayList<>();
                 batches.add(batch);
                 bytes = 0;
             }
-            batch.add(one);
+            batch.add(candidate);
             bytes += size;
         }
         return !batches.isEmpty();
     }
 
-    private void endOne() {
-        if (--open == 0) {
+    private void countDown() {
+        if (--pending == 0) {
             done.accept(List.copyOf(blockedBy));
         }
     }
 
-    /** Follows one round, and lets the next one start when it waits or has failed. */
-    private final class Turn {
+    /** Tracks one round, and starts the next one when this one begins to wait or ends before that. */
+    private final class RunningRound {
 
         private boolean hasWaited;
 
         void start(List<Candidate> batch) {
-            open++;
-            purgeLane.startRound(batch, this::waiting, this::ended);
+            pending++;
+            purgeLane.startRound(batch, this::onWaiting, this::onEnded);
         }
 
-        private void waiting() {
+        private void onWaiting() {
             hasWaited = true;
             wantsPage = last != null;
-            next();
+            startNextRound();
         }
 
-        private void ended(List<String> refusing) {
+        private void onEnded(List<String> refusing) {
             if (blockedBy.addAll(refusing)) {
-                // Rounds that time out end one after another, so the end of the sweep may be far away.
+                // Report them now: rounds time out one after another, so the sweep may not end for a long time.
                 purgeLane.blockedBy(partition, List.copyOf(blockedBy));
             }
             if (!hasWaited) {
-                next();
+                startNextRound();
             }
-            endOne();
+            countDown();
         }
     }
 }

@@ -13,9 +13,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers the tombstones purged last in each partition of a lane. An owner that missed the purge still has them and
- * would send them to the others again. This replica recognizes them by their digest, rejects them, and asks the other
- * owner to purge them, too. Stores only the last batch of each partition. Confined to the lane.
+ * Remembers the last batch of tombstones that was purged (removed for good) in each partition. A primary that missed
+ * the purge still has them and would send them to the others again. This replica recognizes them by their digest,
+ * rejects them, and asks the other primary to purge them, too. Not thread-safe.
  */
 final class PurgedTombstones {
 
@@ -28,20 +28,20 @@ final class PurgedTombstones {
 
     /** Returns whether a received record was purged here. */
     boolean wasPurged(StoredKey key, VersionSet set) {
-        Digest digest = of(key.partition()).get(key);
+        Digest digest = lastBatch(key.partition()).get(key);
         return digest != null && digest.equals(Digest.of(key.bytes(), set));
     }
 
-    private Map<StoredKey, Digest> of(int partition) {
+    private Map<StoredKey, Digest> lastBatch(int partition) {
         Map<StoredKey, Digest> known = purged.get(partition);
         if (known == null) {
-            known = read(meta.get(MetaKey.PURGED.of(partition)));
+            known = decode(meta.get(MetaKey.PURGED.of(partition)));
             purged.put(partition, known);
         }
         return known;
     }
 
-    private static Map<StoredKey, Digest> read(byte @Nullable [] stored) {
+    private static Map<StoredKey, Digest> decode(byte @Nullable [] stored) {
         Map<StoredKey, Digest> batch = new LinkedHashMap<>();
         ByteBuffer in = ByteBuffer.wrap(stored == null ? new byte[0] : stored);
         while (in.hasRemaining()) {

@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes the entries of dropped stores from the queues of expiry and purging, which are not ordered by store. It only
- * frees space early: an entry without a record is also deleted when it is due. Confined to the lane.
+ * Deletes the entries of dropped stores from the two queues that schedule the removal of expired values and tombstones.
+ * The queues are ordered by time, so all entries must be scanned. This only frees space early: an entry without a
+ * record is also deleted when it is due. Confined to one lane (a serial executor that owns some partitions).
  */
 public record QueueCleanup(PurgeLane purgeLane, Set<String> stores, List<Integer> partitions) {
 
@@ -24,28 +25,30 @@ public record QueueCleanup(PurgeLane purgeLane, Set<String> stores, List<Integer
     /** Starts the work, which runs between the lane's other tasks. */
     public void start() {
         for (StoredKey.Queue queue : StoredKey.Queue.values()) {
-            clean(new DueQueue(purgeLane.services.engine(), queue), 0, null);
+            clean(new DueQueue(purgeLane.services.engine(), queue), /* partitionIndex= */ 0, /* after= */ null);
         }
     }
 
-    private void clean(DueQueue queue, int at, @Nullable Due after) {
-        purgeLane.locally(PAGE, release -> {
-            cleanPage(queue, at, after);
+    private void clean(DueQueue queue, int partitionIndex, @Nullable Due after) {
+        purgeLane.runLocalWork(PAGE, release -> {
+            cleanPage(queue, partitionIndex, after);
             release.run();
         });
     }
 
-    private void cleanPage(DueQueue queue, int at, @Nullable Due after) {
+    private void cleanPage(DueQueue queue, int partitionIndex, @Nullable Due after) {
         LaneServices services = purgeLane.services;
         Replica replica = services.replica();
         try {
-            List<Due> page = queue.due(partitions.get(at), DueQueue.NEVER / 2, after, PAGE);
+            // NEVER / 2 selects all entries, and does not overflow when the queue adds its lookahead.
+            List<Due> page = queue.readDue(partitions.get(partitionIndex), DueQueue.NEVER / 2, after, PAGE);
             page.stream()
                     .filter(due -> stores.contains(due.key().store()))
-                    .filter(due -> Tombstones.readable(replica, services.engine(), due.key()) == StoredRecord.NONE)
+                    .filter(due ->
+                            Tombstones.readQueuedRecord(replica, services.engine(), due.key()) == StoredRecord.NONE)
                     .forEach(due -> queue.move(due.key(), due.millis(), DueQueue.NEVER, replica.batch()));
             Due last = page.size() < PAGE ? null : page.get(PAGE - 1);
-            int next = last == null ? at + 1 : at;
+            int next = last == null ? partitionIndex + 1 : partitionIndex;
             if (next < partitions.size()) {
                 replica.whenCommitted(() -> clean(queue, next, last));
             }

@@ -2,7 +2,7 @@ package io.dynamo.core.tombstone;
 
 import io.dynamo.core.ring.StoredKey;
 
-/** A component of a lane that sends or merges records, and so may bring an older version of a key back. */
+/** A component of a node that sends or merges records, and so may bring an older version of a key back. */
 @FunctionalInterface
 public interface ResurrectionSource {
 

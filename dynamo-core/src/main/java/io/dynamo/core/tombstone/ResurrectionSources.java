@@ -4,20 +4,20 @@ import io.dynamo.core.ring.StoredKey;
 import java.util.List;
 
 /**
- * Checks everything on a node that could bring back a version of a key that all owners know to be deleted. <b>New code
- * that sends or merges records must be one of the sources</b>, or purging tombstones becomes unsafe:
+ * Checks everything on a node that could bring back a version of a key that all primaries know to be deleted.
+ * <b>New code that sends or merges records must be one of the sources</b>, or removing tombstones becomes unsafe:
  *
  * <ul>
  * <li>reads, which merge and repair; forwarded and coordinated writes, including retries;
- * <li>hints and missed writes that were read to be sent; a missed write not read yet is harmless, as the current record
- * will be sent;
- * <li>comparisons with other owners, including those for recovery;
+ * <li>hints and missed writes (writes that a coordinator resends to a primary) that were read to be sent; a missed
+ * write that has not been read yet is harmless, as the current record will be sent;
+ * <li>anti-entropy exchanges with other primaries, including those for recovery;
  * <li>stored hints;
- * <li>records left on a node that is no longer an owner: it may become one again.
+ * <li>records left on a node that is no longer a primary: it may become one again.
  * </ul>
  *
- * <p>Frames in the network cannot be checked. The round waits until they are too old.
- * Write ids contain no versions, and retries are rejected before a record is old enough to be purged.
+ * <p>Messages in the network cannot be checked, so a {@link PurgeRound} waits until they have expired. A client's retry
+ * cannot bring a version back either, because it is rejected as too old before a tombstone may be removed.
  */
 final class ResurrectionSources {
 
@@ -26,15 +26,15 @@ final class ResurrectionSources {
 
     /**
      * @param tombstones knows the stored hints and records
-     * @param working everything on the lane that sends or merges records
+     * @param working the running components that send or merge records
      */
     ResurrectionSources(Tombstones tombstones, List<ResurrectionSource> working) {
         this.tombstones = tombstones;
         this.working = working;
     }
 
-    /** Returns whether any source may contain a version from before a time at which all owners had a newer one. */
-    boolean isAny(StoredKey key, long beforeNanos) {
+    /** Returns whether any source may still hold a version of the key that it read before the given time. */
+    boolean mayResurrect(StoredKey key, long beforeNanos) {
         return working.stream().anyMatch(source -> source.mayHold(key, beforeNanos))
                 || tombstones.hasHint(key)
                 || tombstones.isMisplaced(key);

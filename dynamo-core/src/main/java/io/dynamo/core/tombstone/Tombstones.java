@@ -29,10 +29,16 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the records of a lane that can be purged because they are deleted, and removes them after a
- * {@link PurgeRound} has shown that this is safe. Prunes obsolete version-vector entries in the same way.
+ * Keeps the local state of purging for one lane (a serial executor that owns some partitions), to which it is confined.
+ * To <em>purge</em> is to remove a deleted record. To <em>prune</em> is to remove obsolete entries from a record's
+ * version vector: those of ended incarnations (past runs of a node) that no current version uses. This class:
  *
- * <p>Confined to the lane.
+ * <ul>
+ *   <li>queues each record for the time at which it may be purged or pruned, and lists those that are due;
+ *   <li>checks and removes the candidates of a {@link PurgeRound}, in which all members must agree to a removal, and
+ *       stores the round's number, its <em>epoch</em>;
+ *   <li>filters recently removed data out of received records, so that it does not come back.
+ * </ul>
  */
 public final class Tombstones implements CommitParticipant, PurgeFilter {
 
@@ -48,9 +54,10 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
     private final ObsoleteEntries obsoleteEntries;
     private final PurgeHistory history;
     private final KnownIncarnations incarnations;
-    // The number of the latest hint, by the hash of its key. Keys that share a slot only delay each other's purge.
+    // A hint may hold an older version, so a round must notice hints that are stored while it runs. Each hint gets a
+    // sequence number, and this holds the latest by the hash of the key; 0 for none. A collision only delays a purge.
     private final long[] latestHints = new long[HINT_SLOTS];
-    private long hints;
+    private long hintCount;
 
     public Tombstones(Replica replica, NodeServices node, PurgePolicy policy) {
         this.replica = replica;
@@ -62,20 +69,20 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
         this.purgedTombstones = new PurgedTombstones(node.meta());
         this.obsoleteEntries = new ObsoleteEntries(policy);
         this.history = node.purges();
-        this.incarnations = node.incarnations().runs();
+        this.incarnations = node.incarnations().knownIncarnations();
     }
 
-    /** Moves the entry of a record in the purge queue, and notes a hint. */
+    /** Updates a record's entry in the purge queue, or records that a hint was stored for the key. */
     @Override
-    public void staged(StoredKey key, StoredRecord before, StoredRecord after, boolean isOwned, CommitBatch batch) {
+    public void onStaged(StoredKey key, StoredRecord before, StoredRecord after, boolean isOwned, CommitBatch batch) {
         if (isOwned && policy.isPurgeEnabled()) {
             queue.move(key, dueMillis(key, before.set()), dueMillis(key, after.set()), batch);
         } else if (!isOwned && after != StoredRecord.NONE) {
-            latestHints[slot(key)] = ++hints;
+            latestHints[slot(key)] = ++hintCount;
         }
     }
 
-    /** Returns when a record has to be looked at. Depends on the record only. */
+    /** Returns when a record may be purged or pruned. The result depends on the record only. */
     private long dueMillis(StoredKey key, VersionSet set) {
         return Math.min(policy.dueMillis(key, set), obsoleteEntries.dueMillis(set));
     }
@@ -104,10 +111,9 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
      *
      * @param own this replica's record
      * @param theirs the other replica's record, with or without values
-     * @return the item that the other replica may purge too; null if there is nothing, or if that cannot be read right
-     *     now
+     * @return the item that the other replica may purge too; null if there is none, or the storage cannot be read
      */
-    public @Nullable Candidate missed(StoredKey key, VersionSet own, VersionSet theirs) {
+    public @Nullable Candidate findMissedPurge(StoredKey key, VersionSet own, VersionSet theirs) {
         if (obsoleteEntries.without(key, theirs) != theirs) {
             return new Candidate(key, Digest.NONE, obsoleteEntries.lastPruned(key));
         }
@@ -122,14 +128,13 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
     /**
      * A record that may be purged, or whose obsolete entries may be pruned.
      *
-     * @param digest the digest of the record, if it may be purged
+     * @param digest the digest of the record, if it may be purged; otherwise {@link Digest#NONE}
      * @param entries the entries that may be pruned; empty if the whole record may be purged
      */
     public record Candidate(StoredKey key, Digest digest, CausalContext entries) {
 
         private static final int ENTRY_BYTES = 32;
 
-        /** Returns a candidate for a record that may be purged. */
         public static Candidate toPurge(StoredKey key, VersionSet set) {
             return new Candidate(key, Digest.of(key.bytes(), set), CausalContext.EMPTY);
         }
@@ -154,35 +159,36 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
     record Page(List<Candidate> candidates, @Nullable Due last) {}
 
     /**
-     * Returns a page of a partition's records that are due at a time. Corrects entries of the queue that are too early.
+     * Returns a page of a partition's records that are due. Reschedules queue entries whose records are not due yet.
      *
      * @param after the end of the previous page; null for the first page
-     * @param most the maximum number of queue entries to look at
+     * @param limit the maximum number of queue entries to look at
      * @throws StorageException if the queue cannot be read
      */
-    Page due(int partition, long nowMillis, @Nullable Due after, int most) {
-        List<Due> entries = queue.due(partition, nowMillis, after, most);
+    Page readDuePage(int partition, long nowMillis, @Nullable Due after, int limit) {
+        List<Due> entries = queue.readDue(partition, nowMillis, after, limit);
         Map<StoredKey, Candidate> due = new LinkedHashMap<>();
-        for (Due one : entries) {
-            StoredKey key = one.key();
-            StoredRecord record = readable(replica, engine, key);
+        for (Due item : entries) {
+            StoredKey key = item.key();
+            StoredRecord record = readQueuedRecord(replica, engine, key);
             if (record == null) {
                 continue;
             }
             if (policy.dueMillis(key, record.set()) <= nowMillis) {
                 due.put(key, new Candidate(key, record.digest(key), CausalContext.EMPTY));
             } else if (obsoleteEntries.dueMillis(record.set()) <= nowMillis) {
-                // One entry of a running incarnation would make its member refuse all of them.
+                // Leave out running incarnations: a member rejects the whole candidate if it contains its own.
                 CausalContext ended =
                         obsoleteEntries.prunable(record.set(), nowMillis).only(actor -> !incarnations.isRunning(actor));
                 if (!ended.isEmpty()) {
                     due.put(key, new Candidate(key, Digest.NONE, ended));
                 }
             } else if (!replica.isStaged(key)) {
-                queue.move(key, one.millis(), dueMillis(key, record.set()), replica.batch());
+                // The entry is outdated, so move it. If the record has an uncommitted change, that change does so.
+                queue.move(key, item.millis(), dueMillis(key, record.set()), replica.batch());
             }
         }
-        return new Page(List.copyOf(due.values()), entries.size() < most ? null : entries.get(most - 1));
+        return new Page(List.copyOf(due.values()), entries.size() < limit ? null : entries.get(limit - 1));
     }
 
     /** Returns false if no record of a partition is due at a time. Reads no storage. */
@@ -191,13 +197,14 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
     }
 
     /**
-     * Returns the record of a queue's entry; null if the entry is to be skipped and kept. An unreadable record must not
-     * hold up the entries behind it. A former owner that still has the record may become an owner again.
+     * Returns the record of a queue entry; {@link StoredRecord#NONE} if it is gone. Returns null if the entry must be
+     * skipped but kept: the record is unreadable, or this node still has it as a former primary and may become one
+     * again.
      */
-    static @Nullable StoredRecord readable(Replica replica, StorageEngine engine, StoredKey key) {
+    static @Nullable StoredRecord readQueuedRecord(Replica replica, StorageEngine engine, StoredKey key) {
         try {
             if (replica.owns(key)) {
-                return replica.look(key);
+                return replica.loadUncached(key);
             }
             return engine.get(KeySpace.RECORDS, key.bytes()) == null ? StoredRecord.NONE : null;
         } catch (StorageException e) {
@@ -210,7 +217,7 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
     }
 
     /**
-     * Returns whether this owner agrees to a candidate: its durable record is the same and old enough, or has these
+     * Returns whether this primary agrees to a candidate: its durable record is the same and old enough, or has these
      * obsolete entries.
      *
      * @throws StorageException if the storage cannot be read
@@ -220,9 +227,9 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
         if (!replica.owns(key)) {
             return false;
         }
-        StoredRecord record = replica.look(key);
+        StoredRecord record = replica.loadUncached(key);
         if (!candidate.isPurge()) {
-            // A record that is written all the time is always staged. It suffices that its entries are on disk.
+            // A frequently written key always has an uncommitted change, so require only that the entries are on disk.
             return replica.stored(key).set().context().covers(candidate.entries())
                     && obsoleteEntries.mayPrune(
                             record.set(), candidate.entries(), runtime.wallMillis(), replica.incarnation());
@@ -236,32 +243,32 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
     }
 
     /**
-     * Stores the number of a purge round with sync, and with it all earlier writes. The answer may be sent only after
-     * that: it must stay true after a crash. Numbers are never reused, even if the write fails.
+     * Stores the epoch of a purge round with a sync, which also makes all earlier writes durable. The response may be
+     * sent only after that, as it must stay true after a crash. An epoch is never reused, even if the write fails.
      *
      * @param done receives null or the failure
      */
-    public void sync(int partition, long epoch, Consumer<@Nullable StorageException> done) {
+    public void syncEpoch(int partition, long epoch, Consumer<@Nullable StorageException> done) {
         CommitBatch batch = replica.batch();
-        history.raise(new PurgeProgress(partition, epoch, 0));
+        history.raise(new PurgeProgress(partition, epoch, /* committed= */ 0));
         history.put(partition, batch.writes());
-        batch.raiseTo(Durability.SYNC);
-        batch.await(done);
+        batch.requireDurability(Durability.SYNC);
+        batch.whenEnded(done);
     }
 
     /**
-     * Stores the number in the same way, and deletes the hints of keys for which this node believes it has none. A hint
-     * whose commit failed may still be on disk, and would reappear after a crash. That includes an owner, which
+     * Stores the epoch like the other overload, and deletes any hints on disk for keys that appear to have none. A hint
+     * whose commit failed may still be on disk, and would reappear after a crash. This also applies to a primary, which
      * may have stored a hint during a membership change.
      *
      * @param keys the keys without a hint
      * @param done receives null or the failure
      */
-    public void sync(int partition, long epoch, List<StoredKey> keys, Consumer<@Nullable StorageException> done) {
+    public void syncEpoch(int partition, long epoch, List<StoredKey> keys, Consumer<@Nullable StorageException> done) {
         for (StoredKey key : keys) {
             replica.batch().writes().delete(KeySpace.HINTS, key.bytes());
         }
-        sync(partition, epoch, done);
+        syncEpoch(partition, epoch, done);
     }
 
     /**
@@ -274,8 +281,7 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
     }
 
     /**
-     * Returns whether the node has become an owner of the key and still has a hint, or is no longer an owner and still
-     * has a record.
+     * Returns whether this node still has a hint although it is now a primary, or a record although it no longer is.
      *
      * @throws StorageException if the storage cannot be read
      */
@@ -284,11 +290,11 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
     }
 
     /** Returns the number of hints stored so far, for {@link #hasStayedWithoutHint}. */
-    long hints() {
-        return hints;
+    long hintCount() {
+        return hintCount;
     }
 
-    /** Returns whether it is certain that no hint has been stored for a key since {@link #hints} returned a number. */
+    /** Returns true only if no hint was stored for a key after {@link #hintCount} returned {@code since}. */
     boolean hasStayedWithoutHint(StoredKey key, long since) {
         return latestHints[slot(key)] <= since;
     }
@@ -298,16 +304,16 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
     }
 
     /**
-     * Stores the number of a committed purge round, in the batch that removes the records. A disk with a lower number
-     * is an old copy.
+     * Stores the epoch of a committed round in the batch that removes the records. A disk with a lower epoch can then
+     * be recognized as an old copy.
      */
-    public void committed(int partition, long epoch) {
-        history.noteCommit(partition, epoch);
+    public void recordCommit(int partition, long epoch) {
+        history.recordCommit(partition, epoch);
         history.put(partition, replica.batch().writes());
     }
 
     /**
-     * Remembers the last batch removed in a partition, in the same batch.
+     * Remembers the candidates that a round has just removed, so that they are rejected if they are received again.
      *
      * @param batch the removed records and entries
      * @param done receives null or the failure
@@ -315,11 +321,11 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
     public void rememberRemoved(int partition, List<Candidate> batch, Consumer<@Nullable StorageException> done) {
         Map<StoredKey, Digest> purged = new LinkedHashMap<>();
         Map<StoredKey, CausalContext> pruned = new LinkedHashMap<>();
-        for (Candidate one : batch) {
-            if (one.isPurge()) {
-                purged.put(one.key(), one.digest());
+        for (Candidate item : batch) {
+            if (item.isPurge()) {
+                purged.put(item.key(), item.digest());
             } else {
-                pruned.put(one.key(), one.entries());
+                pruned.put(item.key(), item.entries());
             }
         }
         CommitBatch commitBatch = replica.batch();
@@ -333,27 +339,27 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
             // Everything was already gone.
             done.accept(null);
         } else {
-            commitBatch.await(done);
+            commitBatch.whenEnded(done);
         }
     }
 
     /**
-     * Purges a record if it is unchanged since the owners agreed, or prunes its obsolete entries in any case. A record
-     * that still has a value, or was deleted too recently for any vote, always stays.
+     * Purges a record if it is unchanged since the primaries agreed, or prunes its obsolete entries even if it has
+     * changed. A record that still has a value, or was deleted too recently, always stays.
      *
      * @return whether anything was removed; also false if the record cannot be read right now
      */
-    public boolean remove(Candidate one) {
+    public boolean remove(Candidate item) {
         try {
-            StoredRecord record = replica.owns(one.key()) ? replica.look(one.key()) : StoredRecord.NONE;
+            StoredRecord record = replica.owns(item.key()) ? replica.loadUncached(item.key()) : StoredRecord.NONE;
             StoredRecord after =
-                    one.isPurge() ? purged(record, one) : record.without(one.entries(), replica.incarnation());
+                    item.isPurge() ? afterPurge(record, item) : record.without(item.entries(), replica.incarnation());
             if (after == record) {
                 return false;
             }
-            CommitBatch batch = replica.stage(one.key(), record, after, Durability.BUFFERED);
-            if (one.isPurge()) {
-                batch.emitAfter(() -> emitRemoved(one.key()));
+            CommitBatch batch = replica.stage(item.key(), record, after, Durability.BUFFERED);
+            if (item.isPurge()) {
+                batch.emitAfter(() -> emitRemoved(item.key()));
             }
             return true;
         } catch (StorageException e) {
@@ -364,11 +370,13 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
     private void emitRemoved(StoredKey key) {
         events.emit(
                 TombstoneRemoved.class,
-                (node, at) -> new TombstoneRemoved(node, at, key.store(), RecordEvents.text(key)));
+                (node, at) -> new TombstoneRemoved(node, at, key.store(), RecordEvents.keyText(key)));
     }
 
-    private StoredRecord purged(StoredRecord record, Candidate one) {
-        return record != StoredRecord.NONE && record.digest(one.key()).equals(one.digest()) && isDue(one.key(), record)
+    private StoredRecord afterPurge(StoredRecord record, Candidate item) {
+        return record != StoredRecord.NONE
+                        && record.digest(item.key()).equals(item.digest())
+                        && isDue(item.key(), record)
                 ? StoredRecord.NONE
                 : record;
     }

@@ -1,24 +1,24 @@
 /**
  * Removal of tombstones. A tombstone may go only when no older version of its key is left anywhere, or the deleted
- * value would come back (traps T12). So the first owner of a partition runs a round in four steps:
+ * value would come back (traps T12). So the first primary of a partition runs a round in four steps:
  *
  * <pre>
- * look: a record has been deleted for long enough, and all members are linked
+ * periodic check: a record has been deleted for long enough, and all members are connected
  *   │
  *   ▼
- * PREPARE   each owner has the same tombstone, synced
+ * PREPARE   each primary has the same tombstone, synced
  *   ▼
- * QUIESCE   each member has no hint, request or comparison that could bring an older version; asked every second
+ * QUIESCE   no member has a hint, request or exchange that could bring back an older version; polled every second
  *   ▼
  * (wait until older messages in the network have expired: message.lifetime)
  *   ▼
  * CONFIRM   no member has restarted or stored a hint for the key meanwhile
  *   ▼
- * COMMIT    each owner deletes the record, if it is unchanged; each member stores the number of the round
+ * COMMIT    each primary deletes the record, if it is unchanged; each member stores the number of the round
  * </pre>
  *
  * <p>If a member does not agree, the round ends, and the tombstone stays until a later one. So a member that is down
- * blocks all purging. An owner that misses the commit learns of it when it compares its records with another owner.
+ * blocks all purging. A primary that misses the commit learns of it when it compares its records with another primary.
  * Version-vector entries of ended incarnations are removed in the same way. Expired values become
  * tombstones first. Reasons: ADR 0028, ADR 0029, ADR 0032.
  *

@@ -22,7 +22,7 @@ public final class InProcessNetwork {
     private static final int FIRST_FREE_PORT = 49_152;
     private static final int LAST_PORT = 65_535;
 
-    /** Sorted, because the order of a hash table differs between JVMs. */
+    /** The started transports. Sorted, because the order of a hash table differs between JVMs. */
     private final ConcurrentSkipListMap<Address, InProcessTransport> listening =
             new ConcurrentSkipListMap<>(Comparator.comparing(Address::host).thenComparingInt(Address::port));
 
@@ -32,7 +32,7 @@ public final class InProcessNetwork {
 
     /** Creates a network that passes frames without encoding them. Up to 65,536 frames may wait for each receiver. */
     public InProcessNetwork() {
-        this(DEFAULT_QUEUE_FRAMES_MAX, false);
+        this(DEFAULT_QUEUE_FRAMES_MAX, /* encoded= */ false);
     }
 
     /**
@@ -78,7 +78,7 @@ public final class InProcessNetwork {
         throw new IllegalStateException("cannot listen on " + wanted + ": no port is free");
     }
 
-    void leave(InProcessTransport transport, Address address) {
+    void unregister(InProcessTransport transport, Address address) {
         listening.remove(address, transport);
     }
 
@@ -88,7 +88,7 @@ public final class InProcessNetwork {
     }
 
     /** Returns the frame as the receiver gets it. */
-    Frame carry(Frame frame) {
+    Frame asReceived(Frame frame) {
         return encoded ? Frame.of(frame.bytes()) : frame;
     }
 }

@@ -12,8 +12,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends and receives the frames of one node on an {@link InProcessNetwork}. Frames wait in a bounded queue, which the
- * receiver's runtime empties. Therefore a frame is never delivered inside {@code send}.
+ * Sends and receives the frames (messages) of one node on an {@link InProcessNetwork}. A frame waits in a bounded queue
+ * of the receiver until a task on the receiver's runtime delivers it, so it is never delivered inside {@code send}.
  */
 final class InProcessTransport implements Transport {
 
@@ -27,19 +27,19 @@ final class InProcessTransport implements Transport {
     }
 
     private final InProcessNetwork network;
-    private final Address wanted;
+    private final Address requestedAddress;
     private final NodeRuntime runtime;
     private final int queueFramesMax;
     private final ConcurrentLinkedQueue<Frame> queue = new ConcurrentLinkedQueue<>();
     private final AtomicInteger queued = new AtomicInteger();
-    private final AtomicBoolean draining = new AtomicBoolean();
+    private final AtomicBoolean isDrainScheduled = new AtomicBoolean();
     private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.NEW);
     private volatile @Nullable Address address;
     private volatile @Nullable Receiver receiver;
 
     InProcessTransport(InProcessNetwork network, Address wanted, NodeRuntime runtime, int queueFramesMax) {
         this.network = network;
-        this.wanted = wanted;
+        this.requestedAddress = wanted;
         this.runtime = runtime;
         this.queueFramesMax = queueFramesMax;
     }
@@ -47,13 +47,14 @@ final class InProcessTransport implements Transport {
     @Override
     public Address start(Receiver newReceiver) {
         if (!phase.compareAndSet(Phase.NEW, Phase.STARTED)) {
-            throw new IllegalStateException("the transport on " + wanted + " was already started or closed");
+            throw new IllegalStateException("the transport on " + requestedAddress + " was already started or closed");
         }
         receiver = newReceiver;
-        Address bound = network.listen(this, wanted);
+        Address bound = network.listen(this, requestedAddress);
         address = bound;
+        // A concurrent close() may have run before the address was set, and then has not unregistered it.
         if (phase.get() == Phase.CLOSED) {
-            network.leave(this, bound);
+            network.unregister(this, bound);
         }
         return bound;
     }
@@ -64,7 +65,7 @@ final class InProcessTransport implements Transport {
             return false;
         }
         InProcessTransport peer = network.find(to);
-        return peer != null && peer.offer(network.carry(frame));
+        return peer != null && peer.offer(network.asReceived(frame));
     }
 
     @Override
@@ -72,9 +73,9 @@ final class InProcessTransport implements Transport {
         phase.set(Phase.CLOSED);
         Address bound = address;
         if (bound != null) {
-            network.leave(this, bound);
+            network.unregister(this, bound);
         }
-        discard();
+        discardQueuedFrames();
     }
 
     private boolean offer(Frame frame) {
@@ -86,17 +87,16 @@ final class InProcessTransport implements Transport {
             return false;
         }
         queue.add(frame);
-        schedule();
+        scheduleDrain();
         return true;
     }
 
-    private void schedule() {
-        if (draining.compareAndSet(false, true)) {
+    private void scheduleDrain() {
+        if (isDrainScheduled.compareAndSet(false, true)) {
             try {
                 runtime.execute(this::drain);
             } catch (RejectedExecutionException e) {
-                // The receiver's runtime has stopped: close the transport, and do not bother the sender with the
-                // exception.
+                // The receiver's runtime has stopped. Close this transport instead of throwing at the sender.
                 close();
             }
         }
@@ -106,11 +106,10 @@ final class InProcessTransport implements Transport {
         try {
             deliver();
         } finally {
-            draining.set(false);
-            // Also runs after a receiver threw: the runtime handles the exception, and the remaining frames are still
-            // delivered.
+            isDrainScheduled.set(false);
+            // In the finally block, so that the remaining frames are delivered even if the receiver has thrown.
             if (!queue.isEmpty()) {
-                schedule();
+                scheduleDrain();
             }
         }
     }
@@ -129,7 +128,7 @@ final class InProcessTransport implements Transport {
         }
     }
 
-    private void discard() {
+    private void discardQueuedFrames() {
         while (queue.poll() != null) {
             queued.decrementAndGet();
         }

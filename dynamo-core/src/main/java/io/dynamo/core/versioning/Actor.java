@@ -3,23 +3,26 @@ package io.dynamo.core.versioning;
 import io.dynamo.api.WriteId;
 
 /**
- * Identifies the coordinator that mints dots: one incarnation of a node, for one key's record. Actors are drawn at
- * random, never derived from what other nodes say. So a node that lost a key cannot mint the same dot twice (traps
- * T3-T7). Actors sort by the start time of their incarnations.
+ * The writer in a version vector: the "node" of the paper's (node, counter) pair, which is called a <em>dot</em> here.
+ * A node id would not do, because a node that has lost a key's record would restart its counter and reuse a dot. So a
+ * node creates a new actor whenever it writes a key for which it has none, and never adopts one that other nodes
+ * report. Each actor belongs to an {@link Incarnation} (one run of a node), and actors sort by its start time.
  *
- * @param incarnationHigh the upper half of the incarnation; begins with its start time
- * @param incarnationLow the lower half of the incarnation
- * @param number the number of this actor among those that the incarnation has drawn
+ * @param incarnationHigh the upper half of the incarnation's 128-bit id; begins with its start time
+ * @param incarnationLow the lower half of that id
+ * @param number the number of this actor among those that the incarnation has created
  */
 public record Actor(long incarnationHigh, long incarnationLow, long number) implements Comparable<Actor> {
 
-    // A marker in the bits where a node's actors have its tag (see Incarnation).
+    // An incarnation's id is [48 bits start time][32 bits member hash][48 random bits]. A retry actor has all ones as
+    // its member hash, that is, in the last 16 bits of the upper half and the first 16 bits of the lower half.
     private static final long RETRY = 0xffff;
     private static final int RETRY_SHIFT = 16;
     private static final int RETRY_LOW_SHIFT = 48;
 
     /**
-     * Returns the actor of every retry of a write. As its incarnation starts with the write, it can be pruned later.
+     * Returns the actor that all retries of a write share. The write id's time serves as the start time, so that the
+     * actor ages like any other. Its 64 random bits fill the 48 random bits and the {@code number}.
      */
     static Actor ofRetry(WriteId id) {
         return new Actor(
@@ -28,11 +31,7 @@ public record Actor(long incarnationHigh, long incarnationLow, long number) impl
                 id.random() & RETRY);
     }
 
-    /**
-     * Returns whether this actor stands for the retries of one write.
-     *
-     * @return false for an actor that a node has drawn
-     */
+    /** Returns whether this actor stands for the retries of one write, rather than for a node. */
     public boolean isRetry() {
         return (incarnationHigh & RETRY) == RETRY && incarnationLow >>> RETRY_LOW_SHIFT == RETRY;
     }
@@ -47,7 +46,7 @@ public record Actor(long incarnationHigh, long incarnationLow, long number) impl
         return byLow != 0 ? byLow : Long.compareUnsigned(number, other.number);
     }
 
-    /** Returns whether both actors were drawn by the same incarnation. */
+    /** Returns whether both actors were created by the same incarnation. */
     public boolean sameIncarnation(Actor other) {
         return incarnationHigh == other.incarnationHigh && incarnationLow == other.incarnationLow;
     }

@@ -5,38 +5,41 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Numbers the actors of a context for its binary format: first those of the version vector, then those that have only
- * detached dots.
+ * Numbers the actors (writers) of a context, so that its encoding can refer to them by index. Those of the version
+ * vector come first, then those that have only detached dots (single writes seen after a gap in the counters).
  */
 final class ActorIndex {
 
     private final CausalContext context;
-    // Sorted; none of them is in the version vector.
-    private final List<Actor> ofDots;
+    // The actors that have only detached dots, sorted.
+    private final List<Actor> detachedActors;
 
     ActorIndex(CausalContext context) {
         this.context = context;
         List<Dot> detached = context.detached();
-        ofDots = detached.isEmpty() ? List.of() : new ArrayList<>();
+        detachedActors = detached.isEmpty() ? List.of() : new ArrayList<>();
         for (Dot dot : detached) {
             Actor actor = dot.actor();
-            boolean again = !ofDots.isEmpty() && ofDots.get(ofDots.size() - 1).equals(actor);
-            if (!again && context.indexOf(actor) < 0) {
-                ofDots.add(actor);
+            boolean isDuplicate = !detachedActors.isEmpty()
+                    && detachedActors.get(detachedActors.size() - 1).equals(actor);
+            if (!isDuplicate && context.indexOf(actor) < 0) {
+                detachedActors.add(actor);
             }
         }
     }
 
     int size() {
-        return context.vectorSize() + ofDots.size();
+        return context.vectorSize() + detachedActors.size();
     }
 
     Actor actor(int number) {
-        return number < context.vectorSize() ? context.actorOf(number) : ofDots.get(number - context.vectorSize());
+        return number < context.vectorSize()
+                ? context.actorOf(number)
+                : detachedActors.get(number - context.vectorSize());
     }
 
-    int of(Actor actor) {
+    int indexOf(Actor actor) {
         int at = context.indexOf(actor);
-        return at >= 0 ? at : context.vectorSize() + Collections.binarySearch(ofDots, actor);
+        return at >= 0 ? at : context.vectorSize() + Collections.binarySearch(detachedActors, actor);
     }
 }

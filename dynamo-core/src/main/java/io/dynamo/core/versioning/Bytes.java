@@ -15,14 +15,14 @@ final class Bytes {
 
     private Bytes() {}
 
-    /** Returns the number of bytes that a number takes. */
+    /** Returns the size of a varint: 7 bits per byte, lowest first, with the top bit set in all bytes but the last. */
     static int sizeOfVarint(long value) {
         return (Long.SIZE - Long.numberOfLeadingZeros(value | 1) + 6) / 7;
     }
 
     /** Writes into a growing array, or only counts bytes so that the array can be allocated in its final size. */
     static final class Writer {
-        private byte @Nullable [] bytes;
+        private byte @Nullable [] bytes; // null if this writer only counts
         private int size;
 
         Writer(int capacity) {
@@ -43,7 +43,7 @@ final class Bytes {
         }
 
         Writer u8(int value) {
-            byte[] to = room(1);
+            byte[] to = ensureRoom(1);
             if (to != null) {
                 to[size] = (byte) value;
             }
@@ -52,7 +52,7 @@ final class Bytes {
         }
 
         Writer u64(long value) {
-            byte[] to = room(Long.BYTES);
+            byte[] to = ensureRoom(Long.BYTES);
             if (to != null) {
                 LONG.set(to, size, value);
             }
@@ -62,7 +62,7 @@ final class Bytes {
 
         Writer varint(long value) {
             int length = sizeOfVarint(value);
-            byte[] to = room(length);
+            byte[] to = ensureRoom(length);
             if (to != null) {
                 long rest = value;
                 for (int i = 0; i < length - 1; i++) {
@@ -76,7 +76,7 @@ final class Bytes {
         }
 
         Writer raw(Slice source) {
-            byte[] to = room(source.length());
+            byte[] to = ensureRoom(source.length());
             if (to != null) {
                 System.arraycopy(source.array(), source.from(), to, size, source.length());
             }
@@ -88,8 +88,8 @@ final class Bytes {
             return size;
         }
 
-        byte[] done() {
-            byte[] all = room(0);
+        byte[] toArray() {
+            byte[] all = ensureRoom(0);
             if (all == null) {
                 throw new IllegalStateException("a counting writer has no bytes");
             }
@@ -97,7 +97,7 @@ final class Bytes {
         }
 
         /** Returns the array with room for more bytes; null for a counting writer. */
-        private byte @Nullable [] room(int more) {
+        private byte @Nullable [] ensureRoom(int more) {
             byte[] current = bytes;
             if (current != null && current.length - size < more) {
                 current = Arrays.copyOf(current, Math.max(current.length * 2, size + more));
@@ -120,12 +120,12 @@ final class Bytes {
         }
 
         int u8() {
-            need(1);
+            requireBytes(1);
             return bytes[at++] & 0xff;
         }
 
         long u64() {
-            need(Long.BYTES);
+            requireBytes(Long.BYTES);
             at += Long.BYTES;
             return (long) LONG.get(bytes, at - Long.BYTES);
         }
@@ -151,9 +151,7 @@ final class Bytes {
             throw malformed("a number over 64 bits");
         }
 
-        /**
-         * Reads a count of items that take at least {@code bytesEach} bytes; it cannot exceed what the input can hold.
-         */
+        /** Reads a number of items, and checks that the input can hold that many of {@code bytesEach} bytes. */
         int count(int bytesEach) {
             long count = varint();
             if (count < 0 || count > (end - at) / bytesEach) {
@@ -163,25 +161,26 @@ final class Bytes {
         }
 
         Slice slice(int length) {
-            need(length);
+            requireBytes(length);
             at += length;
             return new Slice(bytes, at - length, length);
         }
 
+        /** Checks that all input has been read. */
         void end() {
             if (at != end) {
                 throw malformed((end - at) + " bytes too many");
             }
         }
 
-        private void need(int length) {
+        private void requireBytes(int length) {
             if (length < 0 || end - at < length) {
                 throw malformed("cut short");
             }
         }
 
-        IllegalArgumentException malformed(@Nullable String what) {
-            return new IllegalArgumentException("malformed at byte " + at + ": " + what);
+        IllegalArgumentException malformed(@Nullable String problem) {
+            return new IllegalArgumentException("malformed at byte " + at + ": " + problem);
         }
     }
 }

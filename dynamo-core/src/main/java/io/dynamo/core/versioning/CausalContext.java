@@ -8,15 +8,15 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writes of one key that a reader or replica has seen, as a set of dots (Dynamo §4.4). Stored as a version vector
- * (for each actor, the counter up to which all dots were seen) and detached dots (dots above the vector with a gap
- * before them). This is the paper's vector clock.
+ * The writes of one key that a reader or replica has seen, as a set of <em>dots</em>. This is the paper's vector clock
+ * (Dynamo §4.4). A dot is its (node, counter) pair, and the node part is called an <em>actor</em>. It is stored as a
+ * version vector (for each actor, the counter up to which all dots were seen) and <em>detached dots</em>, which follow
+ * a gap. For example, {a:1, a:2, a:5} is the vector [a:2] and the detached dot a:5.
  *
- * <p>Immutable and canonical: equal sets have equal forms, so replicas that agree store the same bytes.
+ * <p>Immutable and canonical: each set has exactly one representation, so replicas that agree store the same bytes.
  */
 public final class CausalContext {
 
-    /** Nothing seen. */
     public static final CausalContext EMPTY = new CausalContext(new Actor[0], new long[0], new Dot[0]);
 
     // Sorted by actor; counters[i] belongs to actors[i] and is at least 1.
@@ -34,18 +34,18 @@ public final class CausalContext {
     /**
      * Creates a context from parts in any order.
      *
-     * @param vector for each actor the last dot 1..counter up to which all were seen
+     * @param vector dots that each stand for all dots of their actor up to that counter
      */
     public static CausalContext of(List<Dot> vector, List<Dot> dots) {
         Builder builder = new Builder(vector.size());
         for (Dot last : sorted(vector)) {
-            builder.entry(last);
+            builder.addEntry(last);
         }
         return builder.build(sorted(dots));
     }
 
     /** Creates a context from exactly these parts; returns null if they are not canonical. */
-    static @Nullable CausalContext ofNormal(Actor[] actors, long[] counters, Dot[] detached) {
+    static @Nullable CausalContext ofCanonical(Actor[] actors, long[] counters, Dot[] detached) {
         for (int i = 1; i < actors.length; i++) {
             if (actors[i - 1].compareTo(actors[i]) >= 0) {
                 return null;
@@ -55,8 +55,8 @@ public final class CausalContext {
                 actors.length + detached.length == 0 ? EMPTY : new CausalContext(actors, counters, detached);
         for (int i = 0; i < detached.length; i++) {
             int at = context.indexOf(detached[i].actor());
-            boolean isNext = detached[i].counter() <= (at < 0 ? 0 : counters[at]) + 1;
-            if (isNext || (i > 0 && detached[i - 1].compareTo(detached[i]) >= 0)) {
+            boolean belongsInVector = detached[i].counter() <= (at < 0 ? 0 : counters[at]) + 1;
+            if (belongsInVector || (i > 0 && detached[i - 1].compareTo(detached[i]) >= 0)) {
                 return null;
             }
         }
@@ -80,7 +80,7 @@ public final class CausalContext {
         return detached.length > 0 && Arrays.binarySearch(detached, dot) >= 0;
     }
 
-    /** Returns whether the retry of any write was seen ({@link Dot#ofRetry}). */
+    /** Returns whether this set has a dot that was created for a retried write ({@link Dot#ofRetry}). */
     boolean hasRetries() {
         for (Actor actor : actors) {
             if (actor.isRetry()) {
@@ -90,11 +90,7 @@ public final class CausalContext {
         return false;
     }
 
-    /**
-     * Returns whether everything in another context was seen.
-     *
-     * @return true if it is a subset of this one
-     */
+    /** Returns whether another context is a subset of this one. */
     public boolean covers(CausalContext other) {
         for (int i = 0; i < other.actors.length; i++) {
             int at = indexOf(other.actors[i]);
@@ -111,11 +107,7 @@ public final class CausalContext {
         return true;
     }
 
-    /**
-     * Returns the union of both sets.
-     *
-     * @return this or the other one if it already is the union
-     */
+    /** Returns the union of both sets; one of the two instances if it already is the union. */
     public CausalContext join(CausalContext other) {
         if (covers(other)) {
             return this;
@@ -127,13 +119,14 @@ public final class CausalContext {
         int i = 0;
         int j = 0;
         while (i < actors.length || j < other.actors.length) {
+            // Merge the two sorted vectors. Once one is exhausted, the entries of the other come next.
             int order = i == actors.length ? 1 : j == other.actors.length ? -1 : actors[i].compareTo(other.actors[j]);
             if (order < 0) {
-                builder.entry(actors[i], counters[i++]);
+                builder.addEntry(actors[i], counters[i++]);
             } else if (order > 0) {
-                builder.entry(other.actors[j], other.counters[j++]);
+                builder.addEntry(other.actors[j], other.counters[j++]);
             } else {
-                builder.entry(actors[i], Math.max(counters[i++], other.counters[j++]));
+                builder.addEntry(actors[i], Math.max(counters[i++], other.counters[j++]));
             }
         }
         return builder.build(mergeSorted(detached, other.detached));
@@ -144,12 +137,8 @@ public final class CausalContext {
         return contains(dot) ? this : join(of(List.of(), List.of(dot)));
     }
 
-    /**
-     * Returns the highest counter seen of an actor, whether or not there are gaps below it.
-     *
-     * @return the counter; 0 if none was seen
-     */
-    public long highest(Actor actor) {
+    /** Returns an actor's highest counter, whether or not there are gaps below it; 0 if the actor is unknown. */
+    public long highestCounter(Actor actor) {
         long highest = counter(actor);
         for (Dot dot : detached) {
             if (dot.actor().equals(actor)) {
@@ -164,11 +153,7 @@ public final class CausalContext {
         return at < 0 ? 0 : counters[at];
     }
 
-    /**
-     * Returns all actors with at least one dot in the set.
-     *
-     * @return the actors, sorted
-     */
+    /** Returns all actors with at least one dot in the set, sorted. */
     public List<Actor> actors() {
         TreeSet<Actor> all = new TreeSet<>(Arrays.asList(actors));
         for (Dot dot : detached) {
@@ -182,24 +167,21 @@ public final class CausalContext {
         return actors.length + detached.length;
     }
 
-    /**
-     * Returns the dots of some actors.
-     *
-     * @return the subset; this if all are selected
-     */
-    public CausalContext only(Predicate<Actor> which) {
+    /** Returns the subset with the dots of the selected actors; this instance if all are selected. */
+    public CausalContext only(Predicate<Actor> isSelected) {
         List<Dot> vector = new ArrayList<>(vector());
-        vector.removeIf(dot -> !which.test(dot.actor()));
-        List<Dot> apart = new ArrayList<>(detached());
-        apart.removeIf(dot -> !which.test(dot.actor()));
-        return vector.size() + apart.size() == entries() ? this : of(vector, apart);
+        vector.removeIf(dot -> !isSelected.test(dot.actor()));
+        List<Dot> detachedDots = new ArrayList<>(detached());
+        detachedDots.removeIf(dot -> !isSelected.test(dot.actor()));
+        return vector.size() + detachedDots.size() == entries() ? this : of(vector, detachedDots);
     }
 
     /**
-     * Removes actors with all their dots. An actor stays if this context has seen dots of it that are not in
-     * {@code pruned}: the node that decided to prune may not know these.
+     * Shortens this context by removing the actors of {@code pruned} with all their dots. An actor stays if this
+     * context has dots of it that are not in {@code pruned}, because the node that decided to prune may not have known
+     * them.
      *
-     * @param stays selects actors that must stay
+     * @param stays selects further actors that must not be removed
      * @return the smaller context; this if nothing is removed
      */
     public CausalContext without(CausalContext pruned, Predicate<Actor> stays) {
@@ -213,11 +195,7 @@ public final class CausalContext {
         return gone.isEmpty() ? this : only(actor -> !gone.contains(actor));
     }
 
-    /**
-     * Returns the version vector.
-     *
-     * @return for each actor the last dot up to which all were seen, sorted
-     */
+    /** Returns the version vector: for each actor, in order, the dot up to which all were seen. */
     public List<Dot> vector() {
         List<Dot> vector = new ArrayList<>(actors.length);
         for (int i = 0; i < actors.length; i++) {
@@ -226,31 +204,23 @@ public final class CausalContext {
         return vector;
     }
 
-    /**
-     * Returns the detached dots.
-     *
-     * @return the dots, sorted
-     */
+    /** Returns the detached dots, sorted. */
     public List<Dot> detached() {
         return List.of(detached);
     }
 
-    /** Returns whether nothing was seen. */
     public boolean isEmpty() {
         return actors.length == 0 && detached.length == 0;
     }
 
-    /** Returns the number of entries in the version vector. */
     int vectorSize() {
         return actors.length;
     }
 
-    /** Returns the actor of a vector entry. */
     Actor actorOf(int index) {
         return actors[index];
     }
 
-    /** Returns the counter of a vector entry. */
     long counterOf(int index) {
         return counters[index];
     }
@@ -309,11 +279,11 @@ public final class CausalContext {
             counters = new long[capacity];
         }
 
-        void entry(Dot last) {
-            entry(last.actor(), last.counter());
+        void addEntry(Dot last) {
+            addEntry(last.actor(), last.counter());
         }
 
-        void entry(Actor actor, long counter) {
+        void addEntry(Actor actor, long counter) {
             if (size > 0 && actors[size - 1].equals(actor)) {
                 counters[size - 1] = Math.max(counters[size - 1], counter);
                 return;
@@ -327,33 +297,36 @@ public final class CausalContext {
         }
 
         CausalContext build(Dot[] sortedDots) {
-            List<Dot> apart = new ArrayList<>();
-            int before = size;
+            List<Dot> detachedDots = new ArrayList<>();
+            int sortedEntries = size;
             for (Dot dot : sortedDots) {
-                absorb(dot, before, apart);
+                absorb(dot, sortedEntries, detachedDots);
             }
-            if (size > before) {
+            if (size > sortedEntries) {
                 sortEntries();
             }
             return new CausalContext(
-                    Arrays.copyOf(actors, size), Arrays.copyOf(counters, size), apart.toArray(Dot[]::new));
+                    Arrays.copyOf(actors, size), Arrays.copyOf(counters, size), detachedDots.toArray(Dot[]::new));
         }
 
-        private void absorb(Dot dot, int sortedEntries, List<Dot> apart) {
+        /** Extends the vector if the dot directly follows it, and detaches the dot if it follows a gap. */
+        private void absorb(Dot dot, int sortedEntries, List<Dot> detachedDots) {
             int at = Arrays.binarySearch(actors, 0, sortedEntries, dot.actor());
+            // Entries that earlier dots have appended are not sorted in yet. Only the last can have this actor.
             if (at < 0 && size > sortedEntries && actors[size - 1].equals(dot.actor())) {
                 at = size - 1;
             }
             long seen = at < 0 ? 0 : counters[at];
             if (dot.counter() == seen + 1) {
                 if (at < 0) {
-                    entry(dot.actor(), 1);
+                    addEntry(dot.actor(), 1);
                 } else {
                     counters[at]++;
                 }
             } else if (dot.counter() > seen
-                    && (apart.isEmpty() || !apart.get(apart.size() - 1).equals(dot))) {
-                apart.add(dot);
+                    && (detachedDots.isEmpty()
+                            || !detachedDots.get(detachedDots.size() - 1).equals(dot))) {
+                detachedDots.add(dot);
             }
         }
 

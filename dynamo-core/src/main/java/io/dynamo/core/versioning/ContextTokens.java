@@ -29,24 +29,22 @@ public final class ContextTokens {
 
     private final SecretKeySpec secret;
 
-    // Finding and keying a MAC costs more than using it.
+    // One MAC is kept for reuse, because creating it costs more than using it. Null while it is in use.
     private final AtomicReference<@Nullable Mac> idleMac = new AtomicReference<>();
 
     public ContextTokens(String cluster, String tokenKey) {
         this.secret = new SecretKeySpec((cluster + '\0' + tokenKey).getBytes(StandardCharsets.UTF_8), MAC_ALGORITHM);
     }
 
-    /** Returns the name to which the contexts of a store are bound, so that none of them outlives a drop. */
+    /**
+     * Returns the name to which a store's contexts are bound. The generation is 0 until the store is first dropped
+     * (deleted), and changes with each drop, so that older contexts become invalid.
+     */
     public static String scope(String store, long generation) {
         return generation == 0 ? store : store + " (new since drop " + generation + ")";
     }
 
-    /**
-     * Returns the context for a caller that has seen some versions of a key.
-     *
-     * @param highestTimestamp the highest timestamp among them
-     * @return the context; it is encoded only when it leaves the process
-     */
+    /** Returns the context for a caller that has seen the given versions. It is encoded as a token only on demand. */
     public Context context(String store, byte[] key, CausalContext seen, long highestTimestamp) {
         return new Seen(this, store, key, seen, highestTimestamp);
     }
@@ -57,27 +55,29 @@ public final class ContextTokens {
      * @param context the context; not {@link Context#none()}
      * @throws InvalidContextException if it was not made for this cluster, store and key
      */
-    public Seen open(Context context, String store, byte[] key) {
+    public Seen verify(Context context, String store, byte[] key) {
+        // A context that was never serialized needs no MAC check, only a check of its store and key.
         if (context instanceof Seen seen && seen.tokens.secret.equals(secret)) {
             if (!seen.store.equals(store) || !Arrays.equals(seen.key, key)) {
-                throw new InvalidContextException("the context was returned for " + where(seen.store, seen.key)
-                        + " and is used for " + where(store, key) + "; use the context of the same key");
+                throw new InvalidContextException("the context was returned for " + describeKey(seen.store, seen.key)
+                        + " and is used for " + describeKey(store, key) + "; use the context of the same key");
             }
             return seen;
         }
         if (context.isNone()) {
             throw new InvalidContextException(
-                    "Context.none() used for " + where(store, key) + "; pass the context of a get of this key");
+                    "Context.none() used for " + describeKey(store, key) + "; pass the context of a get of this key");
         }
         byte[] token = context.toBytes();
         if (token.length > Context.MAX_BYTES || token.length <= MAC_BYTES) {
-            throw new InvalidContextException("a context token of " + token.length + " bytes for " + where(store, key)
-                    + "; the length must be " + (MAC_BYTES + 1) + " to " + Context.MAX_BYTES + " bytes");
+            throw new InvalidContextException(
+                    "a context token of " + token.length + " bytes for " + describeKey(store, key)
+                            + "; the length must be " + (MAC_BYTES + 1) + " to " + Context.MAX_BYTES + " bytes");
         }
         int end = token.length - MAC_BYTES;
         byte[] expected = mac(store, key, Arrays.copyOf(token, end));
         if (!MessageDigest.isEqual(expected, Arrays.copyOfRange(token, end, token.length))) {
-            throw new InvalidContextException("the context token is not valid for " + where(store, key)
+            throw new InvalidContextException("the context token is not valid for " + describeKey(store, key)
                     + ": it was issued for another key or cluster, or before the store was"
                     + " dropped, or it was altered; read the key again");
         }
@@ -97,14 +97,15 @@ public final class ContextTokens {
             return new Seen(this, store, key, seen, timestamp);
         } catch (IllegalArgumentException e) {
             // The MAC is valid, so the token was made with the secret, by another version or on purpose.
-            throw new InvalidContextException("the context token for " + where(store, key) + " is " + e.getMessage());
+            throw new InvalidContextException(
+                    "the context token for " + describeKey(store, key) + " is " + e.getMessage());
         }
     }
 
     private byte[] encode(Seen seen) {
         Bytes.Writer out = new Bytes.Writer(64).u8(FORMAT).varint(seen.highestTimestamp);
         VersionSetCodec.writeContext(out, seen.causal);
-        byte[] body = out.done();
+        byte[] body = out.toArray();
         byte[] token = Arrays.copyOf(body, body.length + MAC_BYTES);
         System.arraycopy(mac(seen.store, seen.key, body), 0, token, body.length, MAC_BYTES);
         return token;
@@ -131,7 +132,7 @@ public final class ContextTokens {
         }
     }
 
-    private static String where(String store, byte[] key) {
+    private static String describeKey(String store, byte[] key) {
         String text = new String(key, 0, Math.min(key.length, KEY_BYTES_SHOWN), StandardCharsets.UTF_8);
         return store + "/" + text + (key.length > KEY_BYTES_SHOWN ? "... (" + key.length + " bytes)" : "");
     }
@@ -152,16 +153,11 @@ public final class ContextTokens {
             this.highestTimestamp = highestTimestamp;
         }
 
-        /** Returns the versions seen. */
         public CausalContext causal() {
             return causal;
         }
 
-        /**
-         * Returns the highest timestamp among the versions seen.
-         *
-         * @return the timestamp; 0 if none was seen
-         */
+        /** Returns the highest timestamp among the versions seen; 0 if none was seen. */
         public long highestTimestamp() {
             return highestTimestamp;
         }

@@ -5,7 +5,7 @@ import io.dynamo.api.WriteId;
 /**
  * The unique id of one write of one key (Dynamo §4.4): the paper's (node, counter) pair.
  *
- * @param actor the actor that minted it
+ * @param actor the writer that created it: one run of a node, for this key
  * @param counter the actor's count of writes to this key, from 1
  */
 public record Dot(Actor actor, long counter) implements Comparable<Dot> {
@@ -13,7 +13,6 @@ public record Dot(Actor actor, long counter) implements Comparable<Dot> {
     /** Below the largest long, so that adding one never overflows. */
     static final long COUNTER_MAX = Long.MAX_VALUE - 1;
 
-    /** Checks the range. */
     public Dot {
         if (counter < 1 || counter > COUNTER_MAX) {
             throw new IllegalArgumentException("counter = " + counter + "; 1 to " + COUNTER_MAX + " are allowed");
@@ -21,10 +20,8 @@ public record Dot(Actor actor, long counter) implements Comparable<Dot> {
     }
 
     /**
-     * Returns the dot of every retry of a write. Coordinators that do not know of each other mint the same version with
-     * it, and it proves that a version of the first attempt is a copy (ADR 0003).
-     *
-     * @return derived from the write id alone
+     * Returns the dot that all retries of a write share. It depends only on the write id, so independent coordinators
+     * create the same version. The first attempt has an ordinary dot; {@code Retries} treats both versions as one.
      */
     public static Dot ofRetry(WriteId id) {
         return new Dot(Actor.ofRetry(id), 1);

@@ -1,10 +1,11 @@
 package io.dynamo.core.versioning;
 
 /**
- * Creates the timestamps that decide between concurrent writes where the last write wins (traps T22).
+ * Creates the timestamps that decide between concurrent writes in last-write-wins stores.
  *
- * <p>Layout: milliseconds since 1970 in the upper 48 bits. The lower 16 bits are the microseconds within the millisecond,
- * times 65, and a logical part: a version that must follow another one of the same instant gets the next number.
+ * <p>The upper 48 bits are milliseconds since 1970. The lower 16 bits are the microseconds within the millisecond,
+ * scaled by 65 to fill the range. The unused values between two microseconds serve as a logical counter: a version that
+ * must follow another one of the same instant adds 1.
  */
 public final class HybridClock {
 
@@ -15,11 +16,7 @@ public final class HybridClock {
 
     private HybridClock() {}
 
-    /**
-     * Returns the timestamp of an instant.
-     *
-     * @param wallMicros the instant in microseconds since 1970
-     */
+    /** Returns the timestamp of an instant, given in microseconds since 1970. */
     public static long at(long wallMicros) {
         return (Math.floorDiv(wallMicros, MICROS_PER_MILLI) << FRACTION_BITS)
                 + Math.floorMod(wallMicros, MICROS_PER_MILLI) * UNITS_PER_MICRO;
@@ -35,11 +32,7 @@ public final class HybridClock {
         return Math.max(at(wallMicros), floor == Long.MAX_VALUE ? floor : floor + 1);
     }
 
-    /**
-     * Returns the instant of a timestamp.
-     *
-     * @return milliseconds since 1970
-     */
+    /** Returns the instant of a timestamp, in milliseconds since 1970. */
     public static long millis(long timestamp) {
         return timestamp >>> FRACTION_BITS;
     }

@@ -7,12 +7,18 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.CRC32;
 
 /**
- * One run of a node's process on one data directory; draws the actors that mint dots. Each start creates a new
- * incarnation, because the directory may be a restored copy. So does a failed commit (traps T3, T5).
+ * One run of a node's process on one data directory. It creates the actors (writer ids) under which the node counts its
+ * writes in version vectors. Each start creates a new incarnation, because the directory may be a restored copy whose
+ * next counters were already used. So does a failed commit to disk, which may lose used counters too.
  *
- * <p>128 bits: 48 of the start time in milliseconds, so that incarnations sort by age; 32 of the member's tag, so
- * that a later incarnation of a member shows that earlier ones have ended, even on another directory
- * ({@link EndedIncarnations}); 48 random ones, which distinguish starts of a member in the same millisecond.
+ * <p>Its id has 128 bits, kept in {@code high} and {@code low}. They are, in this order:
+ *
+ * <ul>
+ *   <li>48 bits of start time in milliseconds, so that incarnations sort by age;
+ *   <li>the member's <em>tag</em>, a 32-bit hash of its id, by which {@link EndedIncarnations} recognizes the
+ *       incarnations of one member, even on different directories;
+ *   <li>48 random bits, which distinguish starts of a member in the same millisecond.
+ * </ul>
  *
  * <p>Thread-safe.
  */
@@ -21,11 +27,11 @@ public final class Incarnation {
     private static final int MILLIS_SHIFT = 16;
     private static final long MILLIS_MAX = -1L >>> MILLIS_SHIFT;
     private static final int TAG_SHIFT = 48;
-    private static final long CHANCE = -1L >>> (Long.SIZE - TAG_SHIFT);
+    private static final long RANDOM_MASK = -1L >>> (Long.SIZE - TAG_SHIFT);
 
     private final long high;
     private final long low;
-    private final AtomicLong drawn = new AtomicLong();
+    private final AtomicLong actorCount = new AtomicLong();
 
     Incarnation(long high, long low) {
         this.high = high;
@@ -33,17 +39,18 @@ public final class Incarnation {
     }
 
     /**
-     * Creates an incarnation. It must be durable before it draws its first actor.
+     * Creates an incarnation. It must be durable before it creates its first actor.
      *
      * @param startedMillis the start, in milliseconds since 1970; above that of all earlier incarnations of the
      *     directory
      * @param tag the member's tag
-     * @param chance random bits, of which 48 are used
+     * @param randomBits random bits, of which 48 are used
      */
-    public static Incarnation of(long startedMillis, int tag, long chance) {
+    public static Incarnation of(long startedMillis, int tag, long randomBits) {
         long started = Math.min(MILLIS_MAX, Math.max(0, startedMillis));
         long bits = Integer.toUnsignedLong(tag);
-        return new Incarnation(started << MILLIS_SHIFT | bits >>> MILLIS_SHIFT, bits << TAG_SHIFT | (chance & CHANCE));
+        return new Incarnation(
+                started << MILLIS_SHIFT | bits >>> MILLIS_SHIFT, bits << TAG_SHIFT | (randomBits & RANDOM_MASK));
     }
 
     /** Returns the tag of a member. A CRC never gives one tag to ids that differ only in four adjacent bytes. */
@@ -58,7 +65,7 @@ public final class Incarnation {
         return ByteBuffer.wrap(Arrays.copyOf(directory, Integer.BYTES)).getInt();
     }
 
-    /** Returns the tag of the member that drew an actor. */
+    /** Returns the tag of the member that created an actor. */
     public static int tagOf(Actor actor) {
         return (int) (actor.incarnationHigh() << MILLIS_SHIFT | actor.incarnationLow() >>> TAG_SHIFT);
     }
@@ -68,35 +75,24 @@ public final class Incarnation {
         return actor.incarnationHigh() >>> MILLIS_SHIFT;
     }
 
-    /** Draws a new actor. */
-    public Actor draw() {
-        return new Actor(high, low, drawn.incrementAndGet());
+    public Actor newActor() {
+        return new Actor(high, low, actorCount.incrementAndGet());
     }
 
-    /** Returns whether this incarnation drew an actor. */
-    public boolean drew(Actor actor) {
+    /** Returns whether this incarnation created an actor. */
+    public boolean hasCreated(Actor actor) {
         return actor.incarnationHigh() == high && actor.incarnationLow() == low;
     }
 
-    /**
-     * Returns the start time.
-     *
-     * @return milliseconds since 1970
-     */
+    /** Returns the start time, in milliseconds since 1970. */
     public long startedMillis() {
         return high >>> MILLIS_SHIFT;
     }
 
-    /** Returns the upper half. */
     public long high() {
         return high;
     }
 
-    /**
-     * Returns the lower half.
-     *
-     * @return 64 bits, 48 of them random
-     */
     public long low() {
         return low;
     }

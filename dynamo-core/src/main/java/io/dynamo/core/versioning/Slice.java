@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * A read-only part of a byte array. Values and encoded sets stay in the record or message they arrived in: copying them
- * caused most of a request's garbage.
+ * A read-only part of a byte array. It lets values and encoded sets stay in the record or message in which they
+ * arrived, because copying them would cause most of a request's allocations.
  *
  * @param array the array; not to be changed
  * @param from the index of the first byte
@@ -14,29 +14,17 @@ import java.util.Arrays;
 @SuppressWarnings("ArrayRecordComponent")
 public record Slice(byte[] array, int from, int length) {
 
-    /**
-     * Returns a slice of a whole array.
-     *
-     * @param array the array; not to be changed
-     */
+    /** Returns a slice of a whole array, which must not be changed afterwards. */
     public static Slice of(byte[] array) {
         return new Slice(array, 0, array.length);
     }
 
-    /**
-     * Returns these bytes as an array of their own.
-     *
-     * @return the bytes; a copy, unless the slice is the whole array; not to be changed
-     */
+    /** Returns these bytes as an array, which must not be modified. It is a copy unless the slice is a whole array. */
     public byte[] bytes() {
         return length == array.length ? array : Arrays.copyOfRange(array, from, from + length);
     }
 
-    /**
-     * Appends these bytes to a buffer.
-     *
-     * @param out a buffer with enough room
-     */
+    /** Appends these bytes to a buffer, which must have enough room. */
     public void putInto(ByteBuffer out) {
         out.put(array, from, length);
     }

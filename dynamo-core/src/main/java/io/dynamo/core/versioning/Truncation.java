@@ -4,10 +4,11 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Truncates version vectors that have too many entries, oldest entries first (Dynamo §4.4, traps T8).
+ * Truncates version vectors that have too many entries, oldest entries first (Dynamo §4.4).
  *
- * <p>An overwritten version whose entry is gone looks new when a replica that missed the overwrite returns it. So this
- * is done only where a store asks for it, only when a write is minted, and never in {@link VersionSet#merge}.
+ * <p>Truncation can bring back an overwritten version: without its entry, it looks new when a stale replica returns it.
+ * So only stores that ask for it truncate, and only when a coordinator creates a version, never in
+ * {@link VersionSet#merge}.
  */
 public final class Truncation {
 
@@ -17,14 +18,18 @@ public final class Truncation {
     private Truncation() {}
 
     /**
-     * Returns the entries that a record drops when it is written.
+     * Returns the entries that a record drops when it is written. An entry can be dropped only if its actor (writer)
+     * will never write again and has no live version. Even then, two kinds of entries stay until the next write,
+     * because replicas that miss this write may still return the versions that they cover:
      *
-     * <p>Two kinds of entries stay for one more write, because replicas that miss this write may still return the
-     * versions that they cover. These are the entries of versions that it has just replaced, and entries that were new
-     * to the record, which a reader found on another replica. The second kind is dropped after all if the record would
-     * be twice as long as allowed: a writer that never reads brings the same entries each time.
+     * <ul>
+     *   <li>entries of versions that this write has just replaced;
+     *   <li>entries in the writer's context that were new to this record. These are dropped anyway if the context would
+     *       exceed twice the limit, because a writer that never reads brings the same entries each time.
+     * </ul>
      *
-     * @param hasEnded true for an actor that can never mint again
+     * @param seen the writer's context; {@code before} and {@code after} are the record before and after the write
+     * @param hasEnded true for an actor that can never write again
      * @return the entries for {@link VersionSet#without}; empty if there are few enough, or none can be dropped
      */
     public static CausalContext afterWrite(
@@ -32,21 +37,21 @@ public final class Truncation {
         if (after.context().entries() <= entriesMax) {
             return CausalContext.EMPTY;
         }
-        Predicate<Actor> replaced = before::hasLiveOf;
-        Predicate<Actor> replaceable = hasEnded.and(replaced.negate());
-        CausalContext gentle = excess(
-                after, entriesMax, replaceable.and(actor -> before.context().covers(seen.only(actor::equals))));
-        boolean isShortEnough = after.context().entries() - gentle.entries() <= 2L * entriesMax;
-        return isShortEnough ? gentle : excess(after, entriesMax, replaceable);
+        Predicate<Actor> hadLiveVersion = before::hasLiveVersionOf;
+        Predicate<Actor> droppable = hasEnded.and(hadLiveVersion.negate());
+        CausalContext preferred = oldestExcessEntries(
+                after, entriesMax, droppable.and(actor -> before.context().covers(seen.only(actor::equals))));
+        boolean isShortEnough = after.context().entries() - preferred.entries() <= 2L * entriesMax;
+        return isShortEnough ? preferred : oldestExcessEntries(after, entriesMax, droppable);
     }
 
-    /** Selects whole actors, oldest incarnation first. Actors with a live version stay. */
-    static CausalContext excess(VersionSet set, int entriesMax, Predicate<Actor> mayGo) {
+    /** Selects actors to drop, oldest first, until the rest fits the limit. Actors with a live version stay. */
+    static CausalContext oldestExcessEntries(VersionSet set, int entriesMax, Predicate<Actor> mayDrop) {
         CausalContext context = set.context();
         int left = context.entries();
         TreeSet<Actor> gone = new TreeSet<>();
         for (Actor actor : context.actors()) {
-            if (left > entriesMax && !set.hasLiveOf(actor) && mayGo.test(actor)) {
+            if (left > entriesMax && !set.hasLiveVersionOf(actor) && mayDrop.test(actor)) {
                 gone.add(actor);
                 left -= context.only(actor::equals).entries();
             }

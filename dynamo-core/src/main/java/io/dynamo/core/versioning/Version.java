@@ -8,10 +8,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * One immutable version of a key (Dynamo §4.4).
  *
- * @param timestamp the hybrid-clock timestamp; used only by last-write-wins
+ * @param dot the version's unique id, the paper's (node, counter) pair
+ * @param timestamp the time of the write (see {@link HybridClock}); used only by last-write-wins
  * @param expiresAtMillis the wall-clock time at which it expires, unless a sibling lives longer; 0 for never
+ * @param writeId the id that all attempts of the write share, by which a retry is recognized
  * @param content the value's bytes; null for a tombstone
- * @param tombstoneMetadata the cleared document that a tombstone carries (ADR 0045); null for any other version
+ * @param tombstoneMetadata if the version deletes a CRDT, the emptied CRDT, which records what was removed so that a
+ *     merge does not bring it back; otherwise null
  */
 public record Version(
         Dot dot,
@@ -22,27 +25,24 @@ public record Version(
         @Nullable Slice tombstoneMetadata) {
 
     /**
-     * Orders the forms of one version; a merge keeps the greatest. A value wins over its dropped form. Retries differ
-     * if each retry has read the key again (ADR 0003).
+     * Orders copies of a version that have the same dot but differ; a merge keeps the greatest. There are two causes:
+     *
+     * <ul>
+     *   <li>One replica has replaced an expired value by a tombstone, perhaps too early. The value wins.
+     *   <li>All retries of a write share one dot, but each may have read the key again, and so have another timestamp
+     *       or other tombstone metadata. Any of them will do, as long as all replicas choose the same.
+     * </ul>
      */
-    static final Comparator<Version> PRECEDENCE = Comparator.comparing((Version one) -> !one.isDropped())
+    static final Comparator<Version> PRECEDENCE = Comparator.comparing((Version one) -> !one.isExpiryTombstone())
             .thenComparingLong(Version::timestamp)
             .thenComparingInt(Version::hashOfRetriedTombstoneMetadata);
 
-    /**
-     * Creates a version from a whole array.
-     *
-     * @param value the value's bytes, not to be changed; null for a tombstone
-     */
+    /** Creates a version without tombstone metadata. The array is not copied; null creates a tombstone. */
     public Version(Dot dot, long timestamp, long expiresAtMillis, WriteId writeId, byte @Nullable [] value) {
         this(dot, timestamp, expiresAtMillis, writeId, value == null ? null : Slice.of(value), null);
     }
 
-    /**
-     * Returns the value's bytes.
-     *
-     * @return the bytes, possibly a copy, not to be changed; null for a tombstone
-     */
+    /** Returns the value's bytes, which the caller must not modify; null for a tombstone. */
     public byte @Nullable [] value() {
         return content == null ? null : content.bytes();
     }
@@ -53,44 +53,36 @@ public record Version(
         return bytes == null ? 0 : bytes.length();
     }
 
-    /**
-     * Returns this version as readers see it after it has expired.
-     *
-     * @return a tombstone with the same dot and timestamp
-     */
+    /** Returns a tombstone with the same dot and timestamp, which is what readers see after the expiry. */
     public Version asTombstone() {
         return new Version(dot, timestamp, expiresAtMillis, writeId, null, null);
     }
 
-    /** Returns whether this version was minted for a retry of its write ({@link Dot#ofRetry}). */
+    /** Returns whether this version was created by a retry of its write ({@link Dot#ofRetry}). */
     public boolean isRetry() {
         return dot.actor().isRetry();
     }
 
-    /** Chooses between this version and another form of it. */
+    /** Chooses between this version and another copy with the same dot. */
     Version merge(Version other) {
         return PRECEDENCE.compare(this, other) < 0 ? other : this;
     }
 
+    /** Returns 0 unless this is a retry with tombstone metadata; only then can copies differ in that metadata. */
     int hashOfRetriedTombstoneMetadata() {
         return tombstoneMetadata != null && isRetry() ? Arrays.hashCode(tombstoneMetadata.bytes()) : 0;
     }
 
-    /** Returns whether this version is a tombstone. */
     public boolean isTombstone() {
         return content == null;
     }
 
     /** Returns whether this tombstone stands for an expired value rather than a delete. */
-    public boolean isDropped() {
+    public boolean isExpiryTombstone() {
         return isTombstone() && expiresAtMillis != 0;
     }
 
-    /**
-     * Returns whether this version's own lifetime has ended. Readers go by {@link VersionSet#expiresAtMillis}.
-     *
-     * @return false if it does not expire
-     */
+    /** Returns whether this version has expired. Readers use the key's expiry, {@link VersionSet#expiresAtMillis}. */
     public boolean isExpiredAt(long wallMillis) {
         return expiresAtMillis != 0 && expiresAtMillis <= wallMillis;
     }

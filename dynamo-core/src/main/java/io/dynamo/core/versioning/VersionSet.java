@@ -9,9 +9,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The record of one key: its live versions (siblings) and the causal context of all writes seen (Dynamo §4.4). A dotted
- * version vector set: each value has its own dot, so two concurrent writes through one coordinator both survive (traps
- * T1).
+ * The record of one key: its live versions (siblings) and the causal context of all writes seen (Dynamo §4.4). It is a
+ * dotted version vector set: each version has its own <em>dot</em>, a pair of an <em>actor</em> (writer) and a counter,
+ * so two concurrent writes through one coordinator both survive. A version is <em>live</em> until a write replaces it;
+ * then only its dot remains, in the context.
+ *
+ * <p>A write that was retried at another coordinator can have two versions with the same write id: its <em>first
+ * attempt</em> and its <em>retry</em>. Readers see only the retry, and replacing either one removes both.
  *
  * <p>Immutable. {@link #merge} is commutative, associative and idempotent, and never looks at a clock.
  */
@@ -23,7 +27,7 @@ public final class VersionSet {
     private final CausalContext context;
     // Sorted by dot; every dot is in the context.
     private final Version[] versions;
-    // Encoded once, however many replicas it is sent to. In a race two threads compute the same bytes.
+    // The cached encoding; null until needed. It needs no lock, because racing threads compute the same bytes.
     private @Nullable Slice encoded;
 
     private VersionSet(CausalContext context, Version[] versions) {
@@ -31,12 +35,7 @@ public final class VersionSet {
         this.versions = versions;
     }
 
-    /**
-     * Creates a set from its parts.
-     *
-     * @param context the writes seen; each version's dot is added
-     * @param versions the live versions, with distinct dots
-     */
+    /** Creates a set from live versions with distinct dots, and adds those dots to the context. */
     public static VersionSet of(CausalContext context, List<Version> versions) {
         List<Dot> more = new ArrayList<>(0);
         Version[] sorted = versions.toArray(Version[]::new);
@@ -64,7 +63,7 @@ public final class VersionSet {
 
     /**
      * Merges two replicas' records (syntactic reconciliation). A version stays if both have it, or if one has it and
-     * the other has not seen it. {@link Version#merge} chooses between two forms of one version.
+     * the other has not seen it. {@link Version#merge} chooses between two copies with the same dot.
      *
      * @return the merged record; this or the other one if it already is the result
      */
@@ -79,6 +78,7 @@ public final class VersionSet {
         int i = 0;
         int j = 0;
         while (i < versions.length || j < other.versions.length) {
+            // Walk both sorted arrays in step. Once one is exhausted, the versions of the other come next.
             int order = i == versions.length
                     ? 1
                     : j == other.versions.length ? -1 : versions[i].dot().compareTo(other.versions[j].dot());
@@ -93,8 +93,8 @@ public final class VersionSet {
             }
         }
         CausalContext joined = context.join(other.context);
-        Retries.replaceTogether(joined, versions(), kept);
-        Retries.replaceTogether(joined, other.versions(), kept);
+        Retries.removeOverwrittenAttempts(joined, versions(), kept);
+        Retries.removeOverwrittenAttempts(joined, other.versions(), kept);
         if (joined.equals(context) && sameVersions(kept)) {
             return this;
         }
@@ -105,9 +105,9 @@ public final class VersionSet {
     }
 
     /**
-     * Returns what a reader sees where the last write wins: the version with the highest timestamp, ties by dot. Only for
-     * readers. Replicas keep all concurrent versions, because the winner may be replaced by a write with a lower
-     * timestamp, whose writer has not seen the others.
+     * Returns what a reader of a last-write-wins store sees: the version with the highest timestamp, with ties broken
+     * by dot. Replicas must not store this result. They keep all concurrent versions, because a write that has seen
+     * only the winner may replace it with a lower timestamp, and then one of the others may win.
      *
      * @return a set of at most one version
      */
@@ -124,22 +124,23 @@ public final class VersionSet {
     }
 
     /**
-     * Removes the versions that a new last write replaces although its writer had not seen them.
+     * Removes the concurrent versions that lose to a new write in a last-write-wins store.
      *
-     * @param named when the write began; a version with a later timestamp stays, as the write may come late
-     * @param trusted the highest timestamp that can be right; a version with a later one is replaced, too
+     * @param beganAt the timestamp at which the write began. Versions with a later timestamp stay, because the write
+     *     may have been delayed on its way and really be the older one
+     * @param trustedMax the highest plausible timestamp; a version above it comes from a wrong clock and is removed
      * @return the new version, those that win over it, and those that may be newer
      */
-    public VersionSet withoutLosers(Version newest, long named, long trusted) {
+    public VersionSet withoutLosers(Version newest, long beganAt, long trustedMax) {
         if (versions.length == 1) {
             return this;
         }
         List<Version> kept = new ArrayList<>(1);
         for (Version version : versions) {
             Version latest = latestAttempt(version);
-            // The stored versions were written earlier, so an equal timestamp does not save them.
-            boolean mayBeNewer = latest.timestamp() > Math.min(named, newest.timestamp());
-            if (version == newest || (mayBeNewer && latest.timestamp() <= trusted)) {
+            // The stored versions were written earlier, so they lose if the timestamps are equal.
+            boolean mayBeNewer = latest.timestamp() > Math.min(beganAt, newest.timestamp());
+            if (version == newest || (mayBeNewer && latest.timestamp() <= trustedMax)) {
                 kept.add(version);
             }
         }
@@ -147,8 +148,8 @@ public final class VersionSet {
     }
 
     /**
-     * Returns the retry of a write, if it is live. Its timestamp counts: a first attempt may have been minted long
-     * after the write was acknowledged.
+     * Returns the live retry of a version's write, or else the version itself. The retry's timestamp takes precedence,
+     * because a delayed first attempt may have got its timestamp long after the write was acknowledged.
      */
     private Version latestAttempt(Version version) {
         for (Version other : versions) {
@@ -159,11 +160,7 @@ public final class VersionSet {
         return version;
     }
 
-    /**
-     * Adds a version and removes exactly the versions that its writer had seen.
-     *
-     * @param version the new version, with a new dot
-     */
+    /** Adds a version, which must have a new dot, and removes exactly the versions that its writer had seen. */
     public VersionSet write(CausalContext seen, Version version) {
         if (context.contains(version.dot()) || seen.contains(version.dot())) {
             throw new IllegalStateException("dot " + version.dot() + " was minted twice: it is already in " + context);
@@ -173,14 +170,14 @@ public final class VersionSet {
             keepUnseen(old, seen, kept);
         }
         CausalContext joined = context.join(seen);
-        Retries.replaceTogether(joined, versions(), kept);
+        Retries.removeOverwrittenAttempts(joined, versions(), kept);
         kept.add(version);
         return of(joined, kept);
     }
 
     /**
-     * Removes entries from the context (see {@link Truncation}). An actor is removed completely or not at all; actors
-     * with a live version stay.
+     * Shortens the context by removing the entries in {@code pruned} (see {@link Truncation}). An actor is removed
+     * completely or not at all; actors with a live version stay.
      *
      * @param stays selects actors that must stay
      * @return the smaller set; this if nothing is removed
@@ -189,12 +186,12 @@ public final class VersionSet {
         if (pruned.isEmpty()) {
             return this;
         }
-        CausalContext rest = context.without(pruned, actor -> hasLiveOf(actor) || stays.test(actor));
+        CausalContext rest = context.without(pruned, actor -> hasLiveVersionOf(actor) || stays.test(actor));
         return rest == context ? this : new VersionSet(rest, versions);
     }
 
-    /** Returns whether an actor minted one of the live versions. */
-    public boolean hasLiveOf(Actor actor) {
+    /** Returns whether an actor created one of the live versions. */
+    public boolean hasLiveVersionOf(Actor actor) {
         for (Version version : versions) {
             if (version.dot().actor().equals(actor)) {
                 return true;
@@ -203,11 +200,7 @@ public final class VersionSet {
         return false;
     }
 
-    /**
-     * Returns whether a version was seen and is no longer live.
-     *
-     * @return false for a live or unknown version
-     */
+    /** Returns whether a version was seen and is no longer live. */
     public boolean isReplaced(Dot dot) {
         for (Version version : versions) {
             if (version.dot().equals(dot)) {
@@ -218,12 +211,10 @@ public final class VersionSet {
     }
 
     /**
-     * Returns this set after replacing some of its retries.
-     *
-     * @param isReplaced decides by the write id of a retry
-     * @return this, if nothing is replaced
+     * Removes the retries whose write ids are selected, but keeps their dots in the context, so that they count as
+     * overwritten. Returns this instance if there are none.
      */
-    public VersionSet replacingRetries(Predicate<WriteId> isReplaced) {
+    public VersionSet withoutRetries(Predicate<WriteId> isReplaced) {
         if (!context.hasRetries()) {
             return this;
         }
@@ -233,7 +224,7 @@ public final class VersionSet {
     }
 
     /** Returns how many siblings a write with this context would leave beside the new version. */
-    public int unseenBy(CausalContext seen) {
+    public int countUnseenBy(CausalContext seen) {
         int unseen = 0;
         for (Version version : versions) {
             unseen += seen.contains(version.dot()) ? 0 : 1;
@@ -250,7 +241,7 @@ public final class VersionSet {
         return bytes;
     }
 
-    /** Returns the metadata of the tombstones that a context covers; not to be changed. */
+    /** Returns the metadata (the emptied CRDT) of each tombstone that a context has seen. Do not modify the arrays. */
     public List<byte[]> tombstoneMetadataSeenBy(CausalContext seen) {
         List<byte[]> tombstoneMetadata = new ArrayList<>(0);
         for (Version version : versions) {
@@ -261,24 +252,16 @@ public final class VersionSet {
         return tombstoneMetadata;
     }
 
-    /** Returns the causal context. */
     public CausalContext context() {
         return context;
     }
 
-    /**
-     * Returns the live versions, including tombstones.
-     *
-     * @return the versions, sorted by dot
-     */
+    /** Returns the live versions, including tombstones, sorted by dot. */
     public List<Version> versions() {
         return Arrays.asList(versions);
     }
 
-    /**
-     * Returns the live versions without duplicates: of the versions minted for one write, the retry counts, with its
-     * timestamp and expiry.
-     */
+    /** Returns one live version per write. If both a first attempt and its retry are live, it is the retry. */
     public List<Version> distinctWrites() {
         if (versions.length <= 1) {
             return versions();
@@ -293,9 +276,8 @@ public final class VersionSet {
     }
 
     /**
-     * Returns this set with empty values, for listing keys and comparing replicas.
-     *
-     * @return the same versions; tombstones stay tombstones
+     * Returns this set with empty values, for listing keys and comparing replicas. Tombstones lose their metadata,
+     * except retries: copies of a retry can differ in it, so the comparison needs it.
      */
     public VersionSet withoutValues() {
         Version[] bare = new Version[versions.length];
@@ -309,8 +291,8 @@ public final class VersionSet {
     }
 
     /**
-     * Returns when the key expires: with the last of its values (ADR 0029). Where the last write wins, call this on
-     * {@link #lastWriteOnly}.
+     * Returns when the key expires, which is when its last value does. In a last-write-wins store, call this on the
+     * result of {@link #lastWriteOnly}.
      *
      * @return {@link Long#MAX_VALUE} for never; 0 if there is no value
      */
@@ -325,8 +307,9 @@ public final class VersionSet {
     }
 
     /**
-     * Returns when the next value can be dropped: once both the key and the value itself have expired. The two differ for
-     * values that readers do not see, such as the losers where the last write wins.
+     * Returns when the next value can be dropped (replaced by a tombstone): once both the key and the value itself have
+     * expired. The two times can differ either way: a sibling may extend the key's life, and in a last-write-wins store
+     * only the winner determines the key's expiry, while a hidden loser may expire later.
      *
      * @return {@link Long#MAX_VALUE} for never
      */
@@ -342,7 +325,10 @@ public final class VersionSet {
                 : Math.max(first, (isLastWriteOnly ? lastWriteOnly() : this).expiresAtMillis());
     }
 
-    /** Removes the expiring versions if the key has expired, so that a new sibling cannot extend their life. */
+    /**
+     * If the key has expired, removes all versions that have an expiry time. A key lives as long as its last value, so
+     * a new sibling would otherwise make the expired values visible again.
+     */
     public VersionSet withoutExpired(long wallMillis) {
         return versions.length == 0 || wallMillis < expiresAtMillis()
                 ? this
@@ -355,12 +341,12 @@ public final class VersionSet {
 
     /** Returns the siblings as readers see them at an instant: all values until the key expires, and then none. */
     public VersionSet asOf(long wallMillis) {
-        return asOf(wallMillis, false);
+        return asOf(wallMillis, /* isLastWriteOnly= */ false);
     }
 
     /**
      * Drops the values of a key that has expired: they become tombstones with the same dot and timestamp. A replica
-     * stores the result only once the instant has passed on the clocks of all members (traps T11).
+     * stores the result only once the instant has passed on the clocks of all members.
      *
      * @return the set; this if nothing is dropped
      */
@@ -376,11 +362,7 @@ public final class VersionSet {
         return new VersionSet(context, seen);
     }
 
-    /**
-     * Returns whether the key is unknown.
-     *
-     * @return true for {@link #EMPTY}; a deleted key is not empty
-     */
+    /** Returns whether the key is unknown. The set of a deleted key is not empty. */
     public boolean isEmpty() {
         return versions.length == 0 && context.isEmpty();
     }
@@ -395,21 +377,12 @@ public final class VersionSet {
         return false;
     }
 
-    /**
-     * Returns the highest timestamp among the live versions.
-     *
-     * @return the timestamp; 0 if there are none
-     */
+    /** Returns the highest timestamp among the live versions; 0 if there are none. */
     public long highestTimestamp() {
         return highestTimestamp(Long.MAX_VALUE);
     }
 
-    /**
-     * Returns the highest timestamp among the versions, ignoring those above a limit.
-     *
-     * @param limit the highest timestamp that counts
-     * @return 0 if there is none
-     */
+    /** Returns the highest timestamp among the versions that does not exceed a limit; 0 if there is none. */
     public long highestTimestamp(long limit) {
         long highest = 0;
         for (Version version : versions) {
@@ -418,20 +391,12 @@ public final class VersionSet {
         return highest;
     }
 
-    /**
-     * Returns the encoding of this set, in the format of {@link VersionSetCodec}.
-     *
-     * @return the bytes; not to be changed
-     */
+    /** Returns this set in the format of {@link VersionSetCodec}. The caller must not modify the array. */
     public byte[] encoded() {
         return encoding().bytes();
     }
 
-    /**
-     * Returns the encoding without copying it.
-     *
-     * @return the bytes, possibly a part of the record or message that this set was read from
-     */
+    /** Returns the encoding without copying it. It may be a part of the message that this set was read from. */
     public Slice encoding() {
         Slice bytes = encoded;
         if (bytes == null) {

@@ -7,9 +7,14 @@ import java.util.List;
 /**
  * Encodes causal contexts and version sets for disk and wire. Canonical: equal sets have equal bytes.
  *
- * <p>Format of a set: format number 1, context, number of versions, then of each version its dot, timestamp, expiry,
- * write id, and a kind with the value or the tombstone metadata. The context lists the actors; dots refer to them by
- * index.
+ * <p>A <em>dot</em> is the id of a version: an actor (writer) and a counter. Every list is preceded by its length.
+ *
+ * <ul>
+ *   <li>A context is three lists: its actors; the version vector, as one counter for each of the first actors; and the
+ *       detached dots (those after a gap in an actor's counters). Dots refer to actors by index.
+ *   <li>A set is the format number, its context, and its versions. Each has a dot, timestamp, expiry, write id and
+ *       kind, followed by the value or the tombstone metadata (the emptied CRDT of a delete), if any.
+ * </ul>
  */
 public final class VersionSetCodec {
 
@@ -47,7 +52,8 @@ public final class VersionSetCodec {
         ActorIndex actors = writeContext(out, set.context());
         out.varint(set.versions().size());
         for (Version version : set.versions()) {
-            out.varint(actors.of(version.dot().actor())).varint(version.dot().counter());
+            out.varint(actors.indexOf(version.dot().actor()))
+                    .varint(version.dot().counter());
             out.varint(version.timestamp()).varint(version.expiresAtMillis());
             out.varint(version.writeId().epochMillis()).u64(version.writeId().random());
             Slice value = version.isTombstone() ? version.tombstoneMetadata() : version.content();
@@ -62,10 +68,14 @@ public final class VersionSetCodec {
     }
 
     /**
-     * Encodes the causality of a set: its context and the dots of its live versions. A dot identifies one value, so
-     * these bytes identify the set. Versions that were dropped beside a value are listed too, as another replica may have
-     * to restore them. Dropping all values changes nothing (ADR 0029). A retry also lists what may differ between its
-     * coordinators.
+     * Encodes what identifies a set, for comparing replicas: its context and the dots of its live versions. A dot
+     * determines its value, so values are left out. Two things can differ under the same dots, and are included:
+     *
+     * <ul>
+     *   <li>the timestamp and tombstone metadata of a retried write, because all coordinators give it the same dot;
+     *   <li>which values were replaced by tombstones on expiry, but only if the set still has a value. A key lives as
+     *       long as its last value, so those were replaced too early, and another replica must restore them.
+     * </ul>
      */
     public static byte[] encodeCausality(VersionSet set) {
         Bytes.Writer out = new Bytes.Writer(64);
@@ -73,18 +83,19 @@ public final class VersionSetCodec {
         ActorIndex actors = writeContext(out, set.context());
         out.varint(set.versions().size());
         for (Version version : set.versions()) {
-            out.varint(actors.of(version.dot().actor())).varint(version.dot().counter());
+            out.varint(actors.indexOf(version.dot().actor()))
+                    .varint(version.dot().counter());
             if (version.isRetry()) {
                 out.varint(version.timestamp())
                         .varint(Integer.toUnsignedLong(version.hashOfRetriedTombstoneMetadata()));
             }
         }
         for (int i = 0; i < set.versions().size(); i++) {
-            if (set.versions().get(i).isDropped() && set.hasValue()) {
+            if (set.versions().get(i).isExpiryTombstone() && set.hasValue()) {
                 out.varint(i);
             }
         }
-        return out.done();
+        return out.toArray();
     }
 
     /**
@@ -110,7 +121,7 @@ public final class VersionSetCodec {
         }
         Actor[] actors = readActors(in);
         CausalContext context = readContext(in, actors);
-        Version[] versions = new Version[in.count(14)];
+        Version[] versions = new Version[in.count(14)]; // a version takes at least 14 bytes
         for (int i = 0; i < versions.length; i++) {
             versions[i] = readVersion(in, actors, context);
             if (i > 0 && versions[i - 1].dot().compareTo(versions[i].dot()) >= 0) {
@@ -121,11 +132,10 @@ public final class VersionSetCodec {
         return VersionSet.ofEncoded(context, versions, bytes);
     }
 
-    /** Encodes a context. */
     public static byte[] encode(CausalContext context) {
         Bytes.Writer out = new Bytes.Writer(32);
         writeContext(out, context);
-        return out.done();
+        return out.toArray();
     }
 
     /**
@@ -177,7 +187,7 @@ public final class VersionSetCodec {
         List<Dot> detached = context.detached();
         out.varint(detached.size());
         for (Dot dot : detached) {
-            out.varint(actors.of(dot.actor())).varint(dot.counter());
+            out.varint(actors.indexOf(dot.actor())).varint(dot.counter());
         }
         return actors;
     }
@@ -187,7 +197,7 @@ public final class VersionSetCodec {
     }
 
     private static Actor[] readActors(Bytes.Reader in) {
-        Actor[] actors = new Actor[in.count(17)];
+        Actor[] actors = new Actor[in.count(17)]; // an actor takes at least 17 bytes
         for (int i = 0; i < actors.length; i++) {
             actors[i] = new Actor(in.u64(), in.u64(), in.varint());
         }
@@ -200,24 +210,24 @@ public final class VersionSetCodec {
             throw in.malformed("more counters than actors");
         }
         for (int i = 0; i < counters.length; i++) {
-            counters[i] = counter(in);
+            counters[i] = readCounter(in);
         }
         Dot[] detached = new Dot[in.count(2)];
-        // Actors that are not in the vector are numbered in the order of their first dots.
-        int named = counters.length;
+        // Actors that are not in the vector must be numbered in the order of their first dots, without gaps.
+        int actorsUsed = counters.length;
         for (int i = 0; i < detached.length; i++) {
-            int actor = readActor(in, actors);
-            if (actor > named) {
+            int actor = readActorIndex(in, actors);
+            if (actor > actorsUsed) {
                 throw in.malformed("actors not in order");
             }
-            named += actor == named ? 1 : 0;
-            detached[i] = new Dot(actors[actor], counter(in));
+            actorsUsed += actor == actorsUsed ? 1 : 0;
+            detached[i] = new Dot(actors[actor], readCounter(in));
         }
-        if (named < actors.length) {
+        if (actorsUsed < actors.length) {
             throw in.malformed("an actor that no dot names");
         }
         Actor[] ofVector = counters.length == actors.length ? actors : Arrays.copyOf(actors, counters.length);
-        CausalContext context = CausalContext.ofNormal(ofVector, counters, detached);
+        CausalContext context = CausalContext.ofCanonical(ofVector, counters, detached);
         // Accept only the canonical form: otherwise two replicas that agree would look different.
         if (context == null) {
             throw in.malformed("a context that is not in normal form");
@@ -231,11 +241,11 @@ public final class VersionSetCodec {
     }
 
     private static Dot readDot(Bytes.Reader in, Actor[] actors) {
-        Actor actor = actors[readActor(in, actors)];
-        return new Dot(actor, counter(in));
+        Actor actor = actors[readActorIndex(in, actors)];
+        return new Dot(actor, readCounter(in));
     }
 
-    private static int readActor(Bytes.Reader in, Actor[] actors) {
+    private static int readActorIndex(Bytes.Reader in, Actor[] actors) {
         long number = in.varint();
         if (number < 0 || number >= actors.length) {
             throw in.malformed("actor " + number + " of " + actors.length);
@@ -243,7 +253,7 @@ public final class VersionSetCodec {
         return (int) number;
     }
 
-    private static long counter(Bytes.Reader in) {
+    private static long readCounter(Bytes.Reader in) {
         long counter = in.varint();
         if (counter < 1 || counter > Dot.COUNTER_MAX) {
             throw in.malformed("counter " + counter);

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes a put or delete to its coordinator, which mints a version from it (Dynamo §4.1, §4.5).
+ * Describes a put or delete to its coordinator, which creates a version from it (Dynamo §4.1, §4.5).
  *
  * @param id the id under which the write can be retried
  * @param seen the context that the writer has read
@@ -16,9 +16,10 @@ import org.jspecify.annotations.Nullable;
  * @param seenTimestamp the highest timestamp that the writer has seen
  * @param value the new value; null to delete the key
  * @param attempt whether an earlier attempt may have been applied, and where
- * @param restored whether the limits of a restore apply
- * @param sinceMillis see {@link io.dynamo.spi.ByteStore.Write#sinceMillis}
- * @param tombstoneMetadata see {@link Version#tombstoneMetadata}
+ * @param restored whether the write restores a backup, to which other size limits apply
+ * @param sinceMillis the time of the oldest CRDT change in the write, or 0 for no check. The write is refused if CRDT
+ *     metadata of that age may already have been compacted
+ * @param tombstoneMetadata for the delete of a CRDT, the emptied CRDT that its tombstone carries; otherwise null
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record WriteCommand(
@@ -32,6 +33,7 @@ public record WriteCommand(
         boolean restored,
         long sinceMillis,
         byte @Nullable [] tombstoneMetadata) {
+    // The longest assumed delay between the creation of a write's id and the creation of its version.
     private static final long LATE_MICROS_MAX = TimeUnit.SECONDS.toMicros(10);
 
     public NodeEvent.Operation operation() {
@@ -42,14 +44,13 @@ public record WriteCommand(
         return attempt.isRetry();
     }
 
-    /** Returns the same write as another attempt. */
-    public WriteCommand as(Attempt other) {
+    public WriteCommand withAttempt(Attempt other) {
         return new WriteCommand(
                 id, seen, blind, seenTimestamp, value, expiry, other, restored, sinceMillis, tombstoneMetadata);
     }
 
     /** Returns the same delete with other tombstone metadata. */
-    public WriteCommand leaving(byte @Nullable [] other) {
+    public WriteCommand withTombstoneMetadata(byte @Nullable [] other) {
         return new WriteCommand(id, seen, blind, seenTimestamp, value, expiry, attempt, restored, sinceMillis, other);
     }
 
@@ -58,30 +59,31 @@ public record WriteCommand(
      * timestamp is the last one of the millisecond in which the write got its id, or just above what the writer has
      * seen.
      *
-     * @param skewMicrosMax how far that may be ahead
+     * @param skewMicrosMax how far the seen timestamp may be ahead of the write id; beyond that it is ignored
      */
     public Version retryVersion(long skewMicrosMax) {
         Dot dot = Dot.ofRetry(id);
-        // A client that has read its own write before it retries it has seen this very timestamp.
-        long below = seen.contains(dot) ? seenTimestamp - 1 : seenTimestamp;
-        long floor = below > HybridClock.at(namedMicros() + skewMicrosMax) ? 0 : below;
-        return version(dot, HybridClock.next(namedMicros(), floor), id.epochMillis());
+        // If the client has already read this retry, seenTimestamp may be the retry's own. Reproduce it, not exceed it.
+        long toExceed = seen.contains(dot) ? seenTimestamp - 1 : seenTimestamp;
+        long floor = toExceed > HybridClock.at(writeIdMicros() + skewMicrosMax) ? 0 : toExceed;
+        return version(dot, HybridClock.next(writeIdMicros(), floor), id.epochMillis());
     }
 
-    /** Returns the timestamp of the moment at which the write got its id, or of ten seconds ago if that is later. */
-    public long named(long wallMicros) {
-        return HybridClock.at(Math.max(namedMicros(), wallMicros - LATE_MICROS_MAX));
+    /** Returns the timestamp at which the write began: the time of its id, but at most ten seconds ago. */
+    public long startTimestamp(long wallMicros) {
+        return HybridClock.at(Math.max(writeIdMicros(), wallMicros - LATE_MICROS_MAX));
     }
 
-    private long namedMicros() {
+    /** Returns the last microsecond of the millisecond in which the write id was created. */
+    private long writeIdMicros() {
         return TimeUnit.MILLISECONDS.toMicros(id.epochMillis() + 1) - 1;
     }
 
-    /** Returns the version. Its expiry is fixed here for all replicas (traps T11). */
-    public Version version(Dot dot, long timestamp, long bornMillis) {
+    /** Creates this write's version. Its expiry time is computed here, from {@code startMillis}, for all replicas. */
+    public Version version(Dot dot, long timestamp, long startMillis) {
         return value == null
                 ? new Version(
                         dot, timestamp, 0, id, null, tombstoneMetadata == null ? null : Slice.of(tombstoneMetadata))
-                : new Version(dot, timestamp, expiry.endMillis(bornMillis), id, value);
+                : new Version(dot, timestamp, expiry.endMillis(startMillis), id, value);
     }
 }

@@ -3,7 +3,7 @@ package io.dynamo.core.wire;
 import io.dynamo.proto.AdminRequest;
 import io.dynamo.proto.AdminResponse;
 
-/** Carries the generated admin messages between members, unchanged (ADR 0052). */
+/** Carries the Protobuf messages of the admin API between members, unchanged. */
 public final class AdminProtocol {
 
     private AdminProtocol() {}
@@ -11,7 +11,7 @@ public final class AdminProtocol {
     /** Asks a member about its own state. */
     public record AskRequest(AdminRequest request) implements Message.PartitionRequest {
 
-        /** Any lane could serve it. */
+        /** Returns an arbitrary partition: it only selects the lane (serial executor), and any lane will do. */
         @Override
         public int partition() {
             return 0;

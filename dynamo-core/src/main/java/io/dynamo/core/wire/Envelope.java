@@ -1,12 +1,14 @@
 package io.dynamo.core.wire;
 
 /**
- * A message with its header: the sender, the request id, and the data that detects stale frames.
+ * A message with its header: the sender, the request id, and the data that detects stale messages.
  *
- * <p>{@code heard} limits the age of the frame. The receiver knows when it sent that heartbeat, and the frame cannot be
- * older. This holds whatever clocks, networks and pauses do.
+ * <p>The receiver uses {@code heard} to bound the age of the message: the message was created after that heartbeat, and
+ * the receiver knows when it sent the heartbeat. The bound holds regardless of clock skew, delays and pauses.
  *
- * @param incarnationId the incarnation of the receiver that the message is meant for; 0 before the handshake
+ * @param incarnationId the incarnation (run since its last start) of the receiver that the message is meant for; 0
+ *     until the sender has learned it from a heartbeat
+ * @param placement the digest of the sender's placement, its assignment of partitions to nodes
  * @param heard the number of the receiver's latest heartbeat that had reached the sender; 0 if none
  * @param request the id of a request, unique for its sender, and repeated in the response; 0 if no response is expected
  * @param timeoutMicros how long the sender of a request waits, counted from sending; 0 for other messages
@@ -20,7 +22,7 @@ public record Envelope(
         long timeoutMicros,
         Message message) {
 
-    /** Wraps a notice of a sender that has no link to the receiver. */
+    /** Wraps a membership message for a receiver that has not accepted a heartbeat yet, so all numbers are 0. */
     public Envelope(String from, Message.Notice notice) {
         this(from, 0, 0, 0, 0, 0, notice);
     }

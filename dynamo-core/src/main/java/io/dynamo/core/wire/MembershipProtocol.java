@@ -11,31 +11,35 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The messages with which members find, watch and change each other (Dynamo §4.8). */
+/** The messages for discovery, failure detection, gossip and membership changes (Dynamo §4.8). */
 public final class MembershipProtocol {
     private MembershipProtocol() {}
 
     /**
-     * Introduces a node to a peer, and repeats as its heartbeat.
+     * Reports the sender's identity and state to a peer, periodically. Once the peer has accepted a heartbeat, the
+     * sender has a <em>link</em> to it and may send it requests.
      *
      * @param cluster the name of the sender's cluster, with its id
      * @param directory the identity of the sender's data directory
-     * @param incarnationId the sender's incarnation
+     * @param incarnationId the id of the sender's incarnation, which is one run of the node from start to stop
      * @param settings the settings that must be equal on all nodes; empty if the sender has a link to the receiver
      * @param number the number of the heartbeat in this incarnation, so that late answers to earlier heartbeats can be
      *     recognized
      * @param state the state of the sender's data directory
-     * @param backgroundShare the share of its rate that the sender's request latency allows background work on any node
-     * @param isCatchingUp whether data would be at risk if another node stopped now: the sender has data to recover, missed
-     *     writes of a returned member to hand off, or no link to the receiver yet
-     * @param isCheckingRedundancy whether the sender has lost data, and the owners have yet to compare all partitions
+     * @param backgroundShare the fraction of its full rate at which background work may run on any node, which the
+     *     sender derives from its request latency
+     * @param isCatchingUp whether data would be at risk if another node stopped now: the sender has data to recover,
+     *     has writes to hand off to a member that is back up, or has no link to the receiver yet
+     * @param isCheckingRedundancy whether the sender has lost data, and the replicas have yet to compare all partitions
      * @param storage whether the sender's storage accepts writes
+     * @param clusterState the number of the sender's cluster state
      * @param copying the number of partitions whose data the sender has yet to copy
      * @param wallMillis the time on the sender's wall clock
-     * @param address the address at which others reach the sender; null leaves the known one
+     * @param address the address at which others reach the sender; null if the known address still applies
+     * @param stores the store definitions that the sender knows
      */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
-    public record Handshake(
+    public record Heartbeat(
             String cluster,
             int protocol,
             byte[] directory,
@@ -52,7 +56,7 @@ public final class MembershipProtocol {
             long wallMillis,
             @Nullable Address address,
             Definitions stores,
-            Promise lowWatermark)
+            Watermark lowWatermark)
             implements Message.Notice {
 
         /** The protocol version of this code. */
@@ -61,13 +65,14 @@ public final class MembershipProtocol {
         /**
          * The state of a node's data directory. Peers use it to detect that a directory was replaced by an old copy.
          *
-         * @param startedMillis the start time of the sender's incarnation, which ends all earlier ones of this directory; 0
-         *     if unknown
-         * @param checkpoint the state that this incarnation found at startup
+         * @param startedMillis the start time of the sender's incarnation, or 0 if unknown. All earlier incarnations on
+         *     this directory have ended by then
+         * @param checkpoint how far the directory had advanced when this incarnation started
          * @param commits the number of synced commits of the directory
-         * @param rolledBack whether the storage has shown an older state of itself in this incarnation
-         * @param isLinked whether the sender has a link to the receiver; {@code progress} and the settings are empty then
-         * @param progress the purge progress of each partition
+         * @param rolledBack whether this incarnation has found that its storage reverted to an older state
+         * @param isLinked whether the sender has a link to the receiver; {@code progress} and the settings are empty
+         *     then
+         * @param progress for each partition, the latest rounds of tombstone removal that the sender knows
          */
         public record DirectoryState(
                 long startedMillis,
@@ -79,7 +84,7 @@ public final class MembershipProtocol {
 
             /** Creates the state of a directory of which only the start time is known. */
             public static DirectoryState started(long millis) {
-                return new DirectoryState(millis, StartupCheckpoint.NOTHING, 0, false, false, List.of());
+                return new DirectoryState(millis, StartupCheckpoint.NONE, 0, false, false, List.of());
             }
         }
 
@@ -96,13 +101,15 @@ public final class MembershipProtocol {
         }
 
         /**
-         * The low watermark that a node has stored (ADR 0046).
+         * The low watermark that a node has stored: it coordinates no CRDT update that was made before this time. CRDT
+         * metadata can be compacted only when it is older than the watermarks of the members.
          *
-         * @param mayRise whether a complete read could succeed on that node
+         * @param mayRise whether the node allows the watermark to rise, because a read that needs a response from every
+         *     member could currently succeed on it
          */
-        public record Promise(long millis, boolean mayRise) {
-            /** Nothing is promised. */
-            public static final Promise NONE = new Promise(0, false);
+        public record Watermark(long millis, boolean mayRise) {
+            /** No watermark is stored. */
+            public static final Watermark NONE = new Watermark(0, false);
         }
 
         /** A setting that must be equal on all nodes. */
@@ -110,24 +117,26 @@ public final class MembershipProtocol {
     }
 
     /**
-     * Answers a handshake with a verdict and the responder's own handshake.
+     * Answers a heartbeat with a verdict and the responder's own heartbeat.
      *
-     * @param answered the incarnation id in the handshake that this answers; other incarnations ignore it
+     * @param answered the incarnation id in the heartbeat that this answers; other incarnations ignore it
      * @param number the number of the heartbeat that this answers
-     * @param clocks the responder's readings of the other members' wall clocks, in milliseconds; empty once linked
+     * @param clocks the responder's readings of the other members' wall clocks, in milliseconds; empty once the nodes
+     *     have a link
      */
-    public record HandshakeResponse(
-            Verdict verdict, Handshake handshake, long answered, long number, Map<String, Long> clocks)
+    public record HeartbeatResponse(
+            Verdict verdict, Heartbeat heartbeat, long answered, long number, Map<String, Long> clocks)
             implements Message.Notice {
 
         /**
-         * The decision about the node that sent the handshake.
+         * The decision about the node that sent the heartbeat.
          *
          * @param accepted whether it may send requests
-         * @param fatal whether it must not serve at all
-         * @param dataLost whether it must copy data from the other replicas before it answers reads, because its node id is
-         *     known with another data directory
+         * @param fatal whether the refusal is permanent, so that the node must not serve at all
+         * @param dataLost whether it must copy data from the other replicas before it answers reads, because its node
+         *     id is known with another data directory
          * @param rolledBack whether its data directory is older than a state that members have seen
+         * @param removed whether it was refused because it is no longer a member
          * @param reason why it was refused; empty if accepted
          */
         public record Verdict(
@@ -146,35 +155,32 @@ public final class MembershipProtocol {
 
             /**
              * Refuses a node that has also lost its data: its settings differ, or another process with the same id may
-             * still run on the known data directory. The data loss counts even if other members accept the node.
+             * still run on the known data directory. The node must recover its data even if other members accept it.
              */
             public static Verdict refusedAfterLoss(String reason) {
                 return new Verdict(false, false, true, false, false, reason);
             }
 
-            /**
-             * Refuses a node on an old copy of its data directory, until its handshake shows that it knows this.
-             *
-             * @param reason the newer state that is known
-             */
+            /** Refuses a node that runs on an old copy of its data directory, until its heartbeat reports that. */
             public static Verdict rolledBack(String reason) {
                 return new Verdict(false, false, false, true, false, reason);
             }
 
-            /** Refuses a node for good: it must not serve. */
+            /** Refuses a node permanently: it must not serve requests. */
             public static Verdict fatal(String reason) {
                 return new Verdict(false, true, false, false, false, reason);
             }
 
-            /** Tells a node that it is no longer a member, which is fatal too. */
+            /** Refuses a node permanently because it is no longer a member. */
             public static Verdict removed(String id) {
-                return new Verdict(false, true, false, false, true, ClusterState.removed(id));
+                return new Verdict(false, true, false, false, true, ClusterState.removalReason(id));
             }
         }
     }
 
     /**
-     * Checks that a node works: one of its lanes runs, and its disk can be read. A heartbeat shows neither.
+     * Checks that a node works: one of its lanes (the serial executors that serve requests) runs, and its disk can be
+     * read. A heartbeat shows neither.
      *
      * @param partition selects the lane that answers
      */
@@ -187,7 +193,7 @@ public final class MembershipProtocol {
      * Begins a round of gossip (Dynamo §4.8.1). A receiver whose digests differ answers with its
      * {@link DirectoryTableMessage} or {@link ClusterStateMessage}.
      *
-     * @param table the digest of what the sender knows about the data directories of all members
+     * @param table the digest of the sender's table of all members' data directories
      * @param clusterState the digest of the latest cluster state that the sender knows
      * @param addresses the addresses of the members to which the sender has a link
      */
@@ -195,7 +201,7 @@ public final class MembershipProtocol {
             implements Message.Notice {}
 
     /**
-     * Carries what the sender knows about the data directories of all members.
+     * Carries the sender's table of all members' data directories.
      *
      * @param table the encoded table; its codec is in {@code recovery}, which stores the same bytes on disk
      * @param isAnswer whether this answers another such message; answers are not answered
@@ -210,7 +216,8 @@ public final class MembershipProtocol {
      * @param state the encoded state; empty if the receiver cannot join
      * @param refusal why the receiver cannot join; empty if it is a member
      * @param proof shows that the sender of a state knows the secret of the cluster
-     * @param hasMoved whether the sender has moved, so that the addresses in the state may belong to another cluster
+     * @param hasMoved whether the sender runs at another address than the state lists, as on a copied disk. The other
+     *     addresses in the state may then be out of date too, or belong to another cluster
      */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
     public record ClusterStateMessage(String cluster, byte[] state, String refusal, byte[] proof, boolean hasMoved)
@@ -222,9 +229,9 @@ public final class MembershipProtocol {
      * @param address the address at which others reach the sender
      * @param weight its share of the partitions, relative to the others
      * @param settings its settings that must be equal on all nodes
-     * @param directory identifies its data directory: one that was removed does not return
+     * @param directory the first 32 bits of its data directory's id; the directory of a removed member cannot rejoin
      * @param proof shows that the sender knows the secret of the cluster
-     * @param greetedBy the members whose {@link Greeting} has arrived
+     * @param greetedBy the members that have shown, with a {@link Greeting}, that they can reach the sender
      */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
     public record JoinRequest(
@@ -233,7 +240,7 @@ public final class MembershipProtocol {
             Address address,
             int weight,
             String zone,
-            List<Handshake.Setting> settings,
+            List<Heartbeat.Setting> settings,
             int directory,
             byte[] proof,
             List<String> greetedBy)
@@ -248,19 +255,22 @@ public final class MembershipProtocol {
     public record Greeting(Address joiner) implements Message.Notice {}
 
     /**
-     * Tells a seed that the sender has no cluster. A seed that has none either answers with the same message about
-     * itself.
+     * Announces to a seed that the sender belongs to no cluster yet. If the seed has no cluster yet, it answers with a
+     * probe that describes itself. In this way, the seeds find out that they must form a new cluster.
      *
+     * @param node describes the sender
      * @param seeds the sender's seeds, sorted
-     * @param asked the address at which the seed was asked
+     * @param asked the seed address to which the original probe was sent
      */
     public record SeedProbe(JoinRequest node, String seeds, String asked, boolean isAnswer) implements Message.Notice {}
 
     /**
-     * Asks a voter for the successor of a cluster state.
+     * Asks a member to vote on the next cluster state, with Paxos. The first phase (prepare) asks for a promise to
+     * refuse lower rounds, and the second (accept) proposes a state.
      *
-     * @param round the round; higher ones win
-     * @param state the encoded successor; empty in the first phase, which only asks for a promise
+     * @param number the number of the cluster state that is being decided
+     * @param round the Paxos round; a higher round supersedes a lower one
+     * @param state the encoded proposal; empty in the first phase
      */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
     public record Ballot(long number, long round, byte[] state) implements Message.Notice {
@@ -276,8 +286,8 @@ public final class MembershipProtocol {
      *
      * @param hasState whether this answers the second phase
      * @param promised the highest round that the voter has promised; more than {@code round} if it refuses
-     * @param acceptedRound the round of the successor that the voter has accepted; 0 if none
-     * @param accepted that successor, encoded
+     * @param acceptedRound the round of the proposal that the voter has accepted; 0 if none
+     * @param accepted that proposal, encoded
      */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
     public record BallotResponse(

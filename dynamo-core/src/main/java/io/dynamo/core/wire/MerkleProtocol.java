@@ -7,7 +7,11 @@ import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.VersionSet;
 import java.util.List;
 
-/** The messages with which two owners compare a partition (anti-entropy, Dynamo §4.7). */
+/**
+ * The messages with which two primaries (the first N nodes of a preference list) compare a partition: anti-entropy,
+ * Dynamo §4.7. They compare the Merkle roots, descend into the subtrees that differ, list the keys there, and finally
+ * compare each differing <em>record</em> (all versions of a key). Keys are the application's, without a storage prefix.
+ */
 public final class MerkleProtocol {
     private MerkleProtocol() {}
 
@@ -16,7 +20,7 @@ public final class MerkleProtocol {
      *
      * @param format the version of the digest function
      * @param roots the sender's roots of the stores that both replicas own
-     * @param rebuild whether the responder must rebuild its trees first, as they may be wrong
+     * @param rebuild whether the responder must first rebuild its trees, because they may be out of date
      */
     public record CompareTreesRequest(int partition, int format, List<Root> roots, boolean rebuild)
             implements Message.PartitionRequest {
@@ -34,19 +38,19 @@ public final class MerkleProtocol {
      *
      * @param differing the responder's roots that differ; empty if the replicas are equal
      * @param recovering whether the responder has lost data and is still copying it back
-     * @param summary the count and the Merkle root of the responder; empty unless the trees were compared
+     * @param summary the responder's record count and Merkle root; empty unless the trees were compared
      */
     public record CompareTreesResponse(
             State state, List<TreeNode> differing, boolean recovering, PartitionSummary summary)
             implements Message.Response {
 
-        /** Says whether the trees could be compared. Their order is part of the protocol: append, never reorder. */
+        /** Whether the trees could be compared. The order is part of the protocol: append, never reorder. */
         public enum State {
             /** The trees were compared. */
             READY,
-            /** The responder is still building its tree, or is about to copy the partition in ranges: try again later. */
+            /** The responder is still building its tree, or is about to copy the whole partition. Retry later. */
             BUILDING,
-            /** The responder computes digests differently: comparing works only between equal versions. */
+            /** The responder uses another version of the digest function, so the trees cannot be compared. */
             OTHER_FORMAT
         }
 
@@ -60,12 +64,12 @@ public final class MerkleProtocol {
             implements Message.StoreRequest {
 
         /** The maximum number of nodes in one request. */
-        public static final int PREFIXES_MAX = 64;
+        public static final int NODES_MAX = 64;
 
         public SubtreesRequest {
             treeNodeIds = List.copyOf(treeNodeIds);
-            if (treeNodeIds.isEmpty() || treeNodeIds.size() > PREFIXES_MAX) {
-                throw new IllegalArgumentException(treeNodeIds.size() + " tree nodes; allowed: 1 to " + PREFIXES_MAX);
+            if (treeNodeIds.isEmpty() || treeNodeIds.size() > NODES_MAX) {
+                throw new IllegalArgumentException(treeNodeIds.size() + " tree nodes; allowed: 1 to " + NODES_MAX);
             }
         }
     }
@@ -101,7 +105,8 @@ public final class MerkleProtocol {
     /**
      * Reads the keys and record digests below a node of another replica's Merkle tree (Dynamo §4.7).
      *
-     * @param after the last record of the previous page, as its position in the tree and its key; empty for the first page
+     * @param after the last record of the previous page, as the 8-byte hash by which the tree sorts it, and its key;
+     *     empty for the first page
      * @param limit the maximum number of records in a page
      */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
@@ -130,11 +135,7 @@ public final class MerkleProtocol {
      */
     public record LeafResponse(List<Entry> entries, boolean more) implements Message.Response {
 
-        /**
-         * A key and the digest of its record.
-         *
-         * @param key the application's key
-         */
+        /** A key and the digest of its record. */
         @SuppressWarnings("ArrayRecordComponent") // never modified or compared
         public record Entry(byte[] key, Digest digest) {}
 
@@ -147,10 +148,9 @@ public final class MerkleProtocol {
     }
 
     /**
-     * Compares one record with another replica during anti-entropy (Dynamo §4.7). Sends versions without values, so that
-     * only missing values are transferred.
+     * Compares one record with another replica during anti-entropy (Dynamo §4.7). Sends versions without values, so
+     * that only missing values are transferred.
      *
-     * @param key the application's key
      * @param known the sender's versions without values; empty if it does not know the key
      */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
@@ -161,8 +161,10 @@ public final class MerkleProtocol {
      *
      * @param set the responder's versions; empty if the requester already has them
      * @param wanted whether the responder lacks versions of the requester
-     * @param purged whether the responder has purged the same tombstone; the requester may purge it, too
-     * @param pruned the version-vector entries that the responder has pruned; the requester may prune them, too
+     * @param purged whether the responder has purged (permanently removed) the same tombstone; the requester may purge
+     *     it, too
+     * @param pruned the version-vector entries that the responder has pruned (removed as no longer needed); the
+     *     requester may prune them, too
      */
     public record CompareRecordResponse(VersionSet set, boolean wanted, boolean purged, CausalContext pruned)
             implements Message.Response {
@@ -182,13 +184,13 @@ public final class MerkleProtocol {
         }
     }
 
-    /** Asks an owner to compare a partition with all its other owners now. */
-    public record CompareOwnersRequest(int partition) implements Message.PartitionRequest {}
+    /** Asks a primary to compare a partition with all its other primaries now. */
+    public record ComparePrimariesRequest(int partition) implements Message.PartitionRequest {}
 
     /**
-     * Reports that the exchanges with the other owners have ended.
+     * Reports that the comparisons with the other primaries have ended.
      *
-     * @param isComplete whether each of them has repaired both replicas
+     * @param isComplete whether every comparison has repaired both of its replicas
      */
-    public record CompareOwnersResponse(boolean isComplete) implements Message.Response {}
+    public record ComparePrimariesResponse(boolean isComplete) implements Message.Response {}
 }

@@ -1,12 +1,12 @@
 package io.dynamo.core.wire;
 
-/** A message between two nodes. Its arrays never change once it is created. */
+/** A message between two nodes. The arrays in a message must not be modified after it is created. */
 public sealed interface Message {
 
-    /** A message about members. It has no request id, and the control lane handles it. */
+    /** A membership message. It has no request id, and is handled on the serial executor for membership. */
     sealed interface Notice extends Message
-            permits MembershipProtocol.Handshake,
-                    MembershipProtocol.HandshakeResponse,
+            permits MembershipProtocol.Heartbeat,
+                    MembershipProtocol.HeartbeatResponse,
                     MembershipProtocol.GossipMessage,
                     MembershipProtocol.DirectoryTableMessage,
                     MembershipProtocol.ClusterStateMessage,
@@ -16,7 +16,7 @@ public sealed interface Message {
                     MembershipProtocol.Greeting,
                     MembershipProtocol.SeedProbe {}
 
-    /** A message that the lanes of its partitions serve. Its id and its timeout are in the {@link Envelope}. */
+    /** A request, served on the serial executors of its partitions. Its {@link Envelope} has the id and timeout. */
     sealed interface Request extends Message
             permits KeyRequest, PartitionRequest, ReplicaProtocol.BatchReplicaRequest {}
 
@@ -38,7 +38,7 @@ public sealed interface Message {
             permits StoreRequest,
                     MembershipProtocol.ProbeRequest,
                     MerkleProtocol.CompareTreesRequest,
-                    MerkleProtocol.CompareOwnersRequest,
+                    MerkleProtocol.ComparePrimariesRequest,
                     AdminProtocol.AskRequest {
         int partition();
     }
@@ -67,7 +67,7 @@ public sealed interface Message {
                     MerkleProtocol.SubtreesResponse,
                     MerkleProtocol.LeafResponse,
                     MerkleProtocol.CompareRecordResponse,
-                    MerkleProtocol.CompareOwnersResponse,
+                    MerkleProtocol.ComparePrimariesResponse,
                     TransferProtocol.RangeResponse,
                     AdminProtocol.AskResponse,
                     PurgeProtocol.PurgeResponse {}

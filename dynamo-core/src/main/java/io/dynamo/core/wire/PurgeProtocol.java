@@ -4,11 +4,19 @@ import io.dynamo.core.merkle.Digest;
 import io.dynamo.core.versioning.CausalContext;
 import java.util.List;
 
-/** The messages with which the members agree to remove tombstones and obsolete entries of version vectors. */
+/**
+ * The messages with which the members agree to <em>purge</em> a deleted key (remove its tombstones permanently), or to
+ * <em>prune</em> a version vector (remove the entries of writers that will never write again). All members must agree,
+ * because a forgotten copy of an old version would otherwise look new and come back.
+ */
 public final class PurgeProtocol {
     private PurgeProtocol() {}
 
-    /** One step of purging tombstones, or version-vector entries of ended incarnations (traps T12). */
+    /**
+     * Runs one step of a purge round for some records (keys with their versions).
+     *
+     * @param epoch the number of the purge round
+     */
     public record PurgeRequest(Step step, int partition, long epoch, String store, List<Item> items)
             implements Message.StoreRequest {
 
@@ -17,22 +25,21 @@ public final class PurgeProtocol {
 
         /** The steps of a purge round. The index in this list is the number in the protocol: append, never reorder. */
         public enum Step {
-            /** Asks the owners: is exactly this record on your disk, and old enough? */
+            /** Asks the primaries to confirm that they store exactly this record, and that it is old enough. */
             PREPARE,
-            /** Asks all members: is no request or hint left that could bring back an older version? */
+            /** Asks all members to confirm that no pending request or hint could bring back an older version. */
             QUIESCE,
-            /** Asks all members: was no hint stored since the previous step? */
+            /** Asks all members to confirm that they have stored no hint since the previous step. */
             CONFIRM,
-            /** Announces the commit to all members. Each owner purges the record, unless it has changed since. */
+            /** Announces the commit to all members. Each primary purges the record, unless it has changed since. */
             COMMIT
         }
 
         /**
          * One record to purge or prune.
          *
-         * @param key the application's key
          * @param digest the digest of the sender's record; {@link Digest#NONE} if only entries are pruned
-         * @param entries the version-vector entries of ended incarnations to prune; empty if the whole record is purged
+         * @param entries the version-vector entries to prune; empty if the whole record is purged
          */
         @SuppressWarnings("ArrayRecordComponent") // never compared
         public record Item(byte[] key, Digest digest, CausalContext entries) {}

@@ -11,16 +11,21 @@ import io.dynamo.core.versioning.WriteCommand;
 import java.util.List;
 import java.util.Optional;
 
-/** The messages of gets, puts and key listings, between a coordinator and its replicas (Dynamo §4.5). */
+/**
+ * The messages of gets, puts and key listings, between a coordinator and its replicas (Dynamo §4.5). Keys are the
+ * application's, without a storage prefix. A <em>record</em> is a key with all its versions, and a <em>primary</em> is
+ * one of the first N nodes of its preference list. A <em>long poll</em> is a request that the replica holds until
+ * something changes or a timeout passes.
+ */
 public final class ReplicaProtocol {
     private ReplicaProtocol() {}
 
     /**
      * Reads the versions of a key from one replica (Dynamo §4.5).
      *
-     * @param key the application's key
-     * @param retried the write that the coordinator mints unless it was minted before; empty for a plain read
-     * @param known the digest of versions that the coordinator has already, and need not be sent
+     * @param retried the id of a retried write; empty for a plain read. The coordinator asks whether a version was
+     *     already created for that write, so that it does not create a second one
+     * @param known the digest of the versions that the coordinator already has, which the replica need not send
      */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
     public record GetReplicaRequest(String store, byte[] key, Optional<WriteId> retried, Optional<Digest> known)
@@ -33,27 +38,28 @@ public final class ReplicaProtocol {
     }
 
     /**
-     * Long-polls a replica until it has a new version of a key (ADR 0059). The replica answers with a {@link
-     * GetReplicaResponse} that has its context and no versions. It replaces a long poll with the same request id.
+     * Long-polls a replica until it has a new version of a key. The replica answers with a {@link GetReplicaResponse}
+     * that has its context and no versions. A new long poll replaces one with the same request id.
      *
-     * @param key the application's key
-     * @param seen the context of the versions that are not new
+     * @param seen the causal context of the versions that the caller has already seen
      */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
     public record PollKeyRequest(String store, byte[] key, CausalContext seen) implements Message.KeyRequest {}
 
     /**
-     * Long-polls a replica until it has committed a key under a prefix (ADR 0069). The replica answers with a {@link
-     * GroupChangesResponse}. It replaces a long poll with the same request id.
+     * Long-polls a replica until it has committed a write to a key with a given prefix. The replica answers with a
+     * {@link GroupChangesResponse}. A new long poll replaces one with the same request id.
      *
-     * @param key the prefix, which begins with a group
-     * @param cursor the position in the replica's change log after which commits are new
+     * @param key the key prefix, which begins with a key group such as <code>{alice}</code>; all keys of a group are in
+     *     one partition
+     * @param cursor a position in the replica's change log; only later commits are reported
      */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
     public record PollGroupRequest(String store, byte[] key, long cursor) implements Message.KeyRequest {}
 
     /**
-     * Returns a page of the keys under a prefix that a replica has committed after a cursor (ADR 0069).
+     * Returns a page of the keys under a prefix that a replica has committed after a cursor (a position in its change
+     * log).
      *
      * @param cursor the cursor for the next request
      * @param isReset whether the request's cursor is not in the replica's log, so that any key may have changed
@@ -72,8 +78,9 @@ public final class ReplicaProtocol {
      * Returns a replica's versions of a key.
      *
      * @param set the versions; empty if the replica does not know the key
-     * @param minted the dot of the retried write, live or replaced in the set; empty if the replica does not know it
-     * @param isKnown whether the replica has exactly the versions that the request calls known; the set is empty then
+     * @param minted the id of the version that the retried write has created, even if that version was overwritten
+     *     since; empty if the replica does not know the write
+     * @param isKnown whether the replica's versions match the request's {@code known} digest; the set is then empty
      */
     public record GetReplicaResponse(VersionSet set, Optional<Dot> minted, boolean isKnown)
             implements Message.Response {
@@ -87,19 +94,18 @@ public final class ReplicaProtocol {
     /**
      * Stores versions of a key on one replica, which merges them with its own (Dynamo §4.5).
      *
-     * @param key the application's key
-     * @param sync whether to sync the write to disk even if the store does not
-     * @param truncated version-vector entries to prune after the merge, because the coordinator truncated the vector; empty
-     *     in repairs
-     * @param hintFor the owners for which the receiver stores a hint (Dynamo §4.6); empty if it stores a record as an
-     *     owner
+     * @param sync whether to sync the write to disk even if the store's settings do not require it
+     * @param truncated version-vector entries to remove after the merge, because the coordinator truncated the vector;
+     *     empty in repairs
+     * @param hintFor the primaries for which the receiver stores a hint (Dynamo §4.6); empty if it stores a record as a
+     *     primary
      */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
     public record PutReplicaRequest(
             String store, byte[] key, VersionSet set, boolean sync, CausalContext truncated, List<String> hintFor)
             implements Message.KeyRequest {
 
-        /** Creates a request to an owner that prunes nothing. */
+        /** Creates a request for a primary, without version-vector entries to remove. */
         public PutReplicaRequest(String store, byte[] key, VersionSet set, boolean sync) {
             this(store, key, set, sync, CausalContext.EMPTY, List.of());
         }
@@ -108,15 +114,16 @@ public final class ReplicaProtocol {
     /**
      * Acknowledges that the versions are merged and as durable as requested.
      *
-     * @param isHint whether they are stored as a hint; one request may ask an owner for a record, and then for a hint
+     * @param isHint whether they are stored as a hint. A primary may be asked to store first a record and then a hint
+     *     under one request id, and this flag distinguishes the two responses
      */
     public record PutReplicaResponse(boolean isHint) implements Message.Response {}
 
     /**
-     * Reads or writes several keys at one of their owners (ADR 0060).
+     * Reads or writes several keys at one of their primaries.
      *
-     * @param isWrite whether the owner merges each set; otherwise it only compares the set's context with its own
-     * @param sync see {@link PutReplicaRequest}
+     * @param isWrite whether the primary merges each set; otherwise it only compares the set's context with its own
+     * @param sync whether to sync the writes to disk even if the store's settings do not require it
      */
     public record BatchReplicaRequest(
             String store, boolean isWrite, boolean sync, List<BatchReplicaRequest.Entry> entries)
@@ -133,8 +140,8 @@ public final class ReplicaProtocol {
     /**
      * Answers a batch.
      *
-     * @param confirmed per entry, whether the write is acknowledged, or the context of the read covers the owner's.
-     *     A write that is not confirmed may still be applied
+     * @param confirmed one flag per entry. For a write, it means that the write is acknowledged; an unconfirmed write
+     *     may still be applied. For a read, it means that the primary has seen no write that the entry's context lacks
      */
     public record BatchReplicaResponse(List<Boolean> confirmed) implements Message.Response {
         public BatchReplicaResponse {
@@ -142,11 +149,7 @@ public final class ReplicaProtocol {
         }
     }
 
-    /**
-     * Forwards a write to a node of the preference list, which coordinates it (Dynamo §4.5).
-     *
-     * @param key the application's key
-     */
+    /** Forwards a write to a node of the preference list, which coordinates it (Dynamo §4.5). */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
     public record CoordinatePutRequest(String store, byte[] key, WriteCommand write, Acks quorum)
             implements Message.KeyRequest {
@@ -154,8 +157,8 @@ public final class ReplicaProtocol {
         /**
          * The quorum of a write.
          *
-         * @param w the acknowledgements
-         * @param pw the number of them that must come from owners, not fallbacks
+         * @param w the number of required acknowledgements
+         * @param pw the number of them that must come from primaries, not fallbacks
          * @param durable the number of them that must be synced to disk
          */
         public record Acks(int w, int pw, int durable) {
@@ -171,8 +174,9 @@ public final class ReplicaProtocol {
     /**
      * The result of a forwarded write.
      *
-     * @param reason the failure in words
+     * @param reason a description of the failure
      * @param outcome whether a failed write may still have been applied
+     * @param dot the id of the version that the write created; empty if there is none
      */
     public record CoordinatePutResponse(
             Failure failure,
@@ -209,9 +213,11 @@ public final class ReplicaProtocol {
     /**
      * Reads a page of the records that a replica stores in a partition.
      *
-     * @param prefix the beginning of their keys; empty for all. Only with {@link Detail#VALUES}
+     * @param prefix the prefix that the keys must have; empty for all keys. It is allowed only with
+     *     {@link Detail#VALUES}
      * @param after the last key of the previous page; empty for the first page
-     * @param shareBytes limits a request that reads ahead: a larger page is withheld. 0 for no such limit
+     * @param shareBytes for a prefetched page, its share of the caller's memory budget; 0 for no limit. If the page is
+     *     larger, the replica responds without entries
      */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
     public record ScanRequest(String store, int partition, byte[] prefix, byte[] after, Detail detail, int shareBytes)
@@ -219,7 +225,7 @@ public final class ReplicaProtocol {
 
         /** What a page shows of each record. The order is part of the protocol: append, never reorder. */
         public enum Detail {
-            /** Like {@link #VERSIONS}, but a record that has only values is not read, and comes without its set. */
+            /** Like {@link #VERSIONS}, but returns only the key of a record in which every version has a value. */
             KEYS,
             /** The versions without their values, in the order of the Merkle tree. */
             VERSIONS,
@@ -232,7 +238,8 @@ public final class ReplicaProtocol {
      * Returns a page of records, tombstones included.
      *
      * @param entries the records, in the order that the request's detail defines
-     * @param more whether another page follows. Without entries, it means that the page exceeds its share
+     * @param more whether another page follows. If it is true and there are no entries, the page exceeded the request's
+     *     {@code shareBytes}
      */
     public record ScanResponse(List<ScanResponse.Entry> entries, boolean more) implements Message.Response {
 
@@ -243,8 +250,7 @@ public final class ReplicaProtocol {
         /**
          * A key and its versions.
          *
-         * @param key the application's key
-         * @param set the versions; empty if they were not read, as they all have a value
+         * @param set the versions; empty if only keys were requested and every version has a value
          */
         @SuppressWarnings("ArrayRecordComponent") // never modified or compared
         public record Entry(byte[] key, Optional<VersionSet> set) {}
@@ -253,7 +259,7 @@ public final class ReplicaProtocol {
     /**
      * Refuses a request. The sender must not treat this as a missing value.
      *
-     * @param detail the reason in words
+     * @param detail a description of the reason
      */
     public record Rejection(Reason reason, String detail) implements Message.Response {
 
@@ -263,7 +269,7 @@ public final class ReplicaProtocol {
             OTHER,
             /** The storage of the replica failed. */
             STORAGE_FAILED,
-            /** The replica was restarted since the handshake; nothing was applied. */
+            /** The replica was restarted since the sender last heard from it; nothing was applied. */
             STALE_INCARNATION,
             /** The replica has a different placement of keys; nothing was applied. */
             OTHER_PLACEMENT,

@@ -3,12 +3,12 @@ package io.dynamo.core.wire;
 import io.dynamo.core.versioning.VersionSet;
 import java.util.List;
 
-/** The messages with which a partition is measured, and copied to a new owner (Dynamo §4.9). */
+/** The messages with which a partition is copied to a new primary (Dynamo §4.9). */
 public final class TransferProtocol {
     private TransferProtocol() {}
 
     /**
-     * Reads the next records of a store in a partition, for a new owner (Dynamo §4.9, §6.2).
+     * Reads the next records of a store in a partition, for a new primary (Dynamo §4.9, §6.2).
      *
      * @param from the application key with which the range begins; empty for the first range
      */
@@ -24,11 +24,7 @@ public final class TransferProtocol {
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
     public record RangeResponse(List<Entry> entries, byte[] next) implements Message.Response {
 
-        /**
-         * A key and its record.
-         *
-         * @param key the application's key
-         */
+        /** A key and its record. */
         @SuppressWarnings("ArrayRecordComponent") // never modified or compared
         public record Entry(byte[] key, VersionSet set) {}
 

@@ -27,17 +27,17 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** Converts events between the API and protobuf. */
+/** Converts a node's events between the API and protobuf, in which they travel to remote listeners. */
 public final class EventMapper {
 
     private EventMapper() {}
 
-    public static Event message(NodeEvent event) {
+    public static Event toProto(NodeEvent event) {
         Event.Builder out = Event.newBuilder()
                 .setNode(event.node())
                 .setAtNanos(TimeUnit.NANOSECONDS.convert(Duration.between(Instant.EPOCH, event.at())));
         if (event instanceof RequestDone done) {
-            out.setStore(done.store()).setKey(done.key()).setRequestDone(done(done));
+            out.setStore(done.store()).setKey(done.key()).setRequestDone(doneToProto(done));
         } else if (event instanceof RequestServed served) {
             out.setStore(served.store())
                     .setKey(served.key())
@@ -47,7 +47,7 @@ public final class EventMapper {
                     .setTookNanos(served.took().toNanos());
         } else if (event instanceof RecordChanged changed) {
             LocalRecord record = changed.record();
-            out.setStore(record.store()).setKey(record.key()).setRecordChanged(versions(record));
+            out.setStore(record.store()).setKey(record.key()).setRecordChanged(recordToProto(record));
         } else if (event instanceof HintStored hint) {
             out.setStore(hint.store()).setKey(hint.key()).setHintStored(hint.target());
         } else if (event instanceof HintDelivered hint) {
@@ -67,7 +67,7 @@ public final class EventMapper {
                     .setMember(changed.member())
                     .setFrom(changed.from())
                     .setTo(changed.to())
-                    .setWhy(changed.why());
+                    .setReason(changed.reason());
         } else if (event instanceof GossipRound round) {
             out.getGossipRoundBuilder().setTo(round.to()).setChanged(round.changed());
         } else if (event instanceof ClusterChanged changed) {
@@ -85,7 +85,7 @@ public final class EventMapper {
     }
 
     /** Converts an event. An unknown kind, sent by a newer version, is reported as lost. */
-    public static NodeEvent event(Event in) {
+    public static NodeEvent fromProto(Event in) {
         String node = in.getNode();
         Instant at = Instant.EPOCH.plusNanos(in.getAtNanos());
         String store = in.getStore();
@@ -111,17 +111,17 @@ public final class EventMapper {
                 Duration took = Duration.ofNanos(served.getTookNanos());
                 yield new RequestServed(node, at, store, key, served.getCoordinator(), served.getRequest(), took);
             }
-            case RECORD_CHANGED -> new RecordChanged(node, at, record(store, key, in.getRecordChanged()));
+            case RECORD_CHANGED -> new RecordChanged(node, at, toRecord(store, key, in.getRecordChanged()));
             case HINT_STORED -> new HintStored(node, at, store, key, in.getHintStored());
             case HINT_DELIVERED -> new HintDelivered(node, at, store, key, in.getHintDelivered());
             case HINT_REFUSED -> {
                 Event.Refusal refusal = in.getHintRefused();
                 yield new HintRefused(node, at, store, key, refusal.getTarget(), refusal.getReason());
             }
-            case REPLICAS_COMPARED -> compared(node, at, in.getReplicasCompared());
+            case REPLICAS_COMPARED -> toCompared(node, at, in.getReplicasCompared());
             case MEMBER_CHANGED -> {
                 Event.Transition step = in.getMemberChanged();
-                yield new MemberChanged(node, at, step.getMember(), step.getFrom(), step.getTo(), step.getWhy());
+                yield new MemberChanged(node, at, step.getMember(), step.getFrom(), step.getTo(), step.getReason());
             }
             case GOSSIP_ROUND -> {
                 Event.Gossip round = in.getGossipRound();
@@ -139,12 +139,12 @@ public final class EventMapper {
         };
     }
 
-    private static ReplicasCompared compared(String node, Instant at, Event.Comparison in) {
+    private static ReplicasCompared toCompared(String node, Instant at, Event.Comparison in) {
         return new ReplicasCompared(
                 node, at, in.getPartition(), in.getWith(), in.getHashes(), in.getPathList(), in.getKeysDiffering());
     }
 
-    private static Event.Done.Builder done(RequestDone done) {
+    private static Event.Done.Builder doneToProto(RequestDone done) {
         Event.Done.Builder out = Event.Done.newBuilder()
                 .setOperation(done.operation().name())
                 .setRequest(done.request())
@@ -156,13 +156,13 @@ public final class EventMapper {
         return out;
     }
 
-    private static Event.Versions.Builder versions(LocalRecord record) {
+    private static Event.Versions.Builder recordToProto(LocalRecord record) {
         Event.Versions.Builder out = Event.Versions.newBuilder().addAllHintFor(record.hintFor());
-        record.clock().forEach(entry -> out.addClock(dot(entry)));
-        record.detached().forEach(entry -> out.addDetached(dot(entry)));
+        record.clock().forEach(entry -> out.addClock(toDot(entry)));
+        record.detached().forEach(entry -> out.addDetached(toDot(entry)));
         for (LocalVersion version : record.versions()) {
             Event.Version.Builder added = out.addVersionsBuilder()
-                    .setWrittenBy(dot(version.writtenBy()))
+                    .setWrittenBy(toDot(version.writtenBy()))
                     .setWrittenMillis(version.writtenAt().toEpochMilli());
             version.value().map(UnsafeByteOperations::unsafeWrap).ifPresent(added::setValue);
             version.withheldBytes().ifPresent(added::setWithheldBytes);
@@ -170,30 +170,32 @@ public final class EventMapper {
         return out;
     }
 
-    private static LocalRecord record(String store, String key, Event.Versions in) {
+    private static LocalRecord toRecord(String store, String key, Event.Versions in) {
         return new LocalRecord(
                 store,
                 key,
-                in.getVersionsList().stream().map(EventMapper::version).toList(),
-                in.getClockList().stream().map(EventMapper::entry).toList(),
-                in.getDetachedList().stream().map(EventMapper::entry).toList(),
+                in.getVersionsList().stream().map(EventMapper::toVersion).toList(),
+                in.getClockList().stream().map(EventMapper::toEntry).toList(),
+                in.getDetachedList().stream().map(EventMapper::toEntry).toList(),
                 in.getHintForList());
     }
 
-    private static LocalVersion version(Event.Version in) {
+    private static LocalVersion toVersion(Event.Version in) {
         Optional<byte[]> value = in.hasValue() ? Optional.of(in.getValue().toByteArray()) : Optional.empty();
         Optional<Integer> withheld = in.hasWithheldBytes() ? Optional.of(in.getWithheldBytes()) : Optional.empty();
-        return new LocalVersion(entry(in.getWrittenBy()), Instant.ofEpochMilli(in.getWrittenMillis()), value, withheld);
+        return new LocalVersion(
+                toEntry(in.getWrittenBy()), Instant.ofEpochMilli(in.getWrittenMillis()), value, withheld);
     }
 
-    private static Event.Dot.Builder dot(ClockEntry entry) {
+    /** Converts a vector clock entry, which protobuf calls a dot: a writer (node and actor) and its counter. */
+    private static Event.Dot.Builder toDot(ClockEntry entry) {
         return Event.Dot.newBuilder()
                 .setNode(entry.node())
                 .setActor(entry.actor())
                 .setCounter(entry.counter());
     }
 
-    private static ClockEntry entry(Event.Dot dot) {
+    private static ClockEntry toEntry(Event.Dot dot) {
         return new ClockEntry(dot.getNode(), dot.getActor(), dot.getCounter());
     }
 }

@@ -5,7 +5,7 @@ import io.dynamo.api.admin.ClusterAdmin.Membership;
 import io.dynamo.api.admin.ClusterAdmin.Move;
 import io.dynamo.api.admin.ClusterAdmin.Phase;
 import io.dynamo.api.admin.ClusterChange;
-import io.dynamo.api.admin.MemberChange;
+import io.dynamo.api.admin.MembershipChange;
 import io.dynamo.api.admin.RestoreLimits;
 import io.dynamo.api.admin.StoreDrop;
 import io.dynamo.api.admin.StoreMode;
@@ -23,7 +23,7 @@ public final class MembershipMapper {
 
     private MembershipMapper() {}
 
-    public static io.dynamo.proto.Membership message(Membership membership, long ring) {
+    public static io.dynamo.proto.Membership toProto(Membership membership, long ring) {
         io.dynamo.proto.Membership.Builder message = io.dynamo.proto.Membership.newBuilder()
                 .setNumber(membership.number())
                 .setPhase(
@@ -53,11 +53,11 @@ public final class MembershipMapper {
                         .addAllTo(move.to())
                         .setKeys(move.keys())
                         .setBytes(move.bytes())));
-        membership.quorums().forEach(quorum -> message.addQuorums(message(quorum)));
+        membership.quorums().forEach(quorum -> message.addQuorums(toProto(quorum)));
         return message.build();
     }
 
-    public static Membership membership(io.dynamo.proto.Membership message) {
+    public static Membership toMembership(io.dynamo.proto.Membership message) {
         Phase phase = switch (message.getPhase()) {
             case PHASE_COPYING -> Phase.COPYING;
             case PHASE_SWITCHING -> Phase.SWITCHING;
@@ -84,12 +84,14 @@ public final class MembershipMapper {
                                 move.getKeys(),
                                 move.getBytes()))
                         .toList(),
-                message.getQuorumsList().stream().map(MembershipMapper::quorum).toList(),
+                message.getQuorumsList().stream()
+                        .map(MembershipMapper::toQuorum)
+                        .toList(),
                 message.getWaitsForList(),
                 message.getConsequencesList());
     }
 
-    private static io.dynamo.proto.StoreQuorum message(StoreQuorum quorum) {
+    private static io.dynamo.proto.StoreQuorum toProto(StoreQuorum quorum) {
         return io.dynamo.proto.StoreQuorum.newBuilder()
                 .setStore(quorum.store())
                 .setN(quorum.n())
@@ -98,15 +100,16 @@ public final class MembershipMapper {
                 .build();
     }
 
-    private static StoreQuorum quorum(io.dynamo.proto.StoreQuorum message) {
+    private static StoreQuorum toQuorum(io.dynamo.proto.StoreQuorum message) {
         return new StoreQuorum(message.getStore(), message.getN(), message.getR(), message.getW());
     }
 
-    public static ChangeRequest message(ClusterChange change, boolean isPlan) {
+    /** Builds the request for a change. With {@code isPlan}, it only asks what the change would do. */
+    public static ChangeRequest toProto(ClusterChange change, boolean isPlan) {
         ChangeRequest.Builder request = ChangeRequest.newBuilder().setPlan(isPlan);
         if (change instanceof StoreQuorum quorum) {
             return request.setKind(ChangeRequest.Kind.KIND_QUORUM)
-                    .setQuorum(message(quorum))
+                    .setQuorum(toProto(quorum))
                     .build();
         }
         if (change instanceof StoreDrop drop) {
@@ -115,32 +118,32 @@ public final class MembershipMapper {
                     .setForce(drop.isForced())
                     .build();
         }
-        MemberChange ofMember = (MemberChange) change;
+        MembershipChange membershipChange = (MembershipChange) change;
         return request.setKind(
-                        switch (ofMember.kind()) {
+                        switch (membershipChange.kind()) {
                             case JOIN -> ChangeRequest.Kind.KIND_JOIN;
                             case LEAVE -> ChangeRequest.Kind.KIND_LEAVE;
                             case REMOVE -> ChangeRequest.Kind.KIND_REMOVE;
                             case REPLACE -> ChangeRequest.Kind.KIND_REPLACE;
                             case ABORT -> ChangeRequest.Kind.KIND_ABORT;
                         })
-                .addAllNodes(ofMember.nodes())
-                .setForce(ofMember.isForced())
-                .setSuccessor(ofMember.successor())
-                .setWeight(ofMember.weight())
-                .setZone(ofMember.zone())
+                .addAllNodes(membershipChange.nodes())
+                .setForce(membershipChange.isForced())
+                .setSuccessor(membershipChange.successor())
+                .setWeight(membershipChange.weight())
+                .setZone(membershipChange.zone())
                 .build();
     }
 
     /** Returns the change that a client asks for; refuses kinds that this version does not know. */
-    public static ClusterChange change(ChangeRequest request) {
+    public static ClusterChange toChange(ChangeRequest request) {
         return switch (request.getKind()) {
-            case KIND_JOIN -> change(MemberChange.Kind.JOIN, request);
-            case KIND_LEAVE -> change(MemberChange.Kind.LEAVE, request);
-            case KIND_REMOVE -> change(MemberChange.Kind.REMOVE, request);
-            case KIND_REPLACE -> change(MemberChange.Kind.REPLACE, request);
-            case KIND_ABORT -> change(MemberChange.Kind.ABORT, request);
-            case KIND_QUORUM -> quorum(request.getQuorum());
+            case KIND_JOIN -> toChange(MembershipChange.Kind.JOIN, request);
+            case KIND_LEAVE -> toChange(MembershipChange.Kind.LEAVE, request);
+            case KIND_REMOVE -> toChange(MembershipChange.Kind.REMOVE, request);
+            case KIND_REPLACE -> toChange(MembershipChange.Kind.REPLACE, request);
+            case KIND_ABORT -> toChange(MembershipChange.Kind.ABORT, request);
+            case KIND_QUORUM -> toQuorum(request.getQuorum());
             case KIND_DROP -> new StoreDrop(request.getStore(), request.getForce());
             default ->
                 throw new IllegalArgumentException(
@@ -149,13 +152,13 @@ public final class MembershipMapper {
         };
     }
 
-    private static MemberChange change(MemberChange.Kind kind, ChangeRequest request) {
+    private static MembershipChange toChange(MembershipChange.Kind kind, ChangeRequest request) {
         int weight = request.hasWeight() ? request.getWeight() : 1;
-        return new MemberChange(
+        return new MembershipChange(
                 kind, request.getNodesList(), request.getSuccessor(), weight, request.getZone(), request.getForce());
     }
 
-    public static StoreSettings message(StoreView store) {
+    public static StoreSettings toProto(StoreView store) {
         return StoreSettings.newBuilder()
                 .setName(store.name())
                 .setN(store.n())
@@ -163,7 +166,7 @@ public final class MembershipMapper {
                 .build();
     }
 
-    public static StoreView store(StoreSettings store) {
+    public static StoreView toStoreView(StoreSettings store) {
         return new StoreView(store.getName(), mode(store.getMode()), store.getN());
     }
 

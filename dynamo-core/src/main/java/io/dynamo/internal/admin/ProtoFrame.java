@@ -13,19 +13,19 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 
-/** Writes and parses protobuf messages without copying their large values (ADR 0007). */
+/** A frame (an encoded message for a transport) that writes and parses protobuf without copying large values. */
 public final class ProtoFrame implements Frame {
 
-    /** Twice the buffer that protobuf allocates to write to a stream. */
+    /** Smaller messages are cheaper to copy: protobuf allocates a buffer of half this size to write to a stream. */
     private static final int LARGE_BYTES = 8 << 10;
 
-    /** A full batch of puts has about 40,000 fields, and a handshake up to four per partition. */
+    /** The limit for one message. A full batch of puts has about 40,000 fields, a heartbeat up to 4 per partition. */
     private static final int FIELDS_MAX = 300_000;
 
-    /** The parser allocates much more for an unknown field than for a known one. */
+    /** An unknown field counts as this many fields, because the parser allocates much more memory for it. */
     private static final int UNKNOWN_FIELD_WEIGHT = 256;
 
-    /** A message this small cannot exceed the limit, as a field takes at least two bytes. */
+    /** A field takes at least two bytes, so a message this small is within the limit even if all are unknown. */
     private static final int UNCHECKED_BYTES = 2 * (FIELDS_MAX / UNKNOWN_FIELD_WEIGHT);
 
     private final MessageLite message;
@@ -39,7 +39,7 @@ public final class ProtoFrame implements Frame {
         return message.getSerializedSize() < LARGE_BYTES ? Frame.of(message.toByteArray()) : new ProtoFrame(message);
     }
 
-    /** Parses a message whose fields of bytes point into the array, which must never change. */
+    /** Parses a message without copying: its {@code bytes} fields share the array, which must never change. */
     public static <M> M parse(Parser<M> parser, byte[] bytes) throws InvalidProtocolBufferException {
         CodedInputStream input = UnsafeByteOperations.unsafeWrap(bytes).newCodedInput();
         input.enableAliasing(true);
@@ -60,7 +60,7 @@ public final class ProtoFrame implements Frame {
         }
     }
 
-    /** Returns how many more fields are allowed. No schema is recursive, so only groups could nest without a limit. */
+    /** Returns how many more fields are allowed. Rejects protobuf groups, as only they could nest without a limit. */
     private static int countFields(CodedInputStream in, Descriptor type, int allowed) throws IOException {
         int left = allowed;
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {

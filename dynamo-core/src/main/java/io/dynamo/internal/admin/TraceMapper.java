@@ -4,10 +4,10 @@ import io.dynamo.api.Trace;
 import io.dynamo.proto.TraceMessage;
 import java.time.Duration;
 
-/** Translates traces from the api to the wire and back. */
+/** Converts traces between the API and protobuf. */
 public final class TraceMapper {
 
-    private static final String PREFIX = "WHAT_";
+    private static final String PREFIX = "KIND_";
 
     private TraceMapper() {}
 
@@ -28,7 +28,7 @@ public final class TraceMapper {
                     .setTookNanos(message.took().toNanos())
                     .setFrom(message.from())
                     .setTo(message.to())
-                    .setWhat(TraceMessage.What.valueOf(PREFIX + message.what()))
+                    .setKind(TraceMessage.Kind.valueOf(PREFIX + message.kind()))
                     .addAllHintFor(message.hintFor())
                     .addAllVersions(message.versions())
                     .setLost(message.lost())
@@ -48,8 +48,8 @@ public final class TraceMapper {
                 wire.getRequired(),
                 // A node of a later version may know other kinds of messages.
                 wire.getMessagesList().stream()
-                        .filter(message -> message.getWhat() != TraceMessage.What.UNRECOGNIZED
-                                && message.getWhat() != TraceMessage.What.WHAT_UNSPECIFIED)
+                        .filter(message -> message.getKind() != TraceMessage.Kind.UNRECOGNIZED
+                                && message.getKind() != TraceMessage.Kind.KIND_UNSPECIFIED)
                         .map(TraceMapper::fromProto)
                         .toList(),
                 Duration.ofNanos(wire.getQuorumNanos()),
@@ -62,7 +62,7 @@ public final class TraceMapper {
                 Duration.ofNanos(message.getTookNanos()),
                 message.getFrom(),
                 message.getTo(),
-                Trace.What.valueOf(message.getWhat().name().substring(PREFIX.length())),
+                Trace.Kind.valueOf(message.getKind().name().substring(PREFIX.length())),
                 message.getHintForList(),
                 message.getVersionsList(),
                 message.getLost(),

@@ -1,4 +1,4 @@
-/** Connects the generated messages, most of them of administration, with the types of the API. Not for applications. Thread-safe. */
+/** Converts between protobuf messages, mostly administrative, and API types. Not for applications. Thread-safe. */
 @NullMarked
 package io.dynamo.internal.admin;
 

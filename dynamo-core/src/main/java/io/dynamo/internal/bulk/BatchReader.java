@@ -24,16 +24,16 @@ import java.util.concurrent.CompletableFuture;
  * {@link Bulk} reads that key with a single get.
  *
  * <p>Unlike a single get, a batch does not ask another replica when one is slow. It is therefore abandoned after the
- * failover delay. The next seven parts then go straight to single gets, so that a slow replica does not delay each of
- * them again.
+ * failover delay, the time after which a single get would do so. The next seven parts then go straight to single gets,
+ * so that a slow replica does not delay each of them again.
  */
 final class BatchReader<V> {
-    /** Up to here, one round of single gets is enough, and they avoid a slow replica at once. */
+    /** Up to this many keys are read without batches: single gets need one round, and avoid a slow replica. */
     static final int SINGLE_KEYS_MAX = 128;
 
-    private static final int KEYS = 512;
+    private static final int BATCH_KEYS = 512;
     private static final int BATCHES_SKIPPED_WHEN_SLOW = 7;
-    // A timeout shortens the failover delay to this part of it (ADR 0066).
+    // The failover delay is at most a quarter of the timeout.
     private static final int FAILOVER_DIVISOR = 4;
 
     private final StoreHandle<V> store;
@@ -43,7 +43,7 @@ final class BatchReader<V> {
     /** The batch of the current keys; empty if they are left to single gets. */
     private Optional<CompletableFuture<Map<String, ReadResult<V>>>> batch = Optional.empty();
     /** No batch begins below this index. */
-    private volatile int skipUntil;
+    private volatile int skipUntilIndex;
 
     /** {@code found} gets the results, on any thread. */
     BatchReader(StoreHandle<V> store, List<String> keys, RequestOptions options, Map<String, ReadResult<V>> found) {
@@ -58,9 +58,9 @@ final class BatchReader<V> {
      * requested in their order.
      */
     Optional<CompletableFuture<Boolean>> read(int index) {
-        if (index % KEYS == 0) {
-            List<String> part = keys.subList(index, Math.min(keys.size(), index + KEYS));
-            boolean mayBatch = index >= skipUntil && part.stream().allMatch(Operation::isKey);
+        if (index % BATCH_KEYS == 0) {
+            List<String> part = keys.subList(index, Math.min(keys.size(), index + BATCH_KEYS));
+            boolean mayBatch = index >= skipUntilIndex && part.stream().allMatch(Operation::isValidKey);
             batch = mayBatch ? Optional.of(start(part, index)) : Optional.empty();
         }
         String key = keys.get(index);
@@ -75,7 +75,7 @@ final class BatchReader<V> {
         var result = new CompletableFuture<Map<String, ReadResult<V>>>();
         long failoverNanos = Math.min(store.bytes().failoverNanos(), read.timeoutNanos / FAILOVER_DIVISOR);
         NodeRuntime.Cancellable timer = runtime.schedule(failoverNanos, () -> {
-            skipUntil = index + KEYS * (1 + BATCHES_SKIPPED_WHEN_SLOW);
+            skipUntilIndex = index + BATCH_KEYS * (1 + BATCHES_SKIPPED_WHEN_SLOW);
             result.complete(Map.of());
         });
         var unused = Failures.attempt(() -> read.start(
@@ -97,7 +97,7 @@ final class BatchReader<V> {
             heads.get(i)
                     .map(Head::read)
                     .map(read -> new TypedReadResult<>(store, key, read))
-                    // A single get also erases what has lost to a delete.
+                    // If a concurrent delete has cancelled all stored values, a single get must clean them up.
                     .filter(result ->
                             result.siblings().isEmpty() == result.read.values().isEmpty())
                     .ifPresent(result -> reads.put(key, result));

@@ -42,13 +42,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Window.</b> Starting all operations at once would overload the cluster, and no fixed limit suits every cluster
  * and value size. As in TCP's congestion control, the number of single operations in flight is limited by a window that
- * grows a little with each success, and is halved with each retry. Keys in batches count towards a {@link BatchWindow}
- * instead.
+ * grows a little with each success, and is halved with each retry. Keys in batches (requests for many keys at once)
+ * count towards a {@link BatchWindow} instead.
  *
  * <p><b>Attempts.</b> A key is first offered to a batch, and becomes a single operation unless the batch succeeds. An
  * attempt that is rejected as overloaded is repeated for as long as the call lasts. One that gets no quorum or no
- * response is retried once, under the same write id if its outcome is unknown. Any other {@link DynamoException} is
- * final for its key. Retries start before new entries.
+ * response is retried once, under the same write id if its outcome is unknown, so that it is applied only once. Any
+ * other {@link DynamoException} is final for its key. Retries start before new entries.
  *
  * <p><b>Order.</b> A key is <em>open</em> from its first attempt until its final result. The source pauses at a second
  * entry for an open key, so a retry of the earlier entry cannot overtake the later one.
@@ -63,16 +63,17 @@ import org.jspecify.annotations.Nullable;
  * @param <R> the result of an operation
  */
 final class Bulk<R> {
-    private static final int WINDOW_FIRST = 32;
-    // Leaves half of the write window to the application's other writes.
+    private static final int WINDOW_INITIAL = 32;
+    // Leaves half of the permits for asynchronous writes to the application's other calls.
     private static final int WINDOW_MAX = WriteWindow.WRITES_MIN / 2;
+    // Before a stall, the window is widened once to this size, to probe whether other keys can still succeed.
     private static final int WINDOW_PROBE = 8;
-    private static final double GROWTH = 1.0 / 8;
-    // More than the two attempts of one key, so that a single unreachable key does not end the call.
+    private static final double WINDOW_GROWTH = 1.0 / 8;
+    // The two attempts of an unreachable key take two timeouts. That key alone must not stall the call.
     private static final int STALL_TIMEOUTS = 3;
-    // A batch is fast if it takes less than the timeout divided by this.
+    // A batch is fast if it takes less than a quarter of the timeout.
     private static final int FAST_BATCH_DIVISOR = 4;
-    private static final long COLLECT_NANOS = Duration.ofMillis(100).toNanos();
+    private static final long PROCESS_INTERVAL_NANOS = Duration.ofMillis(100).toNanos();
 
     final NodeRuntime runtime;
     final long stallNanos;
@@ -83,35 +84,35 @@ final class Bulk<R> {
     private final Option[] options;
     private final long timeoutNanos;
     private final Iterator<Task<R>> source;
-    private final BiConsumer<String, R> succeeded;
+    private final BiConsumer<String, R> resultConsumer;
 
     /** The keys that are in flight or wait for another attempt. */
-    private final Set<String> open = new LinkedHashSet<>();
+    private final Set<String> openKeys = new LinkedHashSet<>();
 
     private final Queue<Retry<R>> retries = new ArrayDeque<>();
     private final Map<String, DynamoException> failures = new LinkedHashMap<>();
-    private final BatchWindow batched = new BatchWindow();
+    private final BatchWindow batchWindow = new BatchWindow();
     private final DynamoException notSent = new UnavailableException("the call ended before this entry was written");
-    /** The results of the operations that have ended, as tasks that {@link #collect} runs under the lock. */
-    private final Queue<Runnable> ended = new ConcurrentLinkedQueue<>();
+    /** The results of the operations that have ended, as tasks that {@link #processResults} runs under the lock. */
+    private final Queue<Runnable> pendingResults = new ConcurrentLinkedQueue<>();
 
     private final CompletableFuture<Void> drained = new CompletableFuture<>();
-    private volatile CompletableFuture<Void> wake = new CompletableFuture<>();
+    private volatile CompletableFuture<Void> wakeUp = new CompletableFuture<>();
     /** The entry that was read from the source but has not started, for example because its key is still open. */
-    private @Nullable Attempt<R> held;
+    private @Nullable Attempt<R> heldEntry;
     /** The latest failure, while the call {@linkplain #isStalled is stalled}. */
-    private @Nullable DynamoException stall;
+    private @Nullable DynamoException stallFailure;
     /** The exception that ends the whole call, such as one from the source or the codec. */
-    private @Nullable Throwable fatal;
+    private @Nullable Throwable fatalFailure;
 
     private double window;
     private boolean isSourceExhausted;
     private volatile boolean isStopped;
     private long attempted;
     private long successes;
-    /** When the call last made progress, moved forward by long waits for the source. */
+    /** When the call last made progress. It is moved forward after a long wait for the source, which is no stall. */
     private long progressNanos;
-    /** Whether {@link #giveUp} has widened the window since the last success. */
+    /** Whether the window has been widened to {@link #WINDOW_PROBE} since the last success. */
     private boolean hasProbed;
     /** The pause that the latest retry has asked for. It applies only if nothing else is in flight. */
     private long pauseNanos;
@@ -151,7 +152,7 @@ final class Bulk<R> {
             return task.key();
         }
 
-        Attempt<R> at(Stage next) {
+        Attempt<R> atStage(Stage next) {
             return new Attempt<>(task, options, next);
         }
     }
@@ -159,7 +160,7 @@ final class Bulk<R> {
     /** An attempt that waits to start, and the failure to report if the call ends first. */
     private record Retry<R>(Attempt<R> attempt, DynamoException failure) {}
 
-    /** Accounts for the entries that were attempted. {@code stopped} is the reason if the call ended early. */
+    /** Counts the entries that were attempted. {@code stopped} is the reason for an early end, and null otherwise. */
     record Report(
             long attempted,
             long successes,
@@ -174,16 +175,16 @@ final class Bulk<R> {
         this.store = store;
         this.runtime = store.environment().runtime;
         this.verb = verb;
-        // A read that times out is only repeated, whereas a write gets an unknown outcome.
-        this.window = verb == Verb.GET_ALL ? WINDOW_MAX : WINDOW_FIRST;
+        // Reads start at full speed: one that times out is simply retried, whereas a write gets an unknown outcome.
+        this.window = verb == Verb.GET_ALL ? WINDOW_MAX : WINDOW_INITIAL;
         this.options = options.clone();
         long givenNanos = store.bytes().timeoutNanos(RequestOptions.of(verb, options), verb == Verb.PUT_ALL);
         this.timeoutNanos = Math.min(givenNanos, Long.MAX_VALUE / STALL_TIMEOUTS);
         this.stallNanos = timeoutNanos * STALL_TIMEOUTS;
         this.source = source;
-        this.succeeded = succeeded;
+        this.resultConsumer = succeeded;
         this.progressNanos = runtime.nanoTime();
-        this.call = store.environment().accept(verb + " " + store.name(), /* isPart= */ false, /* retried= */ null);
+        this.call = store.environment().accept(verb + " " + store.name(), /* isNested= */ false, /* retried= */ null);
     }
 
     /**
@@ -194,19 +195,19 @@ final class Bulk<R> {
      */
     Optional<CompletableFuture<Void>> advance(BooleanSupplier isAbandoned) {
         CompletableFuture<Void> next = new CompletableFuture<>();
-        wake = next;
-        long pause = collect();
+        wakeUp = next;
+        long pause = processResults();
         if (pause > 0) {
             return Optional.of(runtime.delay(pause));
         }
         call.enterThread();
         try {
-            fill(isAbandoned);
+            fillWindow(isAbandoned);
         } catch (RuntimeException e) {
-            failAll(e);
+            recordFatalFailure(e);
         }
         call.leaveThread();
-        return isAbandoned.getAsBoolean() ? Optional.of(new CompletableFuture<>()) : unlessFinished(next);
+        return isAbandoned.getAsBoolean() ? Optional.of(new CompletableFuture<>()) : wakeUpUnlessFinished(next);
     }
 
     /** Returns the report of a call that {@link #advance} has ended. */
@@ -218,7 +219,7 @@ final class Bulk<R> {
                 store.environment().isClosing()
                         ? "the node or client is closed"
                         : "no key succeeded for " + STALL_TIMEOUTS + " timeouts",
-                stall);
+                stallFailure);
     }
 
     /**
@@ -234,13 +235,13 @@ final class Bulk<R> {
     }
 
     private synchronized boolean isWriting() {
-        collect();
+        processResults();
         return verb == Verb.PUT_ALL && inFlight() > 0;
     }
 
     private void onEnded(Runnable completion) {
-        ended.add(completion);
-        wake.complete(null);
+        pendingResults.add(completion);
+        wakeUp.complete(null);
         if (isStopped) {
             runtime.callbacks().execute(() -> {
                 var unused = drain();
@@ -249,17 +250,17 @@ final class Bulk<R> {
     }
 
     /** Ends the call at once. Operations in flight continue, and are reported as failures. */
-    synchronized Report stop(String why, @Nullable Throwable cause) {
-        collect();
+    synchronized Report stop(String reason, @Nullable Throwable cause) {
+        processResults();
         isStopped = true;
         return report(
-                new UnavailableException(verb + " " + store.name() + ": " + why, Outcome.NOT_APPLIED, null, cause));
+                new UnavailableException(verb + " " + store.name() + ": " + reason, Outcome.NOT_APPLIED, null, cause));
     }
 
     private Report report(@Nullable UnavailableException stopped) {
         Map<String, DynamoException> all = new LinkedHashMap<>(failures);
         Outcome outcome = verb == Verb.PUT_ALL ? Outcome.UNKNOWN : Outcome.NOT_APPLIED;
-        open.forEach(key -> all.put(
+        openKeys.forEach(key -> all.put(
                 key,
                 new UnavailableException(
                         verb + " " + store.name() + "/" + key + ": still in flight when the call ended",
@@ -272,53 +273,54 @@ final class Bulk<R> {
     }
 
     /** Handles finished operations, and returns how long to pause before the next attempt. */
-    private synchronized long collect() {
+    private synchronized long processResults() {
         pauseNanos = 0;
-        for (Runnable completion = ended.poll(); completion != null; completion = ended.poll()) {
+        for (Runnable completion = pendingResults.poll(); completion != null; completion = pendingResults.poll()) {
             completion.run();
         }
         return inFlight() == 0 && mayBegin() ? pauseNanos : 0;
     }
 
-    private synchronized Optional<CompletableFuture<Void>> unlessFinished(CompletableFuture<Void> next) {
+    private synchronized Optional<CompletableFuture<Void>> wakeUpUnlessFinished(CompletableFuture<Void> next) {
         if (isStopped || inFlight() > 0) {
             return Optional.of(next);
         }
-        if (fatal != null) {
-            throw Failures.unchecked(fatal);
+        if (fatalFailure != null) {
+            throw Failures.unchecked(fatalFailure);
         }
         return Optional.empty();
     }
 
     private int inFlight() {
-        return open.size() - retries.size();
+        return openKeys.size() - retries.size();
     }
 
     private boolean isStalled() {
-        return stall != null;
+        return stallFailure != null;
     }
 
     private synchronized boolean mayBegin() {
-        boolean isFailing = fatal != null;
-        // An entry that was taken before a fatal failure is still written, even if its batch has left it untouched.
-        boolean isOwed = !retries.isEmpty() && retries.element().attempt().stage() == Stage.AFTER_BATCH;
-        boolean hasSingleRoom = inFlight() - batched.keys() < (int) window;
+        boolean isFailing = fatalFailure != null;
+        // After a fatal failure, only entries that a batch has handed back unwritten may still start.
+        boolean mustStillWrite =
+                !retries.isEmpty() && retries.element().attempt().stage() == Stage.AFTER_BATCH;
+        boolean hasSingleRoom = inFlight() - batchWindow.keys() < (int) window;
         // A new entry may join a batch, whereas a retry never does.
-        boolean hasBatchRoom = !retries.isEmpty() || batched.hasRoom((int) window);
-        return !isStopped && (!isFailing || isOwed) && !isStalled() && hasSingleRoom && hasBatchRoom;
+        boolean hasBatchRoom = !retries.isEmpty() || batchWindow.hasRoom((int) window);
+        return !isStopped && (!isFailing || mustStillWrite) && !isStalled() && hasSingleRoom && hasBatchRoom;
     }
 
     /** Starts retries and new entries until a window is full, or the next entry has to wait. */
-    private void fill(BooleanSupplier isAbandoned) {
+    private void fillWindow(BooleanSupplier isAbandoned) {
         long collectedNanos = runtime.nanoTime();
         while (!isAbandoned.getAsBoolean() && mayBegin()) {
             long startNanos = runtime.nanoTime();
             // The stream of a putAll may be endless, so it is not read after a close.
             if (needsEntry() && !(verb == Verb.PUT_ALL && store.environment().isClosed())) {
                 isSourceExhausted = !source.hasNext();
-                held = isSourceExhausted ? null : new Attempt<>(source.next(), options, Stage.FIRST);
+                heldEntry = isSourceExhausted ? null : new Attempt<>(source.next(), options, Stage.FIRST);
             }
-            Attempt<R> attempt = take(runtime.nanoTime() - startNanos);
+            Attempt<R> attempt = nextAttempt(runtime.nanoTime() - startNanos);
             if (attempt == null) {
                 return;
             }
@@ -327,9 +329,9 @@ final class Bulk<R> {
             if (joined.isPresent()) {
                 awaitBatch(attempt, joined.get());
             } else {
-                begin(attempt);
+                startSingle(attempt);
             }
-            if (!ended.isEmpty() && runtime.nanoTime() - collectedNanos > COLLECT_NANOS) {
+            if (!pendingResults.isEmpty() && runtime.nanoTime() - collectedNanos > PROCESS_INTERVAL_NANOS) {
                 // Failures must not go unnoticed until a slow source has filled the window.
                 return;
             }
@@ -338,29 +340,29 @@ final class Bulk<R> {
 
     private synchronized void awaitBatch(Attempt<R> attempt, CompletableFuture<Boolean> joined) {
         long startNanos = runtime.nanoTime();
-        batched.enter(attempt.task().valueBytes());
+        batchWindow.enter(attempt.task().valueBytes());
         var unused = joined.whenComplete((isStored, failure) -> {
             boolean isFast = runtime.nanoTime() - startNanos < timeoutNanos / FAST_BATCH_DIVISOR;
             onEnded(() -> {
-                batched.leave(attempt.task().valueBytes(), failure == null && isStored && isFast);
+                batchWindow.leave(attempt.task().valueBytes(), failure == null && isStored && isFast);
                 if (failure != null) {
-                    fail(attempt, failure);
+                    onFailure(attempt, failure);
                 } else if (isStored) {
                     countSuccess(attempt);
                 } else {
-                    retries.add(new Retry<>(attempt.at(Stage.AFTER_BATCH), notSent));
+                    retries.add(new Retry<>(attempt.atStage(Stage.AFTER_BATCH), notSent));
                 }
             });
         });
     }
 
     private synchronized boolean needsEntry() {
-        return held == null && retries.isEmpty();
+        return heldEntry == null && retries.isEmpty();
     }
 
     /** Returns the oldest retry, or else the held entry; null if nothing may start now. */
-    private synchronized @Nullable Attempt<R> take(long sourceNanos) {
-        // A pause of the source says nothing about the cluster, so it counts as half a timeout at most.
+    private synchronized @Nullable Attempt<R> nextAttempt(long sourceNanos) {
+        // A slow source says nothing about the cluster, so it counts towards a stall as half a timeout at most.
         progressNanos += Math.max(0, sourceNanos - timeoutNanos / 2);
         if (isStopped) {
             return null;
@@ -368,68 +370,68 @@ final class Bulk<R> {
         if (!retries.isEmpty()) {
             return retries.remove().attempt();
         }
-        Attempt<R> attempt = held;
-        if (attempt == null || !open.add(attempt.key())) {
+        Attempt<R> attempt = heldEntry;
+        if (attempt == null || !openKeys.add(attempt.key())) {
             return null;
         }
-        held = null;
+        heldEntry = null;
         attempted++;
-        // Large values also leave half of the limit of bytes to other writes.
+        // Shrinks the window for large values, so that half of the byte limit remains for other writes.
         window = Math.min(
                 window, 1 + OperationLimit.BYTES_MAX / 2.0 / (attempt.task().valueBytes() + 1));
         return attempt;
     }
 
-    private void begin(Attempt<R> attempt) {
+    private void startSingle(Attempt<R> attempt) {
         var unused = Failures.attempt(() -> attempt.task().single().apply(attempt.options()))
                 .whenComplete((result, failure) -> onEnded(
                         failure == null
-                                ? () -> succeed(attempt, result)
-                                : () -> fail(attempt, Failures.unwrap(failure))));
+                                ? () -> onSuccess(attempt, result)
+                                : () -> onFailure(attempt, Failures.unwrap(failure))));
     }
 
-    private void succeed(Attempt<R> attempt, R result) {
-        succeeded.accept(attempt.key(), result);
+    private void onSuccess(Attempt<R> attempt, R result) {
+        resultConsumer.accept(attempt.key(), result);
         countSuccess(attempt);
     }
 
     private void countSuccess(Attempt<R> attempt) {
-        open.remove(attempt.key());
+        openKeys.remove(attempt.key());
         failures.remove(attempt.key());
         hasProbed = false;
         successes++;
         progressNanos = runtime.nanoTime();
-        stall = null;
-        window = Math.min(WINDOW_MAX, window + GROWTH);
+        stallFailure = null;
+        window = Math.min(WINDOW_MAX, window + WINDOW_GROWTH);
     }
 
-    private void fail(Attempt<R> attempt, Throwable thrown) {
+    private void onFailure(Attempt<R> attempt, Throwable thrown) {
         if (!(thrown instanceof DynamoException failure)) {
             // The call throws this, unless it is stopped first and reports its keys instead.
             giveUp(attempt.key(), new UnavailableException(thrown.toString(), Outcome.NOT_APPLIED, null, thrown));
-            failAll(thrown);
+            recordFatalFailure(thrown);
             return;
         }
         if (failure instanceof ValueException) {
-            // The cluster has answered.
+            // The cluster has answered, so this counts as progress although the value is unusable.
             progressNanos = runtime.nanoTime();
         }
         boolean isOverdue = runtime.nanoTime() - progressNanos >= stallNanos;
-        stall = isOverdue || store.environment().isClosed() ? failure : null;
+        stallFailure = isOverdue || store.environment().isClosed() ? failure : null;
         boolean isLast = attempt.stage() == Stage.LAST;
         if (failure instanceof OverloadedException refusal) {
-            retry(isLast ? attempt : attempt.at(Stage.AFTER_OVERLOAD), failure, refusal.retryAfter());
+            queueRetry(isLast ? attempt : attempt.atStage(Stage.AFTER_OVERLOAD), failure, refusal.retryAfter());
         } else if ((failure instanceof QuorumException || failure instanceof UnavailableException) && !isLast) {
-            // The window itself may be the cause: large values fill the queues of the transport.
-            // The pause keeps immediate failures from using up the source.
-            retry(lastAttempt(attempt, failure), failure, OperationLimit.RETRY_AFTER);
+            // The cause may be large values that fill the transport's queues, so the window is halved here too. Without
+            // the pause, operations that fail at once would quickly use up the whole source.
+            queueRetry(lastAttempt(attempt, failure), failure, OperationLimit.RETRY_AFTER);
         } else {
             giveUp(attempt.key(), failure);
         }
     }
 
     private void giveUp(String key, DynamoException failure) {
-        open.remove(key);
+        openKeys.remove(key);
         failures.put(key, withEarlierOutcome(key, failure));
         if (!hasProbed && runtime.nanoTime() - progressNanos >= timeoutNanos) {
             // A few unreachable keys can fill a small window, so try others before the call ends.
@@ -438,7 +440,7 @@ final class Bulk<R> {
         }
     }
 
-    /** Keeps the unknown outcome of an earlier entry of the key, but not its write id, which names another value. */
+    /** Reports UNKNOWN if an earlier entry of the key may be stored. Omits that write's id, as its value differs. */
     private DynamoException withEarlierOutcome(String key, DynamoException failure) {
         DynamoException earlier = failures.get(key);
         if (earlier == null || earlier.outcome() != Outcome.UNKNOWN || failure.outcome() == Outcome.UNKNOWN) {
@@ -448,11 +450,11 @@ final class Bulk<R> {
                 failure.getMessage() + "; an earlier entry of this key may be stored", Outcome.UNKNOWN, null, failure);
     }
 
-    private synchronized void failAll(Throwable failure) {
-        fatal = fatal == null ? failure : fatal;
+    private synchronized void recordFatalFailure(Throwable failure) {
+        fatalFailure = fatalFailure == null ? failure : fatalFailure;
     }
 
-    private void retry(Attempt<R> attempt, DynamoException failure, Duration pause) {
+    private void queueRetry(Attempt<R> attempt, DynamoException failure, Duration pause) {
         window = Math.max(1, window / 2);
         pauseNanos = pause.toNanos();
         retries.add(new Retry<>(attempt, failure));

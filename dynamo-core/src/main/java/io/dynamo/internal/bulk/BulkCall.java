@@ -43,9 +43,9 @@ import java.util.stream.Stream;
  * Runs one {@code getAll} or {@code putAll}: turns its keys into tasks for a {@link Bulk}, drives that to its end, and
  * converts the report into the caller's result.
  *
- * <p>Each task describes two ways to handle its key: joining a batch, which is preferred, and an ordinary single
- * operation. The tasks of a {@code putAll} are created one at a time as {@code Bulk} asks for them, so its stream may
- * be larger than the heap.
+ * <p>Each task describes two ways to handle its key: joining a batch (one request for many keys), which is preferred,
+ * and an ordinary single operation. The tasks of a {@code putAll} are created one at a time as {@code Bulk} asks for
+ * them, so its stream may be larger than the heap.
  *
  * <p>{@code Bulk} has no thread. {@link Bulk#advance} does the work that is possible now, and returns a future that
  * signals when to call it again. {@link #block} runs this loop on the caller's thread, and {@link #start} on callback
@@ -130,7 +130,8 @@ public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Re
                     .exceptionallyCompose(failure -> asFailureOfKey(writer.store, key, Failures.unwrap(failure)));
             try {
                 Document created = change.apply(Optional.empty()).orElseThrow();
-                // This stamp only measures the document. The real one needs the low watermark that the read returns.
+                // Stamping gives the changes of a document (a CRDT) their id and time. The real stamp depends on the
+                // batch's read, so this trial stamp serves only to measure the encoded size.
                 Document.Stamped sample = created.stamp(
                         writer.store.environment().newWriteId(), /* lowWatermarkMillis= */ 0, /* previous= */ null);
                 int bytes = writer.store.encode(sample.document()).length;
@@ -142,8 +143,8 @@ public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Re
     }
 
     /**
-     * An {@link IllegalStateException} means that the change cannot replace the stored value. Reads the key to build a
-     * failure of this key alone, so that the call continues.
+     * Converts an {@link IllegalStateException}, which would end the whole call, to a failure of this key alone. It
+     * means that the change cannot replace the stored value. The key is read to put that value into the new failure.
      */
     private static <R> CompletionStage<R> asFailureOfKey(StoreHandle<?> store, String key, Throwable failure) {
         if (!(failure instanceof IllegalStateException)) {
@@ -151,7 +152,7 @@ public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Re
         }
         return store.read(key, (same, absent) -> {}).start().thenApply(read -> {
             throw ((TypedReadResult<?>) read)
-                    .failed("the class of store " + store.name() + " cannot replace the value of", failure);
+                    .valueException("the class of store " + store.name() + " cannot replace the value of", failure);
         });
     }
 
@@ -160,7 +161,7 @@ public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Re
             Option[] options,
             Stream<? extends Map.Entry<String, ? extends V>> entries,
             BiFunction<String, V, Task<R>> toTask) {
-        // Stream.map would convert all entries of a flatMap at once.
+        // Not Stream.map, whose iterator would convert all entries of a flatMap at once.
         var given = entries.iterator();
         Iterator<Task<R>> source = new Iterator<>() {
             @Override
@@ -197,7 +198,7 @@ public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Re
 
     /** Runs the call, and reads its source on the caller's thread. */
     public T block() {
-        long waitNanos = CallerTimeout.beyond(bulk.stallNanos);
+        long waitNanos = CallerTimeout.withGrace(bulk.stallNanos);
         try {
             Optional<CompletableFuture<Void>> next = bulk.advance(bulk.runtime::isInterrupted);
             while (next.isPresent()) {
@@ -215,7 +216,7 @@ public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Re
         return summary.apply(bulk.finish());
     }
 
-    /** Starts a call; a call that cannot be prepared fails its stage. */
+    /** Starts a call asynchronously. If {@code prepare} throws, the returned stage fails. */
     public static <T> CompletionStage<T> start(Supplier<BulkCall<T>> prepare) {
         return Failures.attempt(() -> prepare.get().runAsync());
     }
@@ -224,6 +225,7 @@ public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Re
         CompletableFuture<T> result = new CompletableFuture<>() {
             @Override
             public boolean cancel(boolean mayInterruptIfRunning) {
+                // The future completes as cancelled only after the writes in flight have ended.
                 var unused = bulk.drain().thenRun(() -> {
                     UnavailableException report = abandoned.apply(bulk.stop("the call was cancelled", null));
                     completeExceptionally(new CancellationException(report.getMessage()).initCause(report));

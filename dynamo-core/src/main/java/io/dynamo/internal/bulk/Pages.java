@@ -26,11 +26,12 @@ import java.util.stream.StreamSupport;
  * Reads a listing or a scan page by page. Each page carries the position of the next one, and has the whole timeout,
  * because the number of pages is unlimited.
  *
- * @param isLive rejects a scanned key whose stored values have all lost to a delete; see {@link TombstoneMetadata}
+ * @param isLive returns false for a key that counts as deleted although values are still stored; see
+ *     {@link TombstoneMetadata}
  */
 public record Pages<T>(
         StoreHandle<?> store, Verb verb, String prefix, RequestOptions options, Source<T> source, Predicate<T> isLive) {
-    private static final byte[] FIRST = {};
+    private static final byte[] FIRST_PAGE = {};
 
     /** Requests one page. */
     interface Source<T> {
@@ -69,7 +70,7 @@ public record Pages<T>(
     public Stream<T> stream() {
         var unused = operation(); // checks the arguments before the stream is used
         Spliterator<List<T>> pages = new Spliterators.AbstractSpliterator<>(Long.MAX_VALUE, Spliterator.ORDERED) {
-            private byte[] start = FIRST;
+            private byte[] start = FIRST_PAGE;
             private boolean isFinished;
 
             @Override
@@ -104,7 +105,7 @@ public record Pages<T>(
 
     /** Collects the first items, in the steps of one operation. */
     public <E> Step<List<E>> collect(Operation<?> operation, int limit, Function<T, E> convert) {
-        return collect(FIRST, operation.timeoutNanos, limit, convert, new ArrayList<>());
+        return collect(FIRST_PAGE, operation.timeoutNanos, limit, convert, new ArrayList<>());
     }
 
     private <E> Step<List<E>> collect(byte[] start, long timeoutNanos, int limit, Function<T, E> convert, List<E> all) {

@@ -3,7 +3,10 @@ package io.dynamo.internal.operation;
 import io.dynamo.api.Context;
 import io.dynamo.spi.ByteStore.Siblings;
 
-/** Keeps the documents of a read with its context. A delete needs them, and the replicas may have replaced them by then. */
+/**
+ * A context that also holds the documents (CRDT values) of its read. A delete records in its {@link TombstoneMetadata}
+ * which of their changes it has seen, and cannot read them again, because the replicas may have replaced them by then.
+ */
 public final class DocumentContext extends Context {
     public final Siblings read;
 

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** Unwraps and restates the failures of operations. */
+/** Unwraps the failures of operations, and converts them to the form that callers get. */
 public final class Failures {
     private Failures() {}
 
@@ -31,13 +31,13 @@ public final class Failures {
         }
     }
 
-    /** Returns a future that was derived from another, and cancels that one when it is cancelled itself. */
+    /** Makes the cancellation of {@code derived} also cancel {@code source}, and returns {@code derived}. */
     public static <T> CompletableFuture<T> cancelling(CompletableFuture<?> source, CompletableFuture<T> derived) {
         var unused = derived.whenComplete((done, failure) -> source.cancel(false));
         return derived;
     }
 
-    /** Returns a failure as one that can be thrown; throws it at once if it is an error. */
+    /** Converts a failure to an unchecked exception. An {@link Error} is thrown instead of returned. */
     public static RuntimeException unchecked(Throwable failure) {
         if (failure instanceof Error error) {
             throw error;
@@ -60,7 +60,7 @@ public final class Failures {
                     quorum.replicas(),
                     id);
         }
-        // The advice in the failure of a shared write names another update's id.
+        // Removes the old retry advice. If several updates shared one write, it names the id of another update.
         String message = String.valueOf(failure.getMessage()).replaceFirst("; the write may have been applied.*", "");
         return failure instanceof WriteIdException
                 ? new WriteIdException(message, Outcome.UNKNOWN, id)

@@ -19,7 +19,7 @@ public final class OperationLimit {
     /** How long a rejected caller should wait before it retries. */
     public static final Duration RETRY_AFTER = Duration.ofMillis(100);
 
-    /** The limit for the values of asynchronous writes, and of those of clients. Each is copied several times. */
+    /** The most bytes in pending asynchronous or remote writes. It is low because each value is copied repeatedly. */
     public static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 16;
 
     public static final String BYTES_REFUSAL =
@@ -27,7 +27,7 @@ public final class OperationLimit {
 
     private final int operationsMax;
     private final String setting;
-    private final Runnable shed;
+    private final Runnable onRejected;
     private final AtomicInteger inFlight = new AtomicInteger();
     private final AtomicLong reservedBytes = new AtomicLong();
     private final StackReserve stack = new StackReserve();
@@ -35,25 +35,21 @@ public final class OperationLimit {
     /**
      * Creates a limit with no operation in flight.
      *
-     * @param setting the name of the setting that holds this number
-     * @param shed called for each rejected operation
+     * @param setting the name of the setting that configures {@code operationsMax}
+     * @param onRejected called for each rejected operation
      */
-    public OperationLimit(int operationsMax, String setting, Runnable shed) {
+    public OperationLimit(int operationsMax, String setting, Runnable onRejected) {
         this.setting = setting;
         this.operationsMax = operationsMax;
-        this.shed = shed;
+        this.onRejected = onRejected;
     }
 
-    /** Returns the stack reserve. Callers need it because their threads run the node's tasks. */
+    /** Returns the check for free stack space. It is needed because a caller's thread also runs the node's tasks. */
     public StackReserve stack() {
         return stack;
     }
 
-    /**
-     * Starts an operation if there is room; {@link #leave} must follow.
-     *
-     * @return false if the operation is rejected
-     */
+    /** Counts a new operation, or returns false if there is no room. After true, {@link #leave} must follow. */
     public boolean enter() {
         int now = inFlight.get();
         // Do not increment and undo: that would reject others while there is room.
@@ -63,7 +59,7 @@ public final class OperationLimit {
             }
             now = inFlight.get();
         }
-        shed.run();
+        onRejected.run();
         return false;
     }
 
@@ -73,7 +69,7 @@ public final class OperationLimit {
         if (fits.test(reservedBytes.getAndUpdate(now -> fits.test(now) ? now + bytes : now))) {
             return true;
         }
-        shed.run();
+        onRejected.run();
         return false;
     }
 
@@ -82,8 +78,8 @@ public final class OperationLimit {
     }
 
     /** Counts an operation that was rejected before it reached this limit. */
-    public void countShed() {
-        shed.run();
+    public void countRejected() {
+        onRejected.run();
     }
 
     /** Ends an operation. */
@@ -100,7 +96,6 @@ public final class OperationLimit {
         var unused = work.whenComplete((done, failure) -> leave());
     }
 
-    /** Returns the number of operations in flight. */
     public int inFlight() {
         return inFlight.get();
     }
@@ -109,8 +104,7 @@ public final class OperationLimit {
         return inFlight.get() > operationsMax / 2;
     }
 
-    /** Returns the reason for a rejection. */
-    public String refusal() {
+    public String refusalMessage() {
         return operationsMax + " operations are already in flight (" + setting + "): retry later";
     }
 }

@@ -33,12 +33,12 @@ public final class Scatter {
         // Each part sets its own elements, and the futures publish them.
         List<R> results = new ArrayList<>(Collections.nCopies(items.size(), null));
         List<CompletableFuture<?>> running = new ArrayList<>();
-        parts.forEach((part, places) -> running.add(Failures.attempt(
-                        () -> run.apply(part, places.stream().map(items::get).toList()))
-                .exceptionally(failure -> Collections.nCopies(places.size(), failed.apply(failure)))
+        parts.forEach((part, indexes) -> running.add(Failures.attempt(
+                        () -> run.apply(part, indexes.stream().map(items::get).toList()))
+                .exceptionally(failure -> Collections.nCopies(indexes.size(), failed.apply(failure)))
                 .thenAccept(answers -> {
-                    for (int i = 0; i < places.size(); i++) {
-                        results.set(places.get(i), answers.get(i));
+                    for (int i = 0; i < indexes.size(); i++) {
+                        results.set(indexes.get(i), answers.get(i));
                     }
                 })));
         return CompletableFuture.allOf(running.toArray(CompletableFuture<?>[]::new))

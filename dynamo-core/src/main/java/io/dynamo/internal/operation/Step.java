@@ -13,6 +13,7 @@ public sealed interface Step<R> {
 
     record Done<R>(R result) implements Step<R> {}
 
+    /** Waits for a request, and continues with {@code then}, or with {@code otherwise} after a Dynamo failure. */
     record Await<T, R>(
             CompletableFuture<T> request, Function<T, Step<R>> then, Function<DynamoException, Step<R>> otherwise)
             implements Step<R> {

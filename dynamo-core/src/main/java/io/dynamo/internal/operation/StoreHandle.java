@@ -11,11 +11,11 @@ import io.dynamo.spi.ByteStore.Siblings;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 
-/** A store's bytes, and how its values are encoded and merged. Thread-safe. */
+/** Combines a store's {@link ByteStore} with the codec and the reconciler of its values. Thread-safe. */
 public record StoreHandle<V>(
         Environment environment, ByteStore bytes, String name, Codec<V> codec, Reconciler<V> reconciler) {
 
-    public StoreHandle<V> with(Codec<V> other) {
+    public StoreHandle<V> withCodec(Codec<V> other) {
         return new StoreHandle<>(environment, bytes, name, other, reconciler);
     }
 
@@ -23,7 +23,7 @@ public record StoreHandle<V>(
         return new Operation<>(environment, bytes, name, verb, key, RequestOptions.of(verb, options));
     }
 
-    /** Reads and decodes a key. If it has no value, {@code ifAbsent} gets what is stored. */
+    /** Prepares the read of a key. If it has no live value, {@code ifAbsent} gets the raw read, to clean it up. */
     public Call<ReadResult<V>> read(String key, BiConsumer<String, Siblings> ifAbsent, Option... options) {
         Operation<ReadResult<V>> get = operation(Verb.GET, key, options);
         return new Call<>(

@@ -11,16 +11,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Runs the application's callbacks, which may wait. Two threads are enough for quick callbacks. While callbacks are
- * slow, extra threads take the queued ones, so that a callback may wait for another operation of the same store.
+ * Runs the application's callbacks, which may block. Two regular threads are enough for quick callbacks. While
+ * callbacks are queued, a monitor checks their progress every 10 ms. If it is slow, the monitor starts extra threads,
+ * so that a callback may wait for another operation of the same store without a deadlock.
  *
  * <p>Thread-safe. All threads are daemons, and end when they are idle.
  */
 public final class CallbackThreads implements Executor, AutoCloseable {
 
-    /**
-     * The largest number of extra threads. Once half of them run, {@link #mayBegin} refuses operations of callbacks.
-     */
+    /** The most extra threads. Once half of them run, {@link #mayBegin} keeps callbacks from starting operations. */
     public static final int EXTRA_MAX = 2_000;
 
     /** The message of an operation that {@link #mayBegin} refuses. */
@@ -32,42 +31,40 @@ public final class CallbackThreads implements Executor, AutoCloseable {
     private static final int IDLE_SECONDS = 10;
 
     private final String name;
-    private final ThreadPoolExecutor usual;
+    private final ThreadPoolExecutor regularThreads;
     private final Queue<Runnable> queue;
-    private final ScheduledThreadPoolExecutor watch;
-    private final AtomicBoolean isWatched = new AtomicBoolean();
-    private final AtomicInteger extra = new AtomicInteger();
-    private final AtomicLong endedOnExtra = new AtomicLong();
+    private final ScheduledThreadPoolExecutor monitor;
+    private final AtomicBoolean isMonitoring = new AtomicBoolean();
+    private final AtomicInteger extraThreads = new AtomicInteger();
+    private final AtomicLong completedOnExtraThreads = new AtomicLong();
 
     /** Creates the executor; threads start when they are needed. */
     public CallbackThreads(String name) {
         this.name = name;
         LinkedBlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
         queue = tasks;
-        usual = new ThreadPoolExecutor(
+        regularThreads = new ThreadPoolExecutor(
                 THREADS, THREADS, IDLE_SECONDS, TimeUnit.SECONDS, tasks, task -> new CallbackThread(this, task));
-        usual.allowCoreThreadTimeOut(true);
-        watch = new ScheduledThreadPoolExecutor(1, Threads.daemons(name + "-watch"));
-        watch.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
-        watch.allowCoreThreadTimeOut(true);
+        regularThreads.allowCoreThreadTimeOut(true);
+        monitor = new ScheduledThreadPoolExecutor(1, Threads.daemons(name + "-watch"));
+        monitor.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
+        monitor.allowCoreThreadTimeOut(true);
     }
 
     @Override
     public void execute(Runnable task) {
-        usual.execute(task);
-        if (!queue.isEmpty() && !isWatched.get()) {
-            watchQueue();
+        regularThreads.execute(task);
+        if (!queue.isEmpty() && !isMonitoring.get()) {
+            startMonitoring();
         }
     }
 
     /**
      * Returns whether the calling thread may begin an operation whose result needs a callback thread. False if it is a
      * callback, and so many callbacks are waiting that one more could wait forever.
-     *
-     * @return false if the operation must be refused
      */
     public boolean mayBegin() {
-        return extra.get() < EXTRA_MAX / 2
+        return extraThreads.get() < EXTRA_MAX / 2
                 || !(Thread.currentThread() instanceof CallbackThread callback)
                 || callback.owner != this;
     }
@@ -75,49 +72,50 @@ public final class CallbackThreads implements Executor, AutoCloseable {
     /** Lets all threads end as soon as nothing is left to do. Queued callbacks, and any that they submit, still run. */
     @Override
     public void close() {
-        usual.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
-        watch.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
+        regularThreads.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
+        monitor.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
     }
 
-    private void watchQueue() {
-        if (isWatched.compareAndSet(false, true)) {
-            checkLater(ended());
+    private void startMonitoring() {
+        if (isMonitoring.compareAndSet(false, true)) {
+            checkLater(completedCount());
         }
     }
 
-    private void checkLater(long endedBefore) {
-        var unused = watch.schedule(() -> check(endedBefore), CHECK_MILLIS, TimeUnit.MILLISECONDS);
+    private void checkLater(long completedBefore) {
+        var unused = monitor.schedule(() -> check(completedBefore), CHECK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Starts extra threads if callbacks are queued, and the running ones take longer than the time between checks. */
-    private void check(long endedBefore) {
+    private void check(long completedBefore) {
         if (queue.isEmpty()) {
-            isWatched.set(false);
+            isMonitoring.set(false);
+            // A task that was queued just now still saw the monitor running, and so has not started it.
             if (!queue.isEmpty()) {
-                watchQueue();
+                startMonitoring();
             }
             return;
         }
-        long ended = ended();
-        int threads = THREADS + extra.get();
-        if (ended - endedBefore < threads) {
-            startExtra(Math.min(Math.min(threads, queue.size()), EXTRA_MAX - extra.get()));
+        long completed = completedCount();
+        int threads = THREADS + extraThreads.get();
+        if (completed - completedBefore < threads) {
+            startExtra(Math.min(Math.min(threads, queue.size()), EXTRA_MAX - extraThreads.get()));
         }
-        checkLater(ended);
+        checkLater(completed);
     }
 
-    private long ended() {
-        return usual.getCompletedTaskCount() + endedOnExtra.get();
+    private long completedCount() {
+        return regularThreads.getCompletedTaskCount() + completedOnExtraThreads.get();
     }
 
     private void startExtra(int count) {
         for (int i = 0; i < count; i++) {
-            extra.incrementAndGet();
+            extraThreads.incrementAndGet();
             try {
                 new CallbackThread(this, this::runQueued).start();
             } catch (OutOfMemoryError e) {
                 // The system allows no more threads now; the next check tries again.
-                extra.decrementAndGet();
+                extraThreads.decrementAndGet();
                 return;
             }
         }
@@ -127,10 +125,10 @@ public final class CallbackThreads implements Executor, AutoCloseable {
         try {
             for (Runnable task = queue.poll(); task != null; task = queue.poll()) {
                 task.run();
-                endedOnExtra.incrementAndGet();
+                completedOnExtraThreads.incrementAndGet();
             }
         } finally {
-            extra.decrementAndGet();
+            extraThreads.decrementAndGet();
         }
     }
 
@@ -138,7 +136,7 @@ public final class CallbackThreads implements Executor, AutoCloseable {
         private final CallbackThreads owner;
 
         CallbackThread(CallbackThreads owner, Runnable task) {
-            super(null, task, owner.name, 0, false);
+            super(null, task, owner.name, 0, false); // default group and stack size; inherits no thread-locals
             this.owner = owner;
             setDaemon(true);
         }

@@ -1,20 +1,21 @@
 package io.dynamo.internal.runtime;
 
 /**
- * Refuses an operation whose caller has used up its stack, before the operation touches anything that other threads
- * need. Such a caller gets the {@link StackOverflowError} a little earlier than it otherwise would.
+ * Refuses an operation whose caller has nearly used up its stack. An overflow in the middle of an operation could
+ * corrupt state that other threads need. The check therefore recurses to a fixed depth first, so that the
+ * {@link StackOverflowError} is thrown before the operation has changed anything.
  *
  * <p>Thread-safe.
  */
 public final class StackReserve {
 
-    /** Enough levels for an operation whose code is compiled: 16 to 100 bytes each, about 2 to 12 KiB. */
+    /** The recursion depth for JIT-compiled code. At 16 to 100 bytes per level, it reserves about 2 to 12 KiB. */
     private static final int LEVELS = 128;
 
-    /** Enough levels for code that is not compiled yet, or is loaded by the operation. */
+    /** The largest depth for code that is still interpreted, or whose classes the operation has to load. */
     private static final int LEVELS_COLD = 2_048;
 
-    /** The number of operations after which their code is compiled. */
+    /** The number of operations after which their code is assumed to be compiled. */
     private static final int COLD_OPERATIONS = 50_000;
 
     // Unsynchronized, because the number need not be exact.
@@ -31,7 +32,7 @@ public final class StackReserve {
     public void check() {
         int levels = LEVELS;
         if (operations < COLD_OPERATIONS) {
-            // This method is not compiled at first either, and then needs far more stack for each level.
+            // Until descend is compiled, each level takes far more stack, so the full depth would reserve too much.
             levels = Math.min(LEVELS_COLD, LEVELS + operations);
             operations++;
         }

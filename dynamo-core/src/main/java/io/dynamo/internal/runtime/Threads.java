@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Creates threads that inherit no {@link InheritableThreadLocal}. Any caller may happen to start a thread of the
- * library, which then works for all other callers too.
+ * library, and that caller's values must not leak into the thread's work for other callers.
  */
 public final class Threads {
     private Threads() {}
@@ -33,7 +33,7 @@ public final class Threads {
                 0, 1, 1, TimeUnit.MILLISECONDS, new ArrayBlockingQueue<>(1), daemons(name), new DiscardOldestPolicy());
     }
 
-    /** Wraps a factory whose threads always inherit, such as Netty's. It is called on a thread that has no values. */
+    /** Wraps a factory whose threads always inherit, such as Netty's, by calling it on a thread without values. */
     public static ThreadFactory withoutInheritance(ThreadFactory factory) {
         ThreadFactory parents = daemons("dynamo-thread-factory");
         return task -> CompletableFuture.supplyAsync(

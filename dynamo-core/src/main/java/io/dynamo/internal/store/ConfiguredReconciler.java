@@ -23,7 +23,7 @@ public final class ConfiguredReconciler {
 
     private ConfiguredReconciler() {}
 
-    /** Returns the configured reconciler. Refuses values that it could not merge, long before their first conflict. */
+    /** Returns the configured reconciler. Refuses a codec whose values it cannot merge, before any conflict occurs. */
     @SuppressWarnings("unchecked") // the codec shows the type
     public static <V> Reconciler<V> of(String store, String configured, Codec<V> codec) {
         if (!configured.endsWith("-cart")) {

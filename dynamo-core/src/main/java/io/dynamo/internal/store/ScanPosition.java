@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * The position between two pages of a scan. A scan covers one of several equal slices of its partitions; an ordinary
- * scan has only one.
+ * The position between two pages of a scan. For parallel scans, the partitions are divided into {@code slices} equal
+ * ranges, and each scan covers the range numbered {@code slice}. An ordinary scan has a single slice.
  *
  * @param finished the number of partitions of the slice that have been read completely
  * @param window the number of partitions that the scan may read ahead
@@ -13,7 +13,7 @@ import java.util.Arrays;
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record ScanPosition(int slice, int slices, int finished, int window, byte[] after) {
-    /** Any node may get the token that another one has issued, and a backup builds the first ones itself. */
+    /** The version of the encoding, which is shared: tokens pass between nodes, and a backup builds its own. */
     private static final byte FORMAT = 1;
 
     private static final int HEADER_BYTES = 1 + 4 * Character.BYTES;

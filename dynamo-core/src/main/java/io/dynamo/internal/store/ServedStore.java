@@ -21,7 +21,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Counts the requests of remote clients like the node's own operations, and completes them outside the node's threads.
+ * Wraps a store for remote clients. Their requests count towards the same limits as the node's own operations, and
+ * complete on the {@code answers} executor instead of the node's threads.
  */
 record ServedStore(Environment environment, ByteStore bytes, String name, Executor answers) implements ByteStore {
 
@@ -47,14 +48,14 @@ record ServedStore(Environment environment, ByteStore bytes, String name, Execut
 
     @Override
     public CompletableFuture<Context> awaitChange(String key, Context seen, long nanos) {
-        CompletableFuture<Context> wait = bytes.awaitChange(key, seen, nanos);
-        return Failures.cancelling(wait, wait.whenCompleteAsync((newer, failure) -> {}, answers));
+        CompletableFuture<Context> longPoll = bytes.awaitChange(key, seen, nanos);
+        return Failures.cancelling(longPoll, longPoll.whenCompleteAsync((newer, failure) -> {}, answers));
     }
 
     @Override
     public CompletableFuture<GroupChanges> awaitGroup(String prefix, int rank, long cursor, long nanos) {
-        CompletableFuture<GroupChanges> wait = bytes.awaitGroup(prefix, rank, cursor, nanos);
-        return Failures.cancelling(wait, wait.whenCompleteAsync((changes, failure) -> {}, answers));
+        CompletableFuture<GroupChanges> longPoll = bytes.awaitGroup(prefix, rank, cursor, nanos);
+        return Failures.cancelling(longPoll, longPoll.whenCompleteAsync((changes, failure) -> {}, answers));
     }
 
     @Override
@@ -69,7 +70,7 @@ record ServedStore(Environment environment, ByteStore bytes, String name, Execut
         Operation<WriteResult> put = new Operation<>(environment, bytes, name, verb, key, options) {
             @Override
             protected boolean needsWindow() {
-                return false; // the transport has admitted it
+                return false; // skips the queue for asynchronous writes, as the transport has admitted this one
             }
         };
         put.holdValue(write.value() == null ? 0 : write.value().length);

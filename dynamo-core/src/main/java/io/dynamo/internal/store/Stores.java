@@ -35,7 +35,7 @@ public final class Stores {
     final Watches watches;
     final Environment environment;
     private final FailedUpdates failedUpdates = new FailedUpdates();
-    private final BiFunction<String, StoreMode, ByteStore> byName;
+    private final BiFunction<String, StoreMode, ByteStore> openByteStore;
     private final Map<String, TypedStore<?>> opened = new ConcurrentHashMap<>();
 
     /**
@@ -43,7 +43,7 @@ public final class Stores {
      *
      * @param clusterMillis the wall clock of the cluster, for write ids
      * @param warn logs a warning, with an exception only if its stack trace is of interest
-     * @param byName opens a store as bytes; throws if it has another mode
+     * @param byName opens a store as bytes; throws if its mode (last-write-wins or siblings) is another one
      */
     public Stores(
             NodeRuntime runtime,
@@ -53,7 +53,7 @@ public final class Stores {
             BiFunction<String, StoreMode, ByteStore> byName) {
         this.environment = new Environment(runtime, limit, clusterMillis);
         this.watches = new Watches(runtime, warn);
-        this.byName = byName;
+        this.openByteStore = byName;
     }
 
     /** See {@link io.dynamo.api.Dynamo#store}. */
@@ -63,16 +63,18 @@ public final class Stores {
         Objects.requireNonNull(codec, "codec");
         Objects.requireNonNull(reconciler, "reconciler");
         StoreMode mode = reconciler == Reconciler.<V>lastWriteWins() ? StoreMode.LWW : StoreMode.SIBLINGS;
-        String handle =
+        // Backups, restores and the command line have their own cache keys, as their codec is not the application's.
+        String cacheKey =
                 isRaw(codec, reconciler) ? name + "/" + mode : codec == RESTORED_DOCUMENTS ? name + "/restore" : name;
-        TypedStore<?> typed = opened.get(handle);
+        TypedStore<?> typed = opened.get(cacheKey);
         if (typed == null || typed.store.codec() != codec || typed.store.reconciler() != reconciler) {
             // A client waits for a node here, so the map must not be locked.
-            ByteStore bytes = byName.apply(name, mode);
+            ByteStore bytes = openByteStore.apply(name, mode);
             ConfiguredReconciler.check(name, bytes.reconciler(), codec, reconciler);
-            // A store that was dropped since may have another codec and reconciler.
+            // Each drop (deletion) of a store raises its generation. After a drop, the cached store is replaced,
+            // because the new one may have another codec and reconciler.
             typed = opened.compute(
-                    handle,
+                    cacheKey,
                     (same, known) -> known != null && known.store.bytes().generation() >= bytes.generation()
                             ? known
                             : create(bytes, name, codec, reconciler));
@@ -100,9 +102,9 @@ public final class Stores {
         return new ServedStore(environment, bytes, name, answers);
     }
 
-    /** Returns the number of open watches that have a problem. */
+    /** Returns the number of open watches that cannot deliver values at present. */
     public int failingWatches() {
-        return watches.failing();
+        return watches.failingCount();
     }
 
     /** Ends the watches and finishes the accepted calls; see {@link Environment#close}. */
@@ -110,9 +112,9 @@ public final class Stores {
         return environment.close(limitNanos);
     }
 
-    /** Asks a node for the generation of a store; see {@link TypedStore#generation}. */
+    /** Asks a node for a store's generation, which each drop raises. The mode UNDECIDED avoids creating the store. */
     long generation(String name) {
-        return byName.apply(name, StoreMode.UNDECIDED).generation();
+        return openByteStore.apply(name, StoreMode.UNDECIDED).generation();
     }
 
     /** Throws if a store cannot have this name. */

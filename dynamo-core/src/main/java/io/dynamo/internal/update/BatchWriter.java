@@ -38,13 +38,15 @@ import org.jspecify.annotations.Nullable;
  * caller limits the entries in flight. Thread-safe.
  *
  * <p>A batch does for many keys what a put without a context does for one: it reads their contexts, and then writes
- * each value with its context and its own write id. One batch at a time accepts entries. It starts a millisecond after
- * it is full or the previous batch is answered, so batches grow with the load and with the latency.
+ * each value with its context and its own write id, under which a retry is applied only once. One batch at a time
+ * accepts entries. It starts a millisecond after it is full or the previous batch is answered, so batches grow with the
+ * load and with the latency.
  *
  * <p>A batch handles only the usual case, and leaves any other key to a single operation of the caller. An entry joins
- * only if its value is small and no operation is queued for its key. It then holds the key's turn in the
- * {@link UpdateQueue} until its result is reported. {@link #put} and {@link #create} return an empty optional if the
- * entry cannot join, and otherwise a future with one of three results:
+ * only if its value is small and no operation is queued for its key. It then holds the key's <em>turn</em> (the first
+ * place in its {@link UpdateQueue}), so that other updates of the key wait until its result is reported. {@link #put}
+ * and {@link #create} return an empty optional if the entry cannot join, and otherwise a future with one of three
+ * results:
  *
  * <ul>
  *   <li>True means that the entry is stored.
@@ -58,14 +60,14 @@ public final class BatchWriter<V> {
 
     private static final int BYTES_MAX = 384 << 10;
     private static final int VALUE_BYTES_MAX = 16 << 10;
-    // About what a version adds to its key and value.
+    // The approximate overhead of a version, in addition to its key and value.
     private static final int ENTRY_BYTES = 96;
-    private static final int RETRIES_AT_ONCE = 32;
+    private static final int CONCURRENT_RETRIES_MAX = 32;
     private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
-    // The read and the write get the timeout divided by these, which leaves time for retries.
+    // The read gets a third of the timeout and the write half of it, which leaves time for retries.
     private static final int READ_DIVISOR = 3;
     private static final int WRITE_DIVISOR = 2;
-    // No retry starts with less than the timeout divided by this.
+    // No retry starts with less than an eighth of the timeout left.
     private static final int LAST_RETRY_DIVISOR = 8;
 
     private final StoreWriter<V> writer;
@@ -73,9 +75,9 @@ public final class BatchWriter<V> {
     private final RequestOptions options;
 
     /** The batch that accepts entries, if one is open. */
-    private @Nullable Batch filling;
+    private @Nullable Batch openBatch;
     /** The next batch collects entries until this completes, or until it is full. */
-    private CompletableFuture<Void> previous = CompletableFuture.completedFuture(null);
+    private CompletableFuture<Void> previousAnswered = CompletableFuture.completedFuture(null);
 
     public BatchWriter(StoreWriter<V> writer, Option... options) {
         this.writer = writer;
@@ -85,10 +87,10 @@ public final class BatchWriter<V> {
 
     /** Keeps the next batch open until a future completes. Its keys are blocked meanwhile, so that must be soon. */
     public synchronized void collectUntil(CompletableFuture<Void> offered) {
-        previous = offered;
+        previousAnswered = offered;
     }
 
-    /** Replaces what the read of a key finds, if a condition accepts that read. */
+    /** Adds a put that replaces the versions which the batch reads, provided that the condition accepts that read. */
     public Optional<CompletableFuture<Boolean>> put(
             String key, byte[] value, @Nullable Expiry expiry, Predicate<Head> condition) {
         return offer(
@@ -103,7 +105,7 @@ public final class BatchWriter<V> {
                 });
     }
 
-    /** Stores the result of an update that has found no value, if the key has no record. */
+    /** Adds an update that creates a key with the given value. It is written only if the key has no record. */
     public Optional<CompletableFuture<Boolean>> create(String key, V value, int valueBytes) {
         return offer(
                 key,
@@ -112,26 +114,27 @@ public final class BatchWriter<V> {
                 head -> head.hasRecord() ? Optional.empty() : firstUpdate(key, value, head));
     }
 
+    /** Builds the write that an update would make after reading the key as absent, with all replicas agreeing. */
     private Optional<Write> firstUpdate(String key, V value, Head head) {
         Siblings none = new Siblings(
                 List.of(), head.context(), true, false, List.of(), Trace.EMPTY, head.lowWatermarkMillis(), List.of());
         Mutation.Result<V> created = new Mutation<>(writer, key, options, Changes.none(none))
-                .apply(missing -> Optional.of(value), Snapshot.of(store, key, none));
+                .apply(missing -> Optional.of(value), DecodedRead.of(store, key, none));
         return Optional.ofNullable(created.changes().unsent());
     }
 
-    /** Returns whether a document is compacted or stamped later than the cluster time that a read reported. */
+    /** Returns whether a document (a CRDT value) has timestamps later than the cluster's time at this read. */
     public boolean isAhead(Document document, Head head) {
-        return DocumentWriter.isAhead(document, store.environment(), head.lowWatermarkMillis());
+        return LastDots.isAhead(document, store.environment(), head.lowWatermarkMillis());
     }
 
     private synchronized Optional<CompletableFuture<Boolean>> offer(
             String key, int valueBytes, boolean isUpdate, Function<Head, Optional<Write>> prepare) {
-        if (valueBytes > VALUE_BYTES_MAX || !Operation.isKey(key)) {
+        if (valueBytes > VALUE_BYTES_MAX || !Operation.isValidKey(key)) {
             return Optional.empty();
         }
-        boolean startsBatch = filling == null;
-        Batch batch = Objects.requireNonNullElseGet(filling, () -> new Batch(key));
+        boolean startsBatch = openBatch == null;
+        Batch batch = Objects.requireNonNullElseGet(openBatch, () -> new Batch(key));
         Optional<UpdateQueue.Turn> turn = writer.queue.enterIfIdle(key, batch);
         if (turn.isEmpty()) {
             return Optional.empty();
@@ -149,25 +152,26 @@ public final class BatchWriter<V> {
         return Optional.of(entry.result);
     }
 
+    /** Makes a batch accept entries, and schedules its run: close it, read, write, and report all entries. */
     private void open(Batch batch) {
         NodeRuntime runtime = store.environment().runtime;
-        // A failure before the write is not reported: the single operations that follow meet its cause again.
-        var unused = CompletableFuture.anyOf(previous, batch.full)
+        // A failure before the write is not reported, because the single operations that follow will report it.
+        var unused = CompletableFuture.anyOf(previousAnswered, batch.full)
                 .thenCompose(due -> runtime.delay(LINGER_NANOS))
                 .thenRunAsync(() -> seal(batch), runtime.callbacks())
                 .thenComposeAsync(closed -> batch.start(batch::read, runtime.callbacks()), runtime.callbacks())
-                .whenCompleteAsync((done, failure) -> batch.release(entry -> true), runtime.callbacks());
-        filling = batch;
-        previous = batch.answered;
+                .whenCompleteAsync((done, failure) -> batch.reportEnded(entry -> true), runtime.callbacks());
+        openBatch = batch;
+        previousAnswered = batch.answered;
     }
 
     private synchronized void seal(Batch batch) {
-        if (filling == batch) {
-            filling = null;
+        if (openBatch == batch) {
+            openBatch = null;
         }
     }
 
-    private void report(Entry entry) {
+    private void reportResult(Entry entry) {
         writer.queue.leave(entry.key, entry.turn);
         if (entry.fate != Fate.UNKNOWN) {
             entry.result.complete(entry.fate == Fate.STORED);
@@ -254,23 +258,26 @@ public final class BatchWriter<V> {
         }
 
         /**
-         * Retries unconfirmed writes as single writes until the timeout ends, and returns whether none is left. They
-         * keep their turns: a queued update that missed one would add its sums again.
+         * Retries unconfirmed writes as single writes until the timeout ends, and returns whether none is left. Their
+         * keys stay blocked meanwhile: a queued update whose read missed such a write would apply its increments again.
          */
         private Step<Boolean> resend() {
-            release(entry -> entry.fate != Fate.UNKNOWN || !mayRetry(entry));
+            reportEnded(entry -> entry.fate != Fate.UNKNOWN || !mayRetry(entry));
             if (entries.isEmpty() || leftNanos() < timeoutNanos / LAST_RETRY_DIVISOR || environment.isClosed()) {
                 return new Step.Done<>(entries.isEmpty());
             }
-            var retries =
-                    entries.stream().limit(RETRIES_AT_ONCE).map(this::retry).toArray(CompletableFuture<?>[]::new);
+            var retries = entries.stream()
+                    .limit(CONCURRENT_RETRIES_MAX)
+                    .map(this::retry)
+                    .toArray(CompletableFuture<?>[]::new);
+            // Moves these entries to the end, so that the next round retries the others.
             Collections.rotate(entries, -retries.length);
             return Step.await(CompletableFuture.allOf(retries), ended -> resend());
         }
 
         /** Reports the entries that have ended. The next batch does not wait for the retries of the others. */
-        void release(Predicate<Entry> hasEnded) {
-            entries.stream().filter(hasEnded).forEach(BatchWriter.this::report);
+        void reportEnded(Predicate<Entry> hasEnded) {
+            entries.stream().filter(hasEnded).forEach(BatchWriter.this::reportResult);
             entries.removeIf(entry -> entry.result.isDone());
             answered.complete(null);
         }
@@ -290,6 +297,7 @@ public final class BatchWriter<V> {
                     });
         }
 
+        /** Returns the timeout divided by {@code divisor}. Throws if less than the write's half of it is left. */
         private long timeForRequest(int divisor) {
             if (leftNanos() < timeoutNanos / WRITE_DIVISOR) {
                 throw overloaded("its batch has too little time left for its write");

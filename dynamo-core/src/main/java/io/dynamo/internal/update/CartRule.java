@@ -5,11 +5,12 @@ import io.dynamo.api.document.Document;
 import java.util.Optional;
 
 /**
- * Enforces that a cart changes only inside an update, and moves between keys only as its items.
+ * Enforces that a cart changes only inside an update, and that only its items are copied to another key.
  *
- * <p>A cart's history says which changes of its key it has seen, and a merge drops those that it has seen but lacks. A
- * compacted history claims every change before some time, so under another key it would drop that key's items. A put
- * of an older cart, or of the empty one, has the opposite fault: it has not seen the items that it means to replace.
+ * <p>A cart's history records which changes of its key it has seen. A merge treats an item as removed if the cart has
+ * seen it but does not contain it. A compacted history (one whose old entries were dropped) claims to have seen every
+ * change before some time, so under another key it would remove that key's items. A put of an older or empty cart has
+ * the opposite problem: it has not seen the items that it should replace, so a merge would bring them back.
  */
 final class CartRule {
     private CartRule() {}
@@ -31,8 +32,8 @@ final class CartRule {
         return value.orElse(null) instanceof AddWinsCart cart ? cart.document() : Document.EMPTY;
     }
 
-    private static IllegalArgumentException refusal(String what) {
-        return new IllegalArgumentException(what + ", because a cart carries the history of one read of one key."
+    private static IllegalArgumentException refusal(String problem) {
+        return new IllegalArgumentException(problem + ", because a cart carries the history of one read of one key."
                 + " To add its items, call update(key, old -> Optional.of(old.orElse(AddWinsCart.EMPTY)"
                 + ".addAll(cart.items()))). To replace the stored cart, call update(key, old ->"
                 + " Optional.of(AddWinsCart.of(cart.items()))). To empty it, call delete");

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * an update's function may modify the object that it receives.
  *
  * @param unsent the write that stores all changes, if there are any
- * @param dot the last dot that a document was stamped with, if any
+ * @param dot the unique id of the latest change if the value is a CRDT document; otherwise null
  */
 record Changes(
         Siblings read, @Nullable Write unsent, @Nullable Dot dot) {
@@ -32,12 +32,13 @@ record Changes(
         return Objects.requireNonNull(unsent);
     }
 
+    /** Returns the time of the oldest CRDT change in the write, or {@code UNSTAMPED} if it has none. */
     long sinceMillis() {
         return isEmpty() ? Operation.UNSTAMPED : write().sinceMillis();
     }
 
     /** Returns the values that a read would find after the write, without their expiry. */
-    Siblings visible() {
+    Siblings siblingsAfterWrite() {
         if (isEmpty()) {
             return read;
         }

@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs a put without a context, and skips it if the next put of the key would overwrite it anyway.
  *
- * <p>The put that has the turn forms a group with the compatible puts directly behind it, and lets the last one read
- * and write at once. The others keep their places in the queue, so no other operation comes between them, and wait for
- * the outcome of the last put:
+ * <p>Such puts wait in a queue per key. The first in the queue forms a group with the compatible puts directly behind
+ * it, and lets the last one read and write at once. The others keep their places in the queue, so no other operation
+ * comes between them, and wait for the outcome of the last put:
  *
  * <ul>
  *   <li>If it succeeds, they succeed too, as if each had been written and overwritten immediately. They return an
@@ -36,7 +36,7 @@ final class CoalescingPut extends QueuedOperation<WriteResult> {
     /** Completes with this put's result or with {@link #NOT_APPLIED}, and fails if the outcome is unknown. */
     private final CompletableFuture<Optional<WriteResult>> outcome = new CompletableFuture<>();
     /** If an earlier put has included this one in a group, the last put of that group, which may be this one. */
-    private volatile @Nullable CoalescingPut last;
+    private volatile @Nullable CoalescingPut lastOfGroup;
 
     /** The versions that this put's write replaces. */
     private Context replaced = Context.none();
@@ -47,41 +47,42 @@ final class CoalescingPut extends QueuedOperation<WriteResult> {
         super(writer, Verb.REPLACE, key, options);
     }
 
-    Step<WriteResult> first(Supplier<Step<WriteResult>> readAndWrite) {
+    Step<WriteResult> firstStep(Supplier<Step<WriteResult>> readAndWrite) {
         return inTurnWithoutPermit(() -> run(readAndWrite));
     }
 
     private Step<WriteResult> run(Supplier<Step<WriteResult>> readAndWrite) {
-        CoalescingPut writer = Objects.requireNonNullElseGet(last, this::startGroup);
-        boolean isOverwritten = writer != this;
+        CoalescingPut lastPut = Objects.requireNonNullElseGet(lastOfGroup, this::startGroup);
+        boolean isOverwritten = lastPut != this;
         if (!isOverwritten) {
             return withPermit(readAndWrite);
         }
-        return Step.await(withinTimeout(writer.outcome), later -> {
+        return Step.await(withinTimeout(lastPut.outcome), later -> {
             if (later.isPresent()) {
-                return new Step.Done<>(writer.forOverwritten(later.get()));
+                return new Step.Done<>(lastPut.resultForOverwritten(later.get()));
             }
             // The last put was not applied, so the others form a new group without it.
-            last = null;
+            lastOfGroup = null;
             return run(readAndWrite);
         });
     }
 
     /** Groups the puts that directly follow this one, and lets the last one run. Returns it, or this put if alone. */
     private CoalescingPut startGroup() {
-        List<UpdateQueue.Turn> group = behind(UpdateQueue.ALL_ARRIVALS).stream()
+        List<UpdateQueue.Turn> group = queuedBehind(UpdateQueue.ALL_ARRIVALS).stream()
                 .takeWhile(next -> next.operation instanceof CoalescingPut put && mayBeOverwrittenBy(put))
                 .toList();
         if (group.isEmpty()) {
             return this;
         }
         UpdateQueue.Turn end = group.get(group.size() - 1);
-        CoalescingPut writer = (CoalescingPut) end.operation;
-        group.forEach(next -> ((CoalescingPut) next.operation).last = writer);
-        end.current.grantTurn();
-        return writer;
+        CoalescingPut lastPut = (CoalescingPut) end.operation;
+        group.forEach(next -> ((CoalescingPut) next.operation).lastOfGroup = lastPut);
+        end.currentWait.grantTurn();
+        return lastPut;
     }
 
+    /** A put with its own write id or a trace must really be sent. Otherwise it may be skipped for a similar put. */
     private boolean mayBeOverwrittenBy(CoalescingPut later) {
         return !hasCallerId()
                 && !options.trace()
@@ -92,7 +93,7 @@ final class CoalescingPut extends QueuedOperation<WriteResult> {
                         .equals(later.options.withoutTimeouts().withoutExpiry());
     }
 
-    private WriteResult forOverwritten(WriteResult later) {
+    private WriteResult resultForOverwritten(WriteResult later) {
         return new WriteResult(
                 new OverwrittenContext(replaced, later.context()),
                 later.id(),
@@ -106,19 +107,18 @@ final class CoalescingPut extends QueuedOperation<WriteResult> {
     protected CompletableFuture<WriteResult> request(Write write, long leftNanos) {
         replaced = write.seen();
         sent = super.request(write, leftNanos);
-        // An interrupt cancels the returned future. The write of a group must continue, because other puts depend on
-        // it.
-        boolean writesForGroup = last != null;
+        // An interrupt cancels the returned future, but a write that other puts depend on must continue.
+        boolean writesForGroup = lastOfGroup != null;
         return writesForGroup ? sent.copy() : sent;
     }
 
     @Override
-    protected void succeeded(WriteResult result) {
+    protected void onSuccess(WriteResult result) {
         outcome.complete(Optional.of(result));
     }
 
     @Override
-    protected void ended(@Nullable Throwable failure) {
+    protected void onEnd(@Nullable Throwable failure) {
         if (failure instanceof DynamoException && mayBeApplied()) {
             CompletableFuture<WriteResult> write = sent != null ? sent : CompletableFuture.failedFuture(failure);
             var unused = write.whenComplete((result, unknown) -> {
@@ -134,6 +134,6 @@ final class CoalescingPut extends QueuedOperation<WriteResult> {
             // After a success, the outcome is already complete.
             outcome.complete(NOT_APPLIED);
         }
-        super.ended(failure);
+        super.onEnd(failure);
     }
 }

@@ -8,7 +8,7 @@ import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteResult;
 import io.dynamo.internal.operation.Failures;
 import io.dynamo.internal.operation.Step;
-import io.dynamo.internal.update.SharedWrite.End;
+import io.dynamo.internal.update.CoalescedWrite.End;
 import io.dynamo.spi.ByteStore.Write;
 import java.util.List;
 import java.util.Objects;
@@ -23,11 +23,11 @@ import org.jspecify.annotations.Nullable;
  * Lets the waiting updates of a key share one read and one write. Otherwise each update of a hot key would take two
  * round trips of its own, one update after the other.
  *
- * <p>The update that has the turn reads the key, and opens a {@link SharedWrite} for the updates behind it. One after
- * the other, they apply their functions to the result of the previous one. The first update that changes something
- * becomes the <em>leader</em>, and sends the final value. Those after it are <em>followers</em>, and wait for its
- * outcome. Each function runs within its own operation, and not in the leader's, because the function of a blocking
- * call may depend on thread-local state.
+ * <p>The update that has the <em>turn</em> (is first in the key's queue) reads the key, and opens a
+ * {@link CoalescedWrite} for the updates behind it. One after the other, they apply their functions to the result of
+ * the previous one. The first update that changes something becomes the <em>leader</em>, and sends the final value.
+ * Those after it are <em>followers</em>, and wait for its outcome. Each function runs within its own operation, and not
+ * in the leader's, because the function of a blocking call may depend on thread-local state.
  *
  * <p>Every caller must get a result that it could also have got if the updates had run one at a time:
  *
@@ -40,46 +40,47 @@ import org.jspecify.annotations.Nullable;
  *   <li>If the leader gives up with an unknown outcome, no function runs again. The followers that have enough time
  *       left resend the leader's write, each in its turn, until one succeeds. A follower whose function threw only
  *       rethrows its exception.
- *   <li>Each follower reports a failure under a write id of its own, which {@link FailedUpdates} maps to the shared
- *       write and to that follower's result. With one id for all, the first retry of a refused write would store only
- *       its own change, and the other retries would mistake that for their own success.
+ *   <li>Each follower reports a failure under a write id of its own (the id that the caller passes to retry), which
+ *       {@link FailedUpdates} maps to the coalesced write and to that follower's result. With one id for all, the first
+ *       retry of a refused write would store only its own change, and the other retries would mistake that for their
+ *       own success.
  * </ul>
  */
 final class CoalescingUpdate<V> extends Update<V> {
-    /** A leader waits for its followers for at most the remaining time divided by this. */
+    /** A leader waits for its followers for at most half of its remaining time. */
     private static final int CLOSING_DIVISOR = 2;
 
-    /** A shared write invites further updates for at most the timeout divided by this. */
+    /** A coalesced write invites further updates for at most an eighth of the timeout. */
     private static final int INVITING_DIVISOR = 8;
-    /** A follower resends its leader's write only if it still has the timeout divided by this. */
+    /** A follower resends its leader's write only if it still has a quarter of its timeout. */
     private static final int CONFIRMING_DIVISOR = 4;
 
-    /** Only operations that had entered the queue by then may share the read. */
+    /** The queue's arrival count when the read began. Only operations that arrived earlier may share the read. */
     private long arrivalsBeforeRead;
 
     /** The write that this update leads, until it has reported the outcome to the followers. */
-    private @Nullable SharedWrite led;
+    private @Nullable CoalescedWrite ledWrite;
     /** The write of another update that contains this update's change. */
-    private @Nullable SharedWrite followed;
+    private @Nullable CoalescedWrite followedWrite;
 
     CoalescingUpdate(StoreWriter<V> writer, String key, UnaryOperator<Optional<V>> change, RequestOptions options) {
         super(writer, key, change, options);
     }
 
-    /** Begins a try: waits for the key's turn, or for an invitation to a shared write. */
-    Step<Optional<V>> first() {
-        Optional<RequestOptions> sharing = sharing();
-        return sharing.isPresent() ? inTurnOrInvited(sharing.get(), this::run, this::invited) : inTurn(this::run);
+    /** Begins a try: waits for the key's turn, or for an invitation to a coalesced write. */
+    Step<Optional<V>> beginTry() {
+        Optional<RequestOptions> sharing = coalescingOptions();
+        return sharing.isPresent() ? inTurnOrInvited(sharing.get(), this::run, this::onInvited) : inTurn(this::run);
     }
 
-    private Step<Optional<V>> invited(SharedWrite shared) {
+    private Step<Optional<V>> onInvited(CoalescedWrite shared) {
         return shared.closed.isDone()
-                ? first()
-                : join(shared, before -> Snapshot.of(writer.store, key, before.visible()));
+                ? beginTry()
+                : join(shared, before -> DecodedRead.of(writer.store, key, before.siblingsAfterWrite()));
     }
 
-    /** Returns the options that all updates of a shared write must have in common; empty if this one must run alone. */
-    private Optional<RequestOptions> sharing() {
+    /** Returns the options that the updates of a coalesced write must share; empty if this one must run alone. */
+    private Optional<RequestOptions> coalescingOptions() {
         if (hasCallerId() || isLastTry()) {
             return Optional.empty();
         }
@@ -106,20 +107,20 @@ final class CoalescingUpdate<V> extends Update<V> {
     }
 
     @Override
-    Step<Optional<V>> apply(Snapshot<V> current) {
-        Optional<RequestOptions> sharing = sharing();
-        List<UpdateQueue.Turn> waiting = behind(arrivalsBeforeRead);
+    Step<Optional<V>> apply(DecodedRead<V> current) {
+        Optional<RequestOptions> sharing = coalescingOptions();
+        List<UpdateQueue.Turn> waiting = queuedBehind(arrivalsBeforeRead);
         if (sharing.isEmpty() || waiting.isEmpty()) {
             return super.apply(current);
         }
         long inviteUntilNanos = environment.runtime.nanoTime() + timeoutNanos / INVITING_DIVISOR;
-        SharedWrite shared =
-                new SharedWrite(Changes.none(current.siblings()), waiting, sharing.get(), inviteUntilNanos);
+        CoalescedWrite shared =
+                new CoalescedWrite(Changes.none(current.siblings()), waiting, sharing.get(), inviteUntilNanos);
         return join(shared, none -> current);
     }
 
-    /** Adds this update's change to a shared write, and becomes its leader or a follower. */
-    private Step<Optional<V>> join(SharedWrite shared, Function<Changes, Snapshot<V>> decode) {
+    /** Adds this update's change to a coalesced write, and becomes its leader or a follower. */
+    private Step<Optional<V>> join(CoalescedWrite shared, Function<Changes, DecodedRead<V>> decode) {
         Changes before = shared.changes();
         boolean hasLeader = !before.isEmpty();
         Mutation.Result<V> own;
@@ -136,11 +137,11 @@ final class CoalescingUpdate<V> extends Update<V> {
                 throw e;
             }
             // The function has seen unwritten changes. If they are never applied, it may have no reason to throw.
-            return follow(shared, end -> {
+            return awaitLeader(shared, end -> {
                 throw e;
             });
         } finally {
-            shared.passOn(environment.runtime.nanoTime());
+            shared.inviteNext(environment.runtime.nanoTime());
         }
         if (!hasLeader) {
             return own.isNoOp() ? done() : lead(shared);
@@ -148,36 +149,36 @@ final class CoalescingUpdate<V> extends Update<V> {
         if (!isAdded) {
             return startAgain();
         }
-        followed = shared;
+        followedWrite = shared;
         markUnconfirmed(environment.newWriteId());
-        return follow(shared, end -> confirm(shared, end));
+        return awaitLeader(shared, end -> confirm(shared, end));
     }
 
     /** Waits for the changes of the followers, and sends the write. */
-    private Step<Optional<V>> lead(SharedWrite shared) {
-        led = shared;
-        unlessDone(shared.closed, leftNanos() / CLOSING_DIVISOR, () -> shared.closed.complete(null));
+    private Step<Optional<V>> lead(CoalescedWrite shared) {
+        ledWrite = shared;
+        scheduleUnlessDone(shared.closed, leftNanos() / CLOSING_DIVISOR, () -> shared.closed.complete(null));
         return Step.await(shared.closed, closed -> commit(shared.changes()));
     }
 
     private boolean isLeader() {
-        return led != null;
+        return ledWrite != null;
     }
 
     /** Waits for the leader, and starts again if its write was not applied. */
-    private Step<Optional<V>> follow(SharedWrite shared, Function<End, Step<Optional<V>>> then) {
+    private Step<Optional<V>> awaitLeader(CoalescedWrite shared, Function<End, Step<Optional<V>>> then) {
         return Step.await(withinTimeout(shared.ended), end -> end.isNotApplied() ? startAgain() : then.apply(end));
     }
 
     private Step<Optional<V>> startAgain() {
-        followed = null;
+        followedWrite = null;
         markNotApplied();
         countFailedTry();
-        return first();
+        return beginTry();
     }
 
-    /** Succeeds with the leader, or resends its write: it may have failed only by an interrupt or a shorter timeout. */
-    private Step<Optional<V>> confirm(SharedWrite shared, End end) {
+    /** Succeeds if the leader has. Otherwise resends the write, as the leader may just have had a shorter timeout. */
+    private Step<Optional<V>> confirm(CoalescedWrite shared, End end) {
         if (shared.isConfirmed) {
             return done();
         }
@@ -188,7 +189,7 @@ final class CoalescingUpdate<V> extends Update<V> {
         return inTurn(() -> shared.isConfirmed ? done() : resend(sent));
     }
 
-    /** Reports a shared write that is too large or forbidden as not applied. Each update's last try gets its own error. */
+    /** Makes the refusal of a too large or forbidden write retryable, as another update's change may be the cause. */
     @Override
     protected CompletableFuture<WriteResult> request(Write next, long leftNanos) {
         if (!isLeader()) {
@@ -204,32 +205,32 @@ final class CoalescingUpdate<V> extends Update<V> {
     }
 
     private void releaseFollowers(@Nullable Throwable failure) {
-        if (led != null) {
-            led.closed.complete(null);
-            led.isConfirmed = failure == null;
-            led.ended.complete(endAsLeader(failure));
-            led = null;
+        if (ledWrite != null) {
+            ledWrite.closed.complete(null);
+            ledWrite.isConfirmed = failure == null;
+            ledWrite.ended.complete(endAsLeader(failure));
+            ledWrite = null;
         }
     }
 
     @Override
     boolean isWorthAnotherTry(DynamoException failure) {
-        // A shared write may have been refused because of a follower's change.
-        boolean triesAgain = isLeader() ? takeTry() : super.isWorthAnotherTry(failure);
+        // A coalesced write may have been refused because of a follower's change.
+        boolean triesAgain = isLeader() ? countTryAndCheckBudget() : super.isWorthAnotherTry(failure);
         releaseFollowers(failure);
         return triesAgain;
     }
 
     @Override
-    protected void ended(@Nullable Throwable failure) {
-        if (followed != null && failure == null) {
-            followed.isConfirmed = true;
-        } else if (followed != null && mayBeApplied()) {
+    protected void onEnd(@Nullable Throwable failure) {
+        if (followedWrite != null && failure == null) {
+            followedWrite.isConfirmed = true;
+        } else if (followedWrite != null && mayBeApplied()) {
             WriteId own = unconfirmedId();
             // The leader may still be writing. A retry waits behind it in the queue.
-            var unused = followed.ended.thenAccept(end -> remember(own, end.sent()));
+            var unused = followedWrite.ended.thenAccept(end -> rememberForRetry(own, end.sent()));
         }
         releaseFollowers(failure);
-        super.ended(failure);
+        super.onEnd(failure);
     }
 }

@@ -10,14 +10,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
 /**
- * Decides when a document of one store gets a complete read for its {@link Compactor}, and whether the update waits for
- * that read. Thread-safe.
+ * Decides when an update compacts a document (drops old metadata of a CRDT value; see {@link Compactor}), and whether
+ * it waits for that. Compaction needs a <em>complete read</em>, which asks every member and reports a time before which
+ * it has seen all changes. There is one policy per store. Thread-safe.
  *
- * <p>A complete read sends a request to every member, so it is worthwhile only if the document has enough metadata that
- * is older than the time which the read will report. That time is not known in advance, and is estimated from the
- * clock. The estimate is wrong while a member is down or the low watermark lags, and every update would then make a
- * useless read. So for one second after each complete read, the time that it has reported replaces the estimate, for
- * all keys. After a failed read, nothing is compacted during that second.
+ * <p>A complete read is expensive, so it is worthwhile only if the document has enough metadata that is older than the
+ * time which the read will report. That time is not known in advance, and is estimated from the clock. The estimate is
+ * wrong while a member is down or the low watermark (the time before which no more changes are accepted) lags, and
+ * every update would then make a useless read. So for one second after each complete read, the time that it has
+ * reported replaces the estimate, for all keys. After a failed read, nothing is compacted during that second.
  *
  * <p>An update waits for the read unless the last one took more than 10 ms, as it does across regions. In that case the
  * read runs in the background, and its result is kept here for the next update of the key. That does not always keep a
@@ -25,10 +26,10 @@ import java.util.function.UnaryOperator;
  * a slow read, provided that the last one was useful.
  */
 final class CompactionPolicy {
-    /** The time up to which a failed read is complete. A cluster without a low watermark reports the same. */
+    /** The time that is recorded for a failed complete read. A cluster without a low watermark also reports it. */
     static final long NOTHING_COMPLETE = 0;
 
-    /** How far a complete read is behind the clock with the default settings. */
+    /** How far the time that a complete read reports is behind the clock, with the default settings. */
     private static final long LAG_MILLIS = 130_000;
 
     private static final long TRUST_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -53,9 +54,7 @@ final class CompactionPolicy {
     boolean shouldCompact(Document document, long lowWatermarkMillis) {
         boolean isLastReadRecent = environment.runtime.nanoTime() - trustedUntilNanos < 0;
         return document.needsCompaction(
-                isLastReadRecent
-                        ? completeMillis
-                        : DocumentWriter.nowMillis(environment, lowWatermarkMillis) - LAG_MILLIS);
+                isLastReadRecent ? completeMillis : LastDots.nowMillis(environment, lowWatermarkMillis) - LAG_MILLIS);
     }
 
     boolean shouldAwaitRead(Document document) {
@@ -92,8 +91,8 @@ final class CompactionPolicy {
     }
 
     /**
-     * Removes the background read of a key, and returns its result if it has succeeded. Only the update that has the
-     * key's turn may call this, once that read has ended.
+     * Removes the background read of a key, and returns its result if it has succeeded. Only the update that is first
+     * in the key's queue may call this, once that read has ended.
      */
     synchronized Optional<UnaryOperator<Document>> takeBackgroundResult(String key) {
         return Optional.ofNullable(backgroundReads.remove(key))

@@ -35,13 +35,13 @@ record Compactor<V>(StoreWriter<V> writer, QueuedOperation<?> update) {
     private static final long BACKGROUND_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
     /** Among nearby members, a longer wait means that one of them has stalled. */
     private static final long NEAR_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
-    /** A read from nearby members takes at most the remaining time divided by this. */
+    /** A read from nearby members takes at most a quarter of the remaining time. */
     private static final int NEAR_DIVISOR = 4;
     /** The read's share of the remaining time across regions, where it takes two round trips and the write one. */
     private static final double DISTANT_SHARE = 5.0 / 8;
 
-    /** Passes the snapshot to {@code then}, compacted if that is due and possible now. */
-    <R> Step<R> compact(Snapshot<V> current, Function<Snapshot<V>, Step<R>> then) {
+    /** Passes the read to {@code then}, compacted if that is due and possible now. */
+    <R> Step<R> compact(DecodedRead<V> current, Function<DecodedRead<V>, Step<R>> then) {
         CompactionPolicy policy = writer.compaction;
         Optional<Document> history = current.history();
         if (history.isEmpty()
@@ -51,7 +51,7 @@ record Compactor<V>(StoreWriter<V> writer, QueuedOperation<?> update) {
         }
         Optional<UnaryOperator<Document>> prepared = policy.takeBackgroundResult(update.key);
         if (prepared.isPresent()) {
-            return then.apply(current.map(prepared.get()));
+            return then.apply(current.mapDocument(prepared.get()));
         }
         if (policy.shouldAwaitRead(history.get())) {
             return new Step.Await<>(
@@ -61,7 +61,7 @@ record Compactor<V>(StoreWriter<V> writer, QueuedOperation<?> update) {
         }
         CompletableFuture<CompleteRead> read = readComplete(Math.max(readTimeoutNanos(), BACKGROUND_NANOS_MIN));
         policy.addBackgroundRead(
-                update.key, read.thenApplyAsync(this::prepare, update.environment.runtime.callbacks()));
+                update.key, read.thenApplyAsync(this::deferredCompaction, update.environment.runtime.callbacks()));
         return then.apply(current);
     }
 
@@ -81,13 +81,13 @@ record Compactor<V>(StoreWriter<V> writer, QueuedOperation<?> update) {
         });
     }
 
-    private Snapshot<V> compacted(CompleteRead all) {
-        return Snapshot.of(writer.store, update.key, all.siblings())
-                .map(document -> document.compact(all.beforeMillis()));
+    private DecodedRead<V> compacted(CompleteRead all) {
+        return DecodedRead.of(writer.store, update.key, all.siblings())
+                .mapDocument(document -> document.compact(all.beforeMillis()));
     }
 
-    private UnaryOperator<Document> prepare(CompleteRead all) {
-        return Snapshot.of(writer.store, update.key, all.siblings())
+    private UnaryOperator<Document> deferredCompaction(CompleteRead all) {
+        return DecodedRead.of(writer.store, update.key, all.siblings())
                 .history()
                 .map(document -> document.compactLater(all.beforeMillis()))
                 .orElse(UnaryOperator.identity());

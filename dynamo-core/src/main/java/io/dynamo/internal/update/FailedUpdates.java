@@ -26,7 +26,7 @@ public final class FailedUpdates {
      * A failed update.
      *
      * @param write its write, unless that was certainly not applied
-     * @param result the value to return, or null after a delete; a shared write also has the changes of later updates
+     * @param result the value to return, or null after a delete; a coalesced write also has the changes of later updates
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Failed(String store, String key, @Nullable Write write, byte @Nullable [] result) {

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li><b>Stamping.</b> The changes that the function has made are still pending. Stamping gives them a <em>dot</em>,
- *       a unique id by which merges recognize them (see {@link DocumentWriter}). This happens here, before the write is
+ *       a unique id by which merges recognize them (see {@link LastDots}). This happens here, before the write is
  *       first sent, so that every retry sends the same bytes and an increment counts once.
  *   <li><b>Keeping the history.</b> A merge treats an entry as removed only if the other document has seen its dot and
  *       lacks it. A document that the function has built from scratch has seen nothing, so a merge with a concurrent
@@ -73,14 +73,14 @@ final class Mutation<V> {
     }
 
     /** Runs the function on {@code current}, which is the decoded read with the earlier changes applied. */
-    Result<V> apply(UnaryOperator<Optional<V>> change, Snapshot<V> current) {
+    Result<V> apply(UnaryOperator<Optional<V>> change, DecodedRead<V> current) {
         Optional<V> returned =
                 Objects.requireNonNull(change.apply(current.value()), "the function must not return null");
         CartRule.checkUpdate(current.value(), returned);
 
         WriteId id = writer.store.environment().newWriteId();
         Optional<Document> cleared = current.history().map(Document::clear);
-        Optional<V> value = Snapshot.withDocument(
+        Optional<V> value = DecodedRead.withDocument(
                 returned, document -> stamp(cleared.map(document::after).orElse(document), id));
         byte[] encoded = value.map(writer.store::encode).orElse(null);
         if (isAlreadyStored(current.siblings(), encoded)) {
@@ -101,7 +101,7 @@ final class Mutation<V> {
     }
 
     private Document stamp(Document document, WriteId id) {
-        Dot previous = dot != null ? dot : writer.documents.lastDot(key);
+        Dot previous = dot != null ? dot : writer.lastDots.lastDot(key);
         Document.Stamped stamped = document.stamp(id, before.read().lowWatermarkMillis(), previous);
         dot = stamped.dot();
         if (stamped.sinceMillis() != UNSTAMPED) {
@@ -112,7 +112,7 @@ final class Mutation<V> {
     }
 
     /** An existing value keeps its expiry unless an option sets one. Null selects the store's setting. */
-    private @Nullable Expiry expiry(Snapshot<V> current) {
+    private @Nullable Expiry expiry(DecodedRead<V> current) {
         if (options.expiry() != null) {
             return options.expiry();
         }

@@ -7,7 +7,7 @@ import java.util.Arrays;
 /**
  * Combines two contexts for a {@link CoalescingPut} that was skipped in favour of a later put.
  *
- * <p>No single context suits both of its uses. As a session token, it must demand the later put, or the caller could
+ * <p>No single context suits both of its uses. As a session token, it must include the later put, or the caller could
  * read a value older than its own put. As the context of a write, it must not cover the later put, or the caller would
  * replace a value that it has never seen. So reads use {@code written}, the result of the later put. Writes use
  * {@code replaced}, the versions that the later put has overwritten.

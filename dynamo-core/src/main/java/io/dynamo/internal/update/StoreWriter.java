@@ -34,22 +34,26 @@ import org.jspecify.annotations.Nullable;
  * <p>A put or delete with a context needs no read, because the context already says which versions it replaces. Without
  * a context, the operation first reads the key to get one: a blind write would replace nothing, and become a sibling of
  * the stored value. The store's codec is not applied to that read, so an unreadable value can still be replaced. Like
- * updates, operations without a context take turns in the {@link UpdateQueue}.
+ * updates, operations without a context run one at a time per key, in the {@link UpdateQueue}.
+ *
+ * <p>A <em>document</em> is a CRDT value. Its delete is <em>stamped</em> like any change to it: it gets a time and the
+ * next counter of an <em>actor</em> (a writer id). The cluster refuses a stamp that is older than its <em>low
+ * watermark</em>. Every write also has a <em>write id</em>, by which the replicas recognize a retry.
  */
 public final class StoreWriter<V> {
-    /** When a delete is stamped again, its read and its write share the remaining time equally. */
+    /** Stamping a refused delete again takes a read and a write, which share the remaining time equally. */
     private static final int RESTAMP_REQUESTS = 2;
 
     public final StoreHandle<V> store;
     final UpdateQueue queue;
-    final DocumentWriter documents;
+    final LastDots lastDots;
     final CompactionPolicy compaction;
     final FailedUpdates failedUpdates;
 
     public StoreWriter(StoreHandle<V> store, FailedUpdates failedUpdates) {
         this.store = store;
         this.queue = new UpdateQueue();
-        this.documents = new DocumentWriter();
+        this.lastDots = new LastDots();
         this.compaction = new CompactionPolicy(store.environment());
         this.failedUpdates = failedUpdates;
     }
@@ -57,13 +61,13 @@ public final class StoreWriter<V> {
     private StoreWriter(StoreHandle<V> view, StoreWriter<V> original) {
         this.store = view;
         this.queue = original.queue;
-        this.documents = original.documents;
+        this.lastDots = original.lastDots;
         this.compaction = original.compaction;
         this.failedUpdates = original.failedUpdates;
     }
 
     /** Returns a writer for another view of the same store. The writes of both are ordered together. */
-    public StoreWriter<V> of(StoreHandle<V> view) {
+    public StoreWriter<V> forView(StoreHandle<V> view) {
         return new StoreWriter<>(view, this);
     }
 
@@ -92,7 +96,7 @@ public final class StoreWriter<V> {
         put.holdValue(encoded.length);
         Supplier<Step<WriteResult>> readAndWrite =
                 () -> readContext(put, context -> sendPut(put, value, encoded, context, put.timeForRequest()));
-        return new Call<>(put, () -> put.first(readAndWrite));
+        return new Call<>(put, () -> put.firstStep(readAndWrite));
     }
 
     /** Prepares a delete of the versions of a context. */
@@ -118,7 +122,7 @@ public final class StoreWriter<V> {
         if (change instanceof SizedChange<V> sized) {
             update.holdValue(sized.bytes());
         }
-        return new Call<>(update, update::first);
+        return new Call<>(update, update::beginTry);
     }
 
     /**
@@ -195,16 +199,16 @@ public final class StoreWriter<V> {
     /** Builds a delete whose {@link TombstoneMetadata} removes the documents that a read has seen. */
     private Write newDocumentDelete(Operation<?> operation, Siblings read, long lowWatermarkMillis) {
         Write delete = newDelete(operation, read.context());
-        return TombstoneMetadata.seenBy(read)
+        return TombstoneMetadata.mergedDocument(read)
                 .map(seen -> {
-                    // Only operations that are serialized per key may share an actor.
+                    // Only queued operations may continue the key's actor: concurrent ones could use a counter twice.
                     boolean isInTurn = operation instanceof QueuedOperation;
-                    Document.Dot previous = isInTurn ? documents.lastDot(operation.key) : null;
-                    // A retry may have read newer versions, so it is stamped with a new id.
+                    Document.Dot previous = isInTurn ? lastDots.lastDot(operation.key) : null;
+                    // A retry may have read newer versions, which makes it another change. So the stamp gets a new id.
                     Document.Stamped cleared =
                             seen.clear().stamp(store.environment().newWriteId(), lowWatermarkMillis, previous);
                     if (isInTurn) {
-                        documents.replaceDot(operation.key, previous, cleared.dot());
+                        lastDots.replaceDot(operation.key, previous, cleared.dot());
                     }
                     return delete.leaving(cleared);
                 })
@@ -215,7 +219,7 @@ public final class StoreWriter<V> {
         return newWrite(operation, /* value= */ null, seen, /* isDocument= */ false);
     }
 
-    /** Builds a write with the caller's id or a new one. A document counts as stamped at the time of a given id. */
+    /** Builds a write with the caller's id or a new one. The time in a caller's id counts as a document's stamp. */
     private static Write newWrite(Operation<?> operation, byte @Nullable [] value, Context seen, boolean isDocument) {
         Expiry expiry = operation.options.expiry();
         RequestOptions.Id given = operation.options.id();

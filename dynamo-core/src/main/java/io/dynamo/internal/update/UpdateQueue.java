@@ -21,12 +21,13 @@ import org.jspecify.annotations.Nullable;
  * because a lock per key would block the threads of asynchronous calls. The order is local: writes through other nodes
  * or clients remain concurrent.
  *
- * <p>Coalescing ends a wait early, but leaves the operation in its place. A {@link SharedWrite} invites the updates
- * behind the first one, and a {@link CoalescingPut} lets the last put of its group run. Arrivals are numbered, so that
- * an update can tell which operations were already waiting when its read began.
+ * <p>Coalescing (letting several operations share one write) ends a wait early, but leaves the operation in its place.
+ * A {@link CoalescedWrite} <em>invites</em> the updates behind the first one to add their changes to it, and a
+ * {@link CoalescingPut} lets the last of several consecutive puts run for all. Arrivals are numbered, so that an update
+ * can tell which operations were already waiting when its read began.
  */
 final class UpdateQueue {
-    /** Makes {@link #behind} return operations whenever they have arrived. */
+    /** Makes {@link #behind} include all operations, however late they have arrived. */
     static final long ALL_ARRIVALS = Long.MAX_VALUE;
 
     /** The first entry of each queue may run. A key without operations has no queue. */
@@ -37,10 +38,10 @@ final class UpdateQueue {
     /**
      * One wait of an operation. It ends with the operation's turn, with an invitation, or when the operation gives up.
      *
-     * @param sharing the options of the shared writes whose invitations it accepts, if it accepts any
+     * @param sharing the options that a coalesced write must have to invite the operation; null if none may
      * @param over completes with the write that has invited the operation, or empty when it may run by itself
      */
-    record Wait(@Nullable RequestOptions sharing, CompletableFuture<Optional<SharedWrite>> over) {
+    record Wait(@Nullable RequestOptions sharing, CompletableFuture<Optional<CoalescedWrite>> over) {
         static Wait forTurn() {
             return new Wait(null, new CompletableFuture<>());
         }
@@ -54,7 +55,7 @@ final class UpdateQueue {
         }
 
         /** Returns whether the operation has accepted the invitation. */
-        boolean invite(SharedWrite shared, RequestOptions options) {
+        boolean invite(CoalescedWrite shared, RequestOptions options) {
             return options.equals(sharing) && over.complete(Optional.of(shared));
         }
 
@@ -63,7 +64,7 @@ final class UpdateQueue {
         }
 
         /** Gives up, and returns the invitation if one has arrived first. */
-        Optional<SharedWrite> giveUp() {
+        Optional<CoalescedWrite> giveUp() {
             over.cancel(false);
             return hasGivenUp() ? Optional.empty() : over.getNow(Optional.empty());
         }
@@ -73,12 +74,12 @@ final class UpdateQueue {
     static final class Turn {
         final Operation<?> operation;
         private final long arrival;
-        volatile Wait current;
+        volatile Wait currentWait;
 
         private Turn(Operation<?> operation, long arrival, Wait first) {
             this.operation = operation;
             this.arrival = arrival;
-            this.current = first;
+            this.currentWait = first;
         }
     }
 
@@ -89,7 +90,7 @@ final class UpdateQueue {
     synchronized Turn enter(Operation<?> operation, @Nullable Turn place, Wait wait) {
         Deque<Turn> queue = queues.computeIfAbsent(operation.key, ignored -> new ArrayDeque<>(1));
         Turn turn = place == null ? new Turn(operation, arrivals++, wait) : place;
-        turn.current = wait;
+        turn.currentWait = wait;
         if (place == null) {
             queue.add(turn);
         }
@@ -105,7 +106,7 @@ final class UpdateQueue {
             return Optional.empty();
         }
         Turn turn = new Turn(operation, arrivals++, Wait.forTurn());
-        turn.current.grantTurn();
+        turn.currentWait.grantTurn();
         queues.computeIfAbsent(key, idle -> new ArrayDeque<>(1)).add(turn);
         return Optional.of(turn);
     }
@@ -115,14 +116,14 @@ final class UpdateQueue {
         return arrivals;
     }
 
-    /** Returns the next operations after a turn, without those that entered after {@link #arrivals()} was taken. */
+    /** Returns the operations behind a turn, except those that entered after {@link #arrivals()} had that value. */
     synchronized List<Turn> behind(String key, Turn turn, long arrivals) {
         Deque<Turn> queue = Objects.requireNonNull(queues.get(key));
         return queue.getLast() == turn
                 ? List.of()
                 : queue.stream()
                         .filter(other -> other.arrival > turn.arrival && other.arrival < arrivals)
-                        .limit(SharedWrite.UPDATES_MAX - 1)
+                        .limit(CoalescedWrite.UPDATES_MAX - 1)
                         .toList();
     }
 
@@ -135,7 +136,7 @@ final class UpdateQueue {
                 queues.remove(key);
                 return;
             }
-            first = queue.getFirst().current;
+            first = queue.getFirst().currentWait;
         }
         first.grantTurn();
     }

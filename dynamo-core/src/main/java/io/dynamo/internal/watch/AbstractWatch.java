@@ -9,7 +9,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** Opens and closes a watch, and reports its problem. Thread-safe. */
+/** Opens and closes a watch, and tracks its problem: the failure that keeps it from delivering values. Thread-safe. */
 abstract class AbstractWatch<V> implements Watch {
     final Watches watches;
     final StoreHandle<V> store;
@@ -26,7 +26,7 @@ abstract class AbstractWatch<V> implements Watch {
 
     /** Counts this watch and starts it. Closes it if that fails. */
     final Watch open(Runnable start) {
-        watches.enter(toString());
+        watches.registerWatch(toString());
         try {
             start.run();
             return this;
@@ -46,6 +46,7 @@ abstract class AbstractWatch<V> implements Watch {
         }
     }
 
+    /** Records the current failure. Null, or the end of the watch, clears the problem. */
     final synchronized void setProblem(@Nullable Throwable failure) {
         if (failure != null && !hasEnded()) {
             RuntimeException next = Failures.unwrap(failure) instanceof RuntimeException known
@@ -76,7 +77,7 @@ abstract class AbstractWatch<V> implements Watch {
     @Override
     public void close() {
         if (isClosed.compareAndSet(false, true)) {
-            watches.leave();
+            watches.unregisterWatch();
             release();
             setProblem(null);
         }

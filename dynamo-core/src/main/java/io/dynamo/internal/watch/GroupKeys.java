@@ -17,19 +17,25 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tracks the keys of a watched group, and reads those that may have changed (ADR 0069). Each key has at most one read
- * in flight, and waits for no other key. Thread-safe.
+ * Tracks the keys of a watched group, and reads those that may have changed. A group is a set of keys that begin with
+ * the same name in braces, and so have the same replicas (ADR 0069). Thread-safe.
+ *
+ * <p>A read of a key becomes due when a long poll (a request that a primary replica holds until something changes)
+ * announces a new context for it, when a periodic scan of the group differs from the known state, or when the value
+ * expires. Each key has at most one read in flight, and waits for no other key. After a read, the result is offered to
+ * the {@link GroupWatch}, and a key without a value moves to the deleted keys.
  */
 final class GroupKeys {
     static final int KEYS_MAX = 10_000;
 
-    /** The source of reads that no long poll has asked for. The source of the others is the rank of their owner. */
-    private static final int RESYNC = -1;
+    /** The key in {@link Key#due} for a read that a scan or a timer requests. Long polls use their rank, 0 or 1. */
+    private static final int SOURCE_RESYNC = -1;
 
-    /** A later expiry gets its timer from a later scan. */
+    /** The longest timer. A value that expires later gets its timer from a later scan. */
     private static final long TIMER_NANOS_MAX = TimeUnit.DAYS.toNanos(1);
 
-    // Scans omit a deleted key, so gets renew its witnesses: once its replicas agree, and again after its purge.
+    // A KeyReader must know which nodes have the key's latest state, but scans omit a deleted key. So it is read again
+    // after 2 s, when its replicas have converged, and at ever longer intervals, which notices the tombstone's purge.
     private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final int RECHECK_BACKOFF = 100;
 
@@ -45,9 +51,10 @@ final class GroupKeys {
     private final class Key {
         final String name;
         final KeyReader reader;
-        // The reads that are due: the latest context that each source has announced.
+        // The reads that are due: for each source, the context that the read should include, or none.
         final NavigableMap<Integer, Context> due = new TreeMap<>();
         NodeRuntime.Cancellable timer = () -> {};
+        // The hash of the values last offered to the watch; empty before the first read.
         String hash = "";
         long recheckNanos = RECHECK_NANOS;
         boolean hasValue;
@@ -70,50 +77,50 @@ final class GroupKeys {
         return new LinkedHashSet<>(active.keySet());
     }
 
-    /** Reads a key of which an owner has reported a context, unless the watch has that state already. */
-    synchronized void announced(String name, int rank, Context context) {
-        Key key = find(name);
+    /** Reads a key for which the long poll numbered {@code rank} has reported a context, unless that is known. */
+    synchronized void onAnnounced(String name, int rank, Context context) {
+        Key key = findOrCreate(name);
         if (!context.equals(key.reader.seen())) {
             markDue(key, rank, context);
         }
     }
 
-    /** A scan has no session and may be stale, so it is believed only for a key that is new or unchanged. */
-    synchronized void scanned(String name, Siblings read) {
-        Key key = find(name);
+    /** Uses a scan's result if the key is new or unchanged. Otherwise reads the key, because a scan may be stale. */
+    synchronized void onScanned(String name, Siblings read) {
+        Key key = findOrCreate(name);
         boolean isSame = read.context().equals(key.reader.seen());
-        boolean isBelieved = isSame
+        boolean isTrusted = isSame
                 ? KeyReader.hash(read).equals(key.hash)
                 : key.reader.seen().isNone();
-        if (key.isReading || !isBelieved) {
-            markDue(key, RESYNC, isSame ? Context.none() : read.context());
+        if (key.isReading || !isTrusted) {
+            markDue(key, SOURCE_RESYNC, isSame ? Context.none() : read.context());
         } else if (activate(key)) {
-            take(key, read);
+            onRead(key, read);
         }
     }
 
     /** Reads a key that may have lost its value. */
-    synchronized void check(String name) {
+    synchronized void rereadIfActive(String name) {
         Key key = active.get(name);
         if (key != null) {
-            markDue(key, RESYNC, Context.none());
+            markDue(key, SOURCE_RESYNC, Context.none());
         }
     }
 
-    /** Takes a turn of the retries, so that the changes of other keys do not queue behind it. */
-    private synchronized void recheck(Key key) {
+    /** Reads a deleted key again. The read is queued as a retry, so that it does not delay changes of other keys. */
+    private synchronized void rereadDeleted(Key key) {
         if (deleted.get(key.name) == key && activate(key)) {
             key.recheckNanos *= RECHECK_BACKOFF;
-            readInTurn(key, true);
+            enqueueRead(key, true);
         }
     }
 
-    private Key find(String name) {
+    private Key findOrCreate(String name) {
         Key key = active.containsKey(name) ? active.get(name) : deleted.get(name);
         return key == null ? new Key(name) : key;
     }
 
-    /** Returns whether there is room for a key. If not, a scan finds it later, or finds the group too large. */
+    /** Makes a key active. If there is no room, returns false and requests a scan, which finds the key or fails. */
     private boolean activate(Key key) {
         if (active.size() == KEYS_MAX && !active.containsKey(key.name)) {
             requestScan.run();
@@ -129,33 +136,35 @@ final class GroupKeys {
             key.due.put(source, context);
             key.recheckNanos = RECHECK_NANOS;
             if (!key.isReading) {
-                readInTurn(key, false);
+                enqueueRead(key, false);
             }
         }
     }
 
-    private synchronized void readInTurn(Key key, boolean isRetry) {
+    /** Queues a read behind those of all other watches, which share a limit of concurrent reads. */
+    private synchronized void enqueueRead(Key key, boolean isRetry) {
         key.isReading = true;
-        watch.watches.inTurn(isRetry, () -> watch.hasEnded() ? completedFuture(key) : read(key));
+        watch.watches.enqueueRead(isRetry, () -> watch.hasEnded() ? completedFuture(key) : read(key));
     }
 
     private CompletableFuture<?> read(Key key) {
         return key.reader
-                .readAnnounced(nextDue(key))
-                .thenAcceptAsync(read -> take(key, read), runtime.answers())
+                .readAnnounced(pollDueContext(key))
+                .thenAcceptAsync(read -> onRead(key, read), runtime.answers())
                 .exceptionally(failure -> {
                     watch.setFailure(key, failure);
-                    runtime.schedule(watch.watches.retryNanos(), () -> readInTurn(key, true));
+                    runtime.schedule(watch.watches.retryNanos(), () -> enqueueRead(key, true));
                     return null;
                 });
     }
 
-    private synchronized Context nextDue(Key key) {
+    private synchronized Context pollDueContext(Key key) {
         Map.Entry<Integer, Context> first = key.due.pollFirstEntry();
         return first == null ? Context.none() : first.getValue();
     }
 
-    private synchronized void take(Key key, Siblings read) {
+    /** Offers the result to the watch, sets the key's timer, and starts its next due read or files it as deleted. */
+    private synchronized void onRead(Key key, Siblings read) {
         watch.setFailure(key, null);
         if (!key.reader.hasExpiredElsewhere(read)) {
             key.hash = KeyReader.hash(read);
@@ -166,12 +175,13 @@ final class GroupKeys {
         key.timer.cancel();
         long nanos = key.hasValue ? key.reader.untilExpiryNanos(read, TIMER_NANOS_MAX) : key.recheckNanos;
         if (nanos < TIMER_NANOS_MAX && !watch.hasEnded()) {
-            key.timer = runtime.schedule(nanos, key.hasValue ? () -> check(key.name) : () -> recheck(key));
+            key.timer =
+                    runtime.schedule(nanos, key.hasValue ? () -> rereadIfActive(key.name) : () -> rereadDeleted(key));
         }
         key.due.values().removeIf(read.context()::equals);
         key.isReading = false;
         if (!key.due.isEmpty()) {
-            readInTurn(key, false);
+            enqueueRead(key, false);
         } else if (!key.hasValue) {
             active.remove(key.name);
             deleted.put(key.name, key);

@@ -19,13 +19,22 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the keys of a group that may have changed, with long polls at two owners and periodic scans (ADR 0069). Only
- * the scans matter for correctness: the long polls make a change arrive sooner.
+ * Finds the keys of a group that may have changed, with periodic scans and with long polls at two primary replicas (ADR
+ * 0069). A <em>group</em> is a set of keys that begin with the same name in braces, and so have the same replicas. A
+ * <em>long poll</em> is a request that a node holds until something changes or a timeout passes. Only the scans matter
+ * for correctness: the long polls make a change arrive sooner.
+ *
+ * <p>Each primary keeps a log of the group's recent changes, and a <em>cursor</em> is a position in that log. A long
+ * poll sends its cursor, and gets the keys that have changed since, with a new cursor. If the primary cannot continue
+ * from that cursor, it answers with a <em>reset</em>, which causes a scan. {@link GroupKeys} reads the reported keys.
  *
  * <p>Thread: the scans and each long poll are chains of steps, in which each step starts the next.
  */
 final class GroupLoop {
-    private static final long CURSOR_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** Sent by a long poll that has no position in the log yet. */
+    private static final long NO_CURSOR = 0;
+
+    private static final long CURSOR_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long PERIOD_PER_PAGE_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long PAUSE_PER_PAGE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -37,10 +46,11 @@ final class GroupLoop {
     private final List<Option> options;
     private final RequestOptions scanOptions;
     private final GroupKeys keys;
+    // The offset of this loop within the polling period, so that not all loops poll at once.
     private final long phase;
     private final LongPoll first = new LongPoll(0);
     private final LongPoll second = new LongPoll(1);
-    // Replaced before each scan, so that a request during a scan causes another.
+    // Completed to request a scan. It is replaced before each scan, so that a request during a scan causes another.
     private volatile CompletableFuture<Void> scanDue = new CompletableFuture<>();
 
     GroupLoop(GroupWatch<?, ?> watch, String prefix, Option... options) {
@@ -55,10 +65,10 @@ final class GroupLoop {
         this.phase = watches.nextPhase();
     }
 
-    /** Makes the first scan and the first calls, on the caller's thread. */
+    /** Makes the first scan and the first calls of the listener, on the caller's thread. */
     void start() {
         synchronized (watches) {
-            watches.loops++;
+            watches.loopCount++;
         }
         // The cursors must be older than the scan, or a change in between would be missed.
         block(this::requestCursors);
@@ -66,12 +76,12 @@ final class GroupLoop {
         long secondCursor = second.initialCursor();
         Scan scan = new Scan();
         do {
-            scan.take(block(scan::request));
+            scan.onPage(block(scan::requestPage));
             watch.deliverNow();
-        } while (scan.next.length > 0);
-        scan.end(null);
-        first.await(firstCursor);
-        second.await(secondCursor);
+        } while (scan.nextPage.length > 0);
+        scan.onEnded(null);
+        first.pollFrom(firstCursor);
+        second.pollFrom(secondCursor);
     }
 
     private <T> T block(Supplier<CompletableFuture<T>> request) {
@@ -79,11 +89,11 @@ final class GroupLoop {
                 .call(() -> Step.await(request.get(), Step.Done::new));
     }
 
-    /** Completes when both owners have answered, or soon after one has. Fails only if both requests fail. */
+    /** Completes when both primaries have answered, or soon after one has. Fails only if both requests fail. */
     private CompletableFuture<Object> requestCursors() {
-        long nanos = Math.min(CURSOR_NANOS, store.bytes().timeoutNanos(scanOptions, false));
-        var one = first.request(0, nanos);
-        var other = second.request(0, nanos);
+        long nanos = Math.min(CURSOR_TIMEOUT_NANOS, store.bytes().timeoutNanos(scanOptions, false));
+        var one = first.request(NO_CURSOR, nanos);
+        var other = second.request(NO_CURSOR, nanos);
         var either = CompletableFuture.anyOf(
                 one.exceptionallyCompose(failure -> other), other.exceptionallyCompose(failure -> one));
         var both = CompletableFuture.allOf(one, other).exceptionally(failure -> null);
@@ -97,18 +107,18 @@ final class GroupLoop {
 
     void close() {
         synchronized (watches) {
-            watches.loops--;
+            watches.loopCount--;
         }
-        first.waiting.cancel(false);
-        second.waiting.cancel(false);
+        first.pendingRequest.cancel(false);
+        second.pendingRequest.cancel(false);
         scanDue.cancel(false);
         keys.close();
     }
 
-    /** Follows the log of one owner. */
+    /** Repeats the long poll at one primary. The rank, 0 or 1, selects that primary among those of the group. */
     private final class LongPoll {
         final int rank;
-        volatile CompletableFuture<GroupChanges> waiting = new CompletableFuture<>();
+        volatile CompletableFuture<GroupChanges> pendingRequest = new CompletableFuture<>();
         boolean isFailing;
         long resetsInARow;
 
@@ -117,96 +127,102 @@ final class GroupLoop {
         }
 
         CompletableFuture<GroupChanges> request(long cursor, long nanos) {
-            waiting = Failures.attempt(() -> store.bytes().awaitGroup(prefix, rank, cursor, nanos));
+            pendingRequest = Failures.attempt(() -> store.bytes().awaitGroup(prefix, rank, cursor, nanos));
             if (watch.hasEnded()) {
-                waiting.cancel(false);
+                pendingRequest.cancel(false);
             }
-            return waiting;
+            return pendingRequest;
         }
 
-        /** Returns 0 if the owner has not answered yet. Its first answer will then cause a scan. */
+        /** Returns {@code NO_CURSOR} if the primary has not answered yet. Its first answer then causes a scan. */
         long initialCursor() {
-            waiting.cancel(false);
-            return waiting.handle((changes, failure) -> failure == null ? changes.cursor() : 0L)
-                    .getNow(0L);
+            pendingRequest.cancel(false);
+            return pendingRequest
+                    .handle((changes, failure) -> failure == null ? changes.cursor() : NO_CURSOR)
+                    .getNow(NO_CURSOR);
         }
 
-        void await(long cursor) {
+        /** Sends a long poll, and schedules the next one when it ends. */
+        void pollFrom(long cursor) {
             if (watch.hasEnded()) {
                 return;
             }
             long nanos = isFailing ? watches.retryNanos() : watches.untilPollNanos(phase);
             long retryAtNanos = runtime.nanoTime() + Math.min(nanos, watches.retryNanos());
             var unused = request(cursor, nanos)
-                    .thenApplyAsync(this::take, runtime.answers())
+                    .thenApplyAsync(this::onChanges, runtime.answers())
                     .whenComplete((reached, failure) -> {
                         setFailure(this, failure);
                         long next = failure == null ? reached : cursor;
-                        // Behind a load balancer every answer may be a reset, and each costs a scan.
-                        boolean isFutile = next == cursor || resetsInARow > 1;
+                        // Pause if the cursor is unchanged or resets repeat. Behind a load balancer, every answer may
+                        // be a reset, and each one costs a scan.
+                        boolean backsOff = next == cursor || resetsInARow > 1;
                         runtime.schedule(
-                                isFutile ? retryAtNanos - runtime.nanoTime() : WatchLoop.PACE_NANOS, () -> await(next));
+                                backsOff ? retryAtNanos - runtime.nanoTime() : WatchLoop.READ_INTERVAL_NANOS_MIN,
+                                () -> pollFrom(next));
                     });
         }
 
-        private long take(GroupChanges changes) {
+        private long onChanges(GroupChanges changes) {
             resetsInARow = changes.isReset() ? resetsInARow + 1 : 0;
             if (changes.isReset()) {
                 scanDue.complete(null);
             }
-            changes.contexts().forEach((key, context) -> keys.announced(key, rank, context));
+            changes.contexts().forEach((key, context) -> keys.onAnnounced(key, rank, context));
             return changes.cursor();
         }
     }
 
     /** Compares all keys under the prefix with those that the watch has, page by page. */
     private final class Scan {
-        final Set<String> missing = keys.activeNames();
-        byte[] next = {};
+        final Set<String> keysNotYetFound = keys.activeNames();
+        byte[] nextPage = {}; // empty before the first page and after the last
         int pages;
-        int found;
+        int keysFound;
 
-        CompletableFuture<Page<Scanned>> request() {
+        CompletableFuture<Page<Scanned>> requestPage() {
             pages++;
-            return store.bytes().scan(prefix, next, scanOptions, store.bytes().timeoutNanos(scanOptions, false));
+            return store.bytes()
+                    .scan(prefix, nextPage, scanOptions, store.bytes().timeoutNanos(scanOptions, false));
         }
 
-        void take(Page<Scanned> page) {
-            found += page.items().size();
-            if (found > GroupKeys.KEYS_MAX) {
+        void onPage(Page<Scanned> page) {
+            keysFound += page.items().size();
+            if (keysFound > GroupKeys.KEYS_MAX) {
                 throw new LimitExceededException(watch + ": more than " + GroupKeys.KEYS_MAX
                         + " keys begin with this prefix: watch a longer prefix, or delete keys");
             }
             for (Scanned entry : page.items()) {
-                missing.remove(entry.key());
-                keys.scanned(entry.key(), entry.read());
+                keysNotYetFound.remove(entry.key());
+                keys.onScanned(entry.key(), entry.read());
             }
-            next = page.next();
+            nextPage = page.next();
         }
 
-        void readInTurn(boolean isRetry) {
+        void enqueuePage(boolean isRetry) {
             if (!watch.hasEnded()) {
-                watches.inTurn(
+                watches.enqueueRead(
                         isRetry,
-                        () -> Failures.attempt(this::request)
-                                .thenAcceptAsync(this::take, runtime.answers())
+                        () -> Failures.attempt(this::requestPage)
+                                .thenAcceptAsync(this::onPage, runtime.answers())
                                 .whenComplete((done, failure) -> {
-                                    if (failure == null && next.length > 0) {
-                                        readInTurn(false);
+                                    if (failure == null && nextPage.length > 0) {
+                                        enqueuePage(false);
                                     } else {
-                                        end(failure);
+                                        onEnded(failure);
                                     }
                                 }));
             }
         }
 
-        void end(@Nullable Throwable failure) {
+        /** Schedules the next scan. The more pages this one had, the later it starts, which limits the load. */
+        void onEnded(@Nullable Throwable failure) {
             watch.setFailure(Scan.class, failure);
             if (failure != null) {
                 runtime.schedule(pages * watches.retryNanos(), () -> rescan(true));
                 return;
             }
-            missing.forEach(keys::check);
+            keysNotYetFound.forEach(keys::rereadIfActive);
             CompletableFuture<Void> due = scanDue;
             long periodNanos = watches.untilPollNanos(phase) + (pages - 1) * PERIOD_PER_PAGE_NANOS;
             NodeRuntime.Cancellable timer = runtime.schedule(periodNanos, () -> due.complete(null));
@@ -217,6 +233,6 @@ final class GroupLoop {
 
     private void rescan(boolean isRetry) {
         scanDue = new CompletableFuture<>();
-        new Scan().readInTurn(isRetry);
+        new Scan().enqueuePage(isRetry);
     }
 }

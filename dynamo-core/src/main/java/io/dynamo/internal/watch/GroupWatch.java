@@ -17,8 +17,8 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes the reads of a group's keys to one listener, one call at a time (ADR 0069). While the listener is busy, only
- * the latest read of each key is kept. Thread-safe.
+ * Passes the reads of a group's keys (keys that begin with the same name in braces) to one listener, one call at a time
+ * (ADR 0069). While the listener is busy, only the latest read of each key is kept. Thread-safe.
  */
 public final class GroupWatch<V, T> extends AbstractWatch<V> {
     private final String prefix;
@@ -27,13 +27,15 @@ public final class GroupWatch<V, T> extends AbstractWatch<V> {
     // The remaining fields are guarded by this.
     private final Map<String, Change> pending = new LinkedHashMap<>();
     // The hash of each value that the listener has. A key without a value has no entry.
-    private final Map<String, String> shown = new LinkedHashMap<>();
+    private final Map<String, String> deliveredHashes = new LinkedHashMap<>();
+    // The current failure of each part of the watch: a key, the scans or the long polls.
     private final Map<Object, Throwable> failures = new LinkedHashMap<>();
+    // The key whose change has left `pending` but is not decoded yet, if any. Its delivered hash is about to change.
     private @Nullable String decodingKey;
-    // The caller's thread makes the first calls.
+    // Whether a thread is working through `pending`. At first, the thread that starts the watch does so.
     private boolean isDelivering = true;
 
-    /** A listener of converted values. A failure of {@code convert} counts as a failed read, like one of the codec. */
+    /** Converts each read and passes it to {@code target}. If {@code convert} throws, the read counts as failed. */
     public record Listener<V, T>(BiFunction<String, ReadResult<V>, T> convert, BiConsumer<String, T> target)
             implements BiConsumer<String, ReadResult<V>> {
         @Override
@@ -52,7 +54,7 @@ public final class GroupWatch<V, T> extends AbstractWatch<V> {
         this.loop = new GroupLoop(this, prefix, options);
     }
 
-    /** Returns once the listener has the existing keys. */
+    /** Starts the watch, and returns once the listener has received the existing keys. */
     public Watch start() {
         if (KeyGroups.of(prefix.getBytes(StandardCharsets.UTF_8)) == null) {
             throw new IllegalArgumentException(
@@ -67,8 +69,8 @@ public final class GroupWatch<V, T> extends AbstractWatch<V> {
     /** Queues a call of the listener, unless it already has these values. */
     synchronized void offer(String key, Siblings read, String hash) {
         Change change = new Change(key, read, hash);
-        if (isShown(change) && !key.equals(decodingKey)) {
-            // Keys that come and go must not pile up behind a slow listener.
+        if (isDelivered(change) && !key.equals(decodingKey)) {
+            // Keys that are created and deleted again must not accumulate while the listener is slow.
             pending.remove(key);
             setFailure(key, null);
         } else {
@@ -79,8 +81,8 @@ public final class GroupWatch<V, T> extends AbstractWatch<V> {
         }
     }
 
-    private synchronized boolean isShown(Change change) {
-        String hash = shown.get(change.key());
+    private synchronized boolean isDelivered(Change change) {
+        String hash = deliveredHashes.get(change.key());
         return hash == null ? TombstoneMetadata.isAbsent(change.read()) : hash.equals(change.hash());
     }
 
@@ -88,7 +90,7 @@ public final class GroupWatch<V, T> extends AbstractWatch<V> {
         isDelivering = !pending.isEmpty() && !hasEnded();
         if (isDelivering) {
             store.environment().runtime.listeners().execute(() -> {
-                next().ifPresent(this::show);
+                pollPending().ifPresent(this::deliver);
                 deliverLater();
             });
         }
@@ -96,40 +98,41 @@ public final class GroupWatch<V, T> extends AbstractWatch<V> {
 
     /** Makes the queued calls on this thread. Only for the thread that starts the watch. */
     void deliverNow() {
-        for (Optional<Change> change = next(); change.isPresent(); change = next()) {
-            show(change.get());
+        for (Optional<Change> change = pollPending(); change.isPresent(); change = pollPending()) {
+            deliver(change.get());
         }
     }
 
-    private synchronized Optional<Change> next() {
+    private synchronized Optional<Change> pollPending() {
         Optional<Change> first = pending.values().stream().findFirst();
         decodingKey = first.map(Change::key).orElse(null);
         pending.remove(decodingKey);
         return first;
     }
 
-    private void show(Change change) {
+    private void deliver(Change change) {
         String key = change.key();
-        if (isShown(change)) {
-            decoded(change);
+        if (isDelivered(change)) {
+            recordDecoded(change);
             return;
         }
         try {
-            T value = listener.convert().apply(key, new TypedReadResult<>(store, key, change.read()).checked());
-            decoded(change);
+            T value = listener.convert().apply(key, new TypedReadResult<>(store, key, change.read()).decodeNow());
+            recordDecoded(change);
             callListener(() -> listener.target().accept(key, value));
         } catch (Throwable e) {
             setFailure(key, e);
         }
     }
 
-    private synchronized void decoded(Change change) {
-        shown.compute(change.key(), (key, old) -> TombstoneMetadata.isAbsent(change.read()) ? null : change.hash());
+    private synchronized void recordDecoded(Change change) {
+        deliveredHashes.compute(
+                change.key(), (key, old) -> TombstoneMetadata.isAbsent(change.read()) ? null : change.hash());
         decodingKey = null;
         setFailure(change.key(), null);
     }
 
-    /** Records why a part of the watch has failed, or null if it has succeeded. The oldest failure is the problem. */
+    /** Records why a part of the watch has failed, or null if it has succeeded. The watch reports the oldest one. */
     synchronized void setFailure(Object part, @Nullable Throwable failure) {
         failures.compute(part, (same, old) -> failure);
         setProblem(failures.values().stream().findFirst().orElse(null));

@@ -27,15 +27,22 @@ import java.util.stream.Stream;
 /**
  * Reads one key for a watch, and never returns an older state than the last one that it has remembered (ADR 0059).
  *
+ * <p>Each read uses the last context as its <em>session token</em>: the result should contain that context's versions
+ * or later ones. If it does not, it reports {@code sessionExpired}. Then either the replicas that answered are stale,
+ * or the versions are gone for good, as after the purge of a tombstone. To find out which, the reader asks all members.
+ * If that fails, it asks more and more primaries (the key's first N nodes), until the result has the versions or comes
+ * from nodes that once had them. Those nodes are the <em>witnesses</em> of the last context.
+ *
  * <p>Thread: one read runs at a time, and {@link #remember} is called only between reads.
  */
 final class KeyReader {
-    private static final long SKEW_MILLIS = TimeUnit.MINUTES.toMillis(1);
+    private static final long CLOCK_SKEW_MILLIS = TimeUnit.MINUTES.toMillis(1);
 
     private final StoreHandle<?> store;
     private final NodeRuntime runtime;
     private final String key;
     private final List<Option> options;
+    // The context of the last remembered read.
     private Context seen = Context.none();
     // Whether a read with the context `seen` has found no value.
     private boolean wasEmpty;
@@ -73,8 +80,10 @@ final class KeyReader {
         seen = read.context();
     }
 
+    /** Returns the time until the first value of a read expires, but at most {@code nanosMax}. */
     long untilExpiryNanos(Siblings read, long nanosMax) {
-        // A value outlasts its end if the node's clock is behind. Then each wait is twice as long as the one before.
+        // 0 means no expiry. A node whose clock is behind still returns an expired value. The result is then the time
+        // since the expiry, so the pause before the next read doubles each time.
         return read.values().stream()
                 .filter(one -> one.expiresAtMillis() != 0)
                 .mapToLong(one -> TimeUnit.MILLISECONDS.toNanos(
@@ -82,71 +91,74 @@ final class KeyReader {
                 .reduce(nanosMax, Math::min);
     }
 
-    /** Reads a state that is not older than the last one. */
+    /** Reads a state that is not older than {@code session}: the last context, or one that a primary has reported. */
     CompletableFuture<Siblings> read(Context session) {
-        return confirmed(get(Option.session(session))).exceptionallyCompose(failure -> {
+        return rereadIfSessionExpired(get(Option.session(session))).exceptionallyCompose(failure -> {
             if (Failures.unwrap(failure) instanceof InvalidContextException) {
                 return get(Option.session(Context.none())); // the store was dropped
             }
-            // The owner that reported the news may have died with its only copy.
+            // Retry without the reported context: its primary may have died with the only copy of the change.
             return session == seen ? failedFuture(failure) : read(seen);
         });
     }
 
-    /** Like {@link #read}, but also includes the versions that an owner has announced, if they can be reached. */
+    /** Like {@link #read}, but also includes the versions that a primary has announced, if they can be reached. */
     CompletableFuture<Siblings> readAnnounced(Context announced) {
         if (announced.isNone()) {
             return read(seen);
         }
         RequestOptions next = nextOptions();
-        return confirmed(Failures.attempt(() -> store.bytes()
+        return rereadIfSessionExpired(Failures.attempt(() -> store.bytes()
                         .getAnnounced(key, announced, next, store.bytes().timeoutNanos(next, false))))
                 .exceptionallyCompose(failure -> read(seen));
     }
 
-    private CompletableFuture<Siblings> confirmed(CompletableFuture<Siblings> get) {
+    private CompletableFuture<Siblings> rereadIfSessionExpired(CompletableFuture<Siblings> get) {
         return get.thenComposeAsync(
-                read -> read.sessionExpired() ? confirm(read) : completedFuture(read), runtime.answers());
+                read -> read.sessionExpired() ? rereadFromWitnesses(read) : completedFuture(read), runtime.answers());
     }
 
-    /**
-     * Checks a read that lacks versions that the watch has seen. They are purged, pruned or destroyed, or the replicas
-     * that answered are stale. All members together know which, and so do owners that once had these versions.
-     */
-    private CompletableFuture<Siblings> confirm(Siblings doubted) {
+    /** Replaces a read that lacks versions of the last context by one that is known not to be stale. */
+    private CompletableFuture<Siblings> rereadFromWitnesses(Siblings possiblyStale) {
         long timeoutNanos = store.bytes().timeoutNanos(RequestOptions.of(Verb.GET, options()), false);
         return store.bytes()
                 .getComplete(key, timeoutNanos)
                 .thenApply(CompleteRead::siblings)
-                .exceptionallyCompose(
-                        failure -> askOwners(Math.min(2, doubted.answered().size()))
-                                .exceptionallyCompose(tooFew -> failedFuture(failure)));
+                .exceptionallyCompose(failure -> askPrimaries(
+                                Math.min(2, possiblyStale.answered().size()))
+                        .exceptionallyCompose(tooFew -> failedFuture(failure)));
     }
 
-    /** Asks one more owner each time, until the answer can be trusted. Fails when no more owners answer. */
-    private CompletableFuture<Siblings> askOwners(int count) {
+    /** Asks one more primary each time, until the answer can be trusted. Fails when no more primaries answer. */
+    private CompletableFuture<Siblings> askPrimaries(int count) {
         return get(Option.session(seen), Option.r(count), Option.pr(count))
                 .thenComposeAsync(
                         read -> {
                             List<String> from = read.answered();
-                            // Any further answer may be that of a fallback, which forgets what it has handed off.
+                            // An answer beyond `count` may come from a fallback node. That is no reliable witness,
+                            // because it deletes its copy after hinted handoff.
                             boolean isWitnessed = from.size() <= count
                                     && (isUnanimous
                                             ? witnesses.stream().anyMatch(from::contains)
                                             : from.containsAll(witnesses));
-                            return isWitnessed || !read.sessionExpired() ? completedFuture(read) : askOwners(count + 1);
+                            return isWitnessed || !read.sessionExpired()
+                                    ? completedFuture(read)
+                                    : askPrimaries(count + 1);
                         },
                         runtime.answers());
     }
 
+    /**
+     * Returns whether a node whose clock is behind has returned values that an earlier read found expired. Values with
+     * more than a minute to live do not count: then the earlier read came from a node with a wrong clock.
+     */
     boolean hasExpiredElsewhere(Siblings read) {
-        // A node whose clock is behind still returns values that have expired at another. If they are far from their
-        // expiry, the other was wrong.
-        long soonMillis = store.environment().millis() + SKEW_MILLIS;
+        long soonMillis = store.environment().millis() + CLOCK_SKEW_MILLIS;
         boolean hasExpired = read.values().stream().anyMatch(one -> one.expiresAtMillis() < soonMillis);
         return wasEmpty && hasExpired && read.context().equals(seen);
     }
 
+    /** Returns a hash of the values, by which a watch recognizes that its listener already has them. */
     static String hash(Siblings read) {
         MessageDigest sha = Hashes.sha256();
         if (!TombstoneMetadata.isAbsent(read)) {
@@ -155,7 +167,7 @@ final class KeyReader {
                 sha.update(head.getBytes(StandardCharsets.UTF_8));
                 sha.update(one.bytes().duplicate());
             }
-            // A delete beside an update changes only the tombstone metadata.
+            // A delete that is concurrent with an update changes only the tombstone metadata.
             read.tombstoneMetadata().forEach(sha::update);
         }
         return HexFormat.of().formatHex(sha.digest());

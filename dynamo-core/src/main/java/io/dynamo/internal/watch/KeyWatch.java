@@ -21,12 +21,12 @@ public final class KeyWatch<V, T> extends AbstractWatch<V> {
     // The remaining fields are guarded by this.
     private @Nullable Throwable readFailure;
     private @Nullable Throwable decodeFailure;
-    // The hash of the values that the listener got last.
-    private String shown = "";
-    private boolean isCalling;
-    private @Nullable Runnable deferredOffer;
+    // The hash of the values that the listener received last; empty before its first call.
+    private String deliveredHash = "";
+    private boolean isListenerRunning;
+    private @Nullable Runnable deferredOffer; // the latest offer that arrived while the listener was running
 
-    /** A listener of converted values. A failure of {@code convert} counts as a failed read, like one of the codec. */
+    /** Converts each read and passes it to {@code target}. If {@code convert} throws, the read counts as failed. */
     public record Listener<V, T>(Function<ReadResult<V>, T> convert, Consumer<T> target)
             implements Consumer<ReadResult<V>> {
         @Override
@@ -41,41 +41,41 @@ public final class KeyWatch<V, T> extends AbstractWatch<V> {
         this.listener = listener;
     }
 
-    /** Returns once the listener has the current value. */
+    /** Starts the watch, and returns once the listener has received the current value. */
     public Watch start(Option... options) {
         return open(() -> new WatchLoop(watches, store, key, options).start(this));
     }
 
     /** Calls the listener on another thread, unless it already has these values. */
     synchronized void offer(Siblings read, String hash) {
-        if (isCalling) {
+        if (isListenerRunning) {
             deferredOffer = () -> offer(read, hash);
-        } else if (hash.equals(shown)) {
-            decoded(hash);
+        } else if (hash.equals(deliveredHash)) {
+            recordDecoded(hash);
         } else {
             var call = CompletableFuture.runAsync(
-                    () -> show(read, hash), store.environment().runtime.listeners());
-            isCalling = true;
+                    () -> deliver(read, hash), store.environment().runtime.listeners());
+            isListenerRunning = true;
             var unused = call.whenComplete((done, failure) -> afterCall(failure));
         }
     }
 
     /** Calls the listener on this thread. Throws only if the values cannot be decoded. */
-    void show(Siblings read, String hash) {
+    void deliver(Siblings read, String hash) {
         // Each listener gets its own objects, as it may modify them.
-        T value = listener.convert().apply(new TypedReadResult<>(store, key, read).checked());
-        decoded(hash);
+        T value = listener.convert().apply(new TypedReadResult<>(store, key, read).decodeNow());
+        recordDecoded(hash);
         callListener(() -> listener.target().accept(value));
     }
 
-    private synchronized void decoded(String hash) {
-        shown = hash;
+    private synchronized void recordDecoded(String hash) {
+        deliveredHash = hash;
         decodeFailure = null;
         updateProblem();
     }
 
     private synchronized void afterCall(@Nullable Throwable failure) {
-        isCalling = false;
+        isListenerRunning = false;
         decodeFailure = failure;
         updateProblem();
         Runnable next = deferredOffer;

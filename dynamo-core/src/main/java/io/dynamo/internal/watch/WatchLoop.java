@@ -18,34 +18,36 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a key, offers the result to its watches, waits for news, and starts over (ADR 0059). Only the reads matter for
- * correctness: a wait just makes the next one come sooner.
+ * Reads a key, offers the result to its watches, waits for a change with a long poll (a request that a node holds until
+ * the key changes or a timeout passes), and starts over (ADR 0059). Only the reads matter for correctness: the long
+ * poll just makes the next read come sooner.
  *
- * <p>Each watch begins with a loop of its own. A loop that reaches the {@link Position} of another hands its watches
- * over and ends. No watch can go back that way, because the other loop's next read has the same session.
+ * <p>Watches of the same key share their reads. Each watch begins with a loop of its own. A loop that reaches the same
+ * {@link Position} as another passes its watches to that loop, and ends. These watches cannot get an older state,
+ * because the other loop's next read has the same session token (a context whose versions the read must include).
  *
  * <p>Thread: each step starts the next, so one runs at a time. The lock of {@link Watches} guards which watch belongs
  * to which loop.
  */
 final class WatchLoop {
-    static final long PACE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    static final long READ_INTERVAL_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final StoreHandle<?> store;
     private final NodeRuntime runtime;
     private final Watches watches;
     private final String key;
     private final KeyReader reader;
+    // The offset of this loop within the polling period, so that not all loops poll at once.
     private final long phase;
-    private final Set<KeyWatch<?, ?>> members = new LinkedHashSet<>(2);
-    private @Nullable Position position;
+    private final Set<KeyWatch<?, ?>> subscribers = new LinkedHashSet<>(2);
+    private @Nullable Position position; // null before the first read
     private volatile boolean isEnded;
-    private volatile CompletableFuture<Context> waiting = new CompletableFuture<>();
+    private volatile CompletableFuture<Context> longPoll = new CompletableFuture<>();
     private boolean isFailing;
-    // The hash of the values that were offered last.
-    private String offered = "";
-    private long pausedUntilNanos;
+    private String offeredHash = ""; // of the values that the watches were last given
+    private long pausedUntilNanos; // no read starts before this time
 
-    /** What a loop has seen, and how it reads next. The options include its context, as their session. */
+    /** The state of a loop between two reads. The options contain its last context as their session token. */
     record Position(StoreHandle<?> store, String key, RequestOptions options, String hash, boolean wasEmpty) {}
 
     WatchLoop(Watches watches, StoreHandle<?> store, String key, Option... options) {
@@ -58,76 +60,77 @@ final class WatchLoop {
         this.phase = watches.nextPhase();
     }
 
-    /** Makes the first read and the first call, on the caller's thread. */
+    /** Makes the first read and the first call of the listener, on the caller's thread. */
     void start(KeyWatch<?, ?> watch) {
         synchronized (watches) {
-            watches.loops++;
+            watches.loopCount++;
             add(watch);
         }
         Siblings first = ((TypedReadResult<?>)
                         store.read(key, (same, absent) -> {}, reader.options()).block())
                 .read;
-        if (!watches.withSessions.contains(store)) {
-            // Throws if the store truncates its clocks, which only the nodes know.
+        if (!watches.storesWithSessions.contains(store)) {
+            // A watch needs session tokens, which a store that truncates its vector clocks refuses. Only the nodes know
+            // that setting, so a trial read with a token makes the watch fail now.
             store.read(key, (same, absent) -> {}, reader.options(Option.session(first.context())))
                     .block();
-            watches.withSessions.add(store);
+            watches.storesWithSessions.add(store);
         }
-        offered = KeyReader.hash(first);
-        watch.show(first, offered);
-        awaitNews(first);
+        offeredHash = KeyReader.hash(first);
+        watch.deliver(first, offeredHash);
+        awaitNextChange(first);
     }
 
     private void add(KeyWatch<?, ?> watch) {
-        members.add(watch);
-        watches.loopOf.put(watch, this);
+        subscribers.add(watch);
+        watches.loopByWatch.put(watch, this);
     }
 
     /** Removes a watch from its loop, and ends the loop if that was its last. */
     static void remove(Watches watches, KeyWatch<?, ?> watch) {
         WatchLoop loop;
         synchronized (watches) {
-            loop = watches.loopOf.remove(watch);
-            if (loop == null || !loop.members.remove(watch) || !loop.members.isEmpty()) {
+            loop = watches.loopByWatch.remove(watch);
+            if (loop == null || !loop.subscribers.remove(watch) || !loop.subscribers.isEmpty()) {
                 return;
             }
             loop.end();
         }
-        loop.waiting.cancel(false);
+        loop.longPoll.cancel(false);
     }
 
-    /** Returns whether this loop continues. If another is at the same position, that one takes over the watches. */
+    /** Registers this loop's position. Returns false if it has ended, or another loop there took over its watches. */
     private boolean claimPosition() {
-        Position reached = new Position(store, key, reader.nextOptions(), offered, reader.wasEmpty());
+        Position reached = new Position(store, key, reader.nextOptions(), offeredHash, reader.wasEmpty());
         synchronized (watches) {
             if (isEnded) {
                 return false;
             }
             position = reached;
-            WatchLoop other = watches.loopAt.putIfAbsent(reached, this);
+            WatchLoop other = watches.loopByPosition.putIfAbsent(reached, this);
             if (other != null) {
-                members.forEach(other::add);
+                subscribers.forEach(other::add);
                 end();
             }
             return other == null;
         }
     }
 
-    /** Returns the watches that get the result of a read. No more can join, as they would miss that result. */
+    /** Stops other loops from joining, as their watches would miss this read's result. Returns the current watches. */
     private List<KeyWatch<?, ?>> leavePosition() {
         synchronized (watches) {
-            watches.loopAt.remove(position, this);
-            return List.copyOf(members);
+            watches.loopByPosition.remove(position, this);
+            return List.copyOf(subscribers);
         }
     }
 
     private void end() {
         isEnded = true;
-        watches.loops--;
-        watches.loopAt.remove(position, this);
+        watches.loopCount--;
+        watches.loopByPosition.remove(position, this);
     }
 
-    private void awaitNews(Siblings read) {
+    private void awaitNextChange(Siblings read) {
         reader.remember(read);
         Context seen = reader.seen();
         if (!claimPosition()) {
@@ -135,11 +138,13 @@ final class WatchLoop {
         }
         long nanos = reader.untilExpiryNanos(read, watches.untilPollNanos(phase));
         long retryAtNanos = runtime.nanoTime() + Math.min(nanos, watches.retryNanos());
-        waiting = Failures.attempt(() -> store.bytes().awaitChange(key, seen, nanos));
+        longPoll = Failures.attempt(() -> store.bytes().awaitChange(key, seen, nanos));
         if (hasEnded()) {
-            waiting.cancel(false);
+            longPoll.cancel(false);
         }
-        var unused = waiting.thenApplyAsync(newer -> newer.equals(seen) ? seen : newer, runtime.answers())
+        // If the long poll fails or reports no change, the next read gets the very object `seen` as its session token.
+        // Later steps test that with ==. Otherwise it gets the reported context.
+        var unused = longPoll.thenApplyAsync(newer -> newer.equals(seen) ? seen : newer, runtime.answers())
                 .exceptionally(failure -> seen)
                 .thenAccept(session -> readAt(session == seen ? retryAtNanos : pausedUntilNanos, session));
     }
@@ -147,7 +152,7 @@ final class WatchLoop {
     private void readAt(long atNanos, Context session) {
         long delayNanos = Math.max(atNanos - runtime.nanoTime(), pausedUntilNanos - runtime.nanoTime());
         if (delayNanos <= 0) {
-            watches.inTurn(isFailing, () -> refresh(session));
+            watches.enqueueRead(isFailing, () -> refresh(session));
         } else if (!hasEnded()) {
             runtime.schedule(delayNanos, () -> readAt(atNanos, session));
         }
@@ -158,7 +163,7 @@ final class WatchLoop {
             return completedFuture(key);
         }
         CompletableFuture<Siblings> read = reader.read(session);
-        var unused = read.thenAccept(found -> take(found, session)).exceptionally(failure -> {
+        var unused = read.thenAccept(found -> onRead(found, session)).exceptionally(failure -> {
             isFailing = true;
             leavePosition().forEach(watch -> watch.setReadFailure(failure));
             readAt(runtime.nanoTime() + watches.retryNanos(), reader.seen());
@@ -167,24 +172,26 @@ final class WatchLoop {
         return read;
     }
 
-    private void take(Siblings read, Context session) {
+    private void onRead(Siblings read, Context session) {
         Context seen = reader.seen();
         if (session != seen) {
-            // News that no read finds would be reported again at once.
-            pausedUntilNanos = runtime.nanoTime() + (read.context().equals(seen) ? watches.retryNanos() : PACE_NANOS);
+            // The long poll reported a change. If the read missed it, the next long poll would report it again at once,
+            // so the loop pauses longer to avoid spinning.
+            pausedUntilNanos =
+                    runtime.nanoTime() + (read.context().equals(seen) ? watches.retryNanos() : READ_INTERVAL_NANOS_MIN);
         }
         isFailing = false;
         List<KeyWatch<?, ?>> targets = leavePosition();
         targets.forEach(watch -> watch.setReadFailure(null));
         if (!reader.hasExpiredElsewhere(read)) {
             String hash = KeyReader.hash(read);
-            if (!hash.equals(offered)) {
-                offered = hash;
-                pausedUntilNanos = runtime.nanoTime() + PACE_NANOS;
+            if (!hash.equals(offeredHash)) {
+                offeredHash = hash;
+                pausedUntilNanos = runtime.nanoTime() + READ_INTERVAL_NANOS_MIN;
             }
             targets.forEach(watch -> watch.offer(read, hash));
         }
-        awaitNews(read);
+        awaitNextChange(read);
     }
 
     private boolean hasEnded() {

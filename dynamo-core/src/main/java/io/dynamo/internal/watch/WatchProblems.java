@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 
 /**
  * Counts the watches that have a problem, and logs when a problem begins and ends. The watches of one key have the same
- * name, and share these two lines. Thread-safe.
+ * name, so only the first to fail and the last to recover are logged. Thread-safe.
  */
 final class WatchProblems {
     private final Consumer<String> log;

@@ -46,7 +46,7 @@ class DiagnosisTest {
                 List.of(new StoreQuorum("", 1, 1, 1)),
                 List.of("b"),
                 List.of());
-        return Diagnosis.of(membership, List.of(nodes), List.of()).build();
+        return Diagnosis.diagnose(membership, List.of(nodes), List.of()).build();
     }
 
     @Test
@@ -61,11 +61,11 @@ class DiagnosisTest {
         ClusterStatus status = status(Phase.STABLE, A, troubled);
 
         assertThat(status.getProblemsList())
-                .extracting(Finding::getWhat)
+                .extracting(Finding::getDescription)
                 .containsExactly(
                         "b has found 2 partitions whose data all replicas had lost.", "b: its clock is wrong.");
         assertThat(status.getNotesList())
-                .extracting(Finding::getWhat)
+                .extracting(Finding::getDescription)
                 .contains(
                         "b keeps 1 megabyte from before a repair, in the directories damaged-*.",
                         "b receives writes faster than its disk completes them.");
@@ -75,24 +75,24 @@ class DiagnosisTest {
     void fullStorageAndMixedVersions_areProblems() {
         assertThat(status(Phase.STABLE, A, node("b", "0.2.0", "its storage is full"))
                         .getProblemsList())
-                .extracting(Finding::getWhat)
+                .extracting(Finding::getDescription)
                 .containsExactly(
                         "b refuses writes: its storage is full.",
                         "Members run different versions: 0.1.0 (a) and 0.2.0 (b).");
     }
 
     @Test
-    void change_isAProblem_onlyIfASilentMemberHoldsItUp() {
+    void change_isAProblem_onlyIfAnUnresponsiveMemberHoldsItUp() {
         ClusterStatus moving = status(Phase.COPYING, A, node("b", "0.1.0", ""));
 
         assertThat(moving.getProblemsList()).isEmpty();
         assertThat(moving.getNotesList())
-                .map(note -> note.getWhat() + " " + note.getAdvice())
+                .map(note -> note.getDescription() + " " + note.getAdvice())
                 .singleElement()
                 .asString()
                 .startsWith("A membership change is moving 1 partition to b. It waits for b.");
         assertThat(status(Phase.COPYING, A).getProblemsList())
-                .extracting(Finding::getWhat)
+                .extracting(Finding::getDescription)
                 .contains("A membership change is moving 1 partition to b, and is held up by b.");
     }
 
@@ -103,28 +103,28 @@ class DiagnosisTest {
 
         assertThat(status(Phase.STABLE, A, recent).getProblemsList()).isEmpty();
         assertThat(status(Phase.STABLE, A, overdue).getProblemsList())
-                .extracting(Finding::getWhat)
+                .extracting(Finding::getDescription)
                 .containsExactly("Writes of 3 keys wait for a, for up to 3 min.");
     }
 
     @Test
     void zone_isUnreachable_onlyIfAllItsMembersAreDown() {
         NodeStatus cutOff = A.toBuilder()
-                .putUnlinked("b", "no route")
-                .putUnlinked("c", "no route")
+                .putDisconnected("b", "no route")
+                .putDisconnected("c", "no route")
                 .build();
-        NodeStatus b = A.toBuilder().setId("b").putUnlinked("c", "no route").build();
+        NodeStatus b = A.toBuilder().setId("b").putDisconnected("c", "no route").build();
 
         assertThat(problemsWithBAndCIn("us", cutOff)).singleElement().satisfies(problem -> {
-            assertThat(problem.getWhat()).isEqualTo("Zone us is unreachable: b and c are down or unreachable.");
+            assertThat(problem.getDescription()).isEqualTo("Zone us is unreachable: b and c are down or unreachable.");
             assertThat(problem.getAdvice()).endsWith("dynamo remove b c. a reports: no route");
         });
         assertThat(problemsWithBAndCIn(
-                        "us", cutOff.toBuilder().removeUnlinked("b").build(), b))
-                .extracting(Finding::getWhat)
+                        "us", cutOff.toBuilder().removeDisconnected("b").build(), b))
+                .extracting(Finding::getDescription)
                 .containsExactly("c is down or unreachable.");
         assertThat(problemsWithBAndCIn("", cutOff))
-                .extracting(Finding::getWhat)
+                .extracting(Finding::getDescription)
                 .containsExactly("b is down or unreachable.", "c is down or unreachable.");
     }
 
@@ -145,9 +145,9 @@ class DiagnosisTest {
         Membership membership = new Membership(
                 1, Phase.STABLE, members, List.of(), List.of(new StoreQuorum("", n, 2, 2)), List.of(), List.of());
 
-        assertThat(Diagnosis.of(membership, List.of(), List.of()).getNotesList())
+        assertThat(Diagnosis.diagnose(membership, List.of(), List.of()).getNotesList())
                 .filteredOn(note -> note.getAdvice().contains("node.zone"))
-                .map(note -> note.getWhat().replaceFirst(",.*", ""))
+                .map(note -> note.getDescription().replaceFirst(",.*", ""))
                 .containsExactlyElementsOf(Stream.ofNullable(expected).toList());
     }
 
@@ -156,7 +156,7 @@ class DiagnosisTest {
                 .map(id -> new Member(id, id + ":1", id.equals("a") ? "eu" : zone, true, false, 0))
                 .toList();
         Membership membership = new Membership(1, Phase.STABLE, members, List.of(), List.of(), List.of(), List.of());
-        return Diagnosis.of(membership, List.of(nodes), List.of()).getProblemsList();
+        return Diagnosis.diagnose(membership, List.of(nodes), List.of()).getProblemsList();
     }
 
     private static Hints hints(Duration oldest) {

@@ -39,7 +39,7 @@ class BackgroundRateLimiterTest {
 
     private long taken(long bytes) {
         long taken = 0;
-        while (limiter.take(bytes)) {
+        while (limiter.tryAcquire(bytes)) {
             taken += bytes;
         }
         return taken;
@@ -50,7 +50,7 @@ class BackgroundRateLimiterTest {
         pass(100 * SECOND);
 
         assertThat(taken(100)).isBetween(500L, 600L);
-        assertThat(limiter.take(1)).isFalse();
+        assertThat(limiter.tryAcquire(1)).isFalse();
     }
 
     @Test
@@ -65,30 +65,30 @@ class BackgroundRateLimiterTest {
 
     @Test
     void oversizedSlice_isGranted_andDelaysLaterOnes() {
-        assertThat(limiter.take(50_000)).isTrue();
+        assertThat(limiter.tryAcquire(50_000)).isTrue();
         pass(3 * SECOND);
-        assertThat(limiter.take(1)).isFalse();
+        assertThat(limiter.tryAcquire(1)).isFalse();
         pass(2 * SECOND);
-        assertThat(limiter.take(1)).isTrue();
+        assertThat(limiter.tryAcquire(1)).isTrue();
     }
 
     @Test
     void underestimatedSlice_delaysLaterOnes() {
-        assertThat(limiter.take(1)).isTrue();
-        limiter.pay(50_000);
+        assertThat(limiter.tryAcquire(1)).isTrue();
+        limiter.charge(50_000);
         pass(4 * SECOND);
-        assertThat(limiter.take(1)).isFalse();
+        assertThat(limiter.tryAcquire(1)).isFalse();
         pass(SECOND);
-        assertThat(limiter.take(1)).isTrue();
+        assertThat(limiter.tryAcquire(1)).isTrue();
     }
 
     @Test
     void waitingCallers_getConsecutiveTurns() {
-        assertThat(limiter.take(2_000)).isTrue();
+        assertThat(limiter.tryAcquire(2_000)).isTrue();
         // Beyond the burst, the first slice takes 150 ms and each further 500 bytes 50 ms.
-        assertThat(limiter.turnNanos(500)).isCloseTo(SECOND * 3 / 20, within(SECOND / 100));
-        assertThat(limiter.turnNanos(500)).isCloseTo(SECOND / 5, within(SECOND / 100));
-        assertThat(limiter.turnNanos(500)).isCloseTo(SECOND / 4, within(SECOND / 100));
+        assertThat(limiter.reserveTurn(500)).isCloseTo(SECOND * 3 / 20, within(SECOND / 100));
+        assertThat(limiter.reserveTurn(500)).isCloseTo(SECOND / 5, within(SECOND / 100));
+        assertThat(limiter.reserveTurn(500)).isCloseTo(SECOND / 4, within(SECOND / 100));
     }
 
     /** If a slice had to be paid in advance, unused rate beyond a burst would be lost. */
@@ -98,10 +98,10 @@ class BackgroundRateLimiterTest {
         long start = runtime.nanoTime();
         long all = 0;
         while (runtime.nanoTime() - start < 100 * SECOND) {
-            while (limiter.take(bytes)) {
+            while (limiter.tryAcquire(bytes)) {
                 all += bytes;
             }
-            runtime.advance(limiter.turnNanos(bytes) + 1);
+            runtime.advance(limiter.reserveTurn(bytes) + 1);
             throttle.share();
         }
         assertThat(all).isBetween(970_000L, 1_030_000L);
@@ -109,14 +109,14 @@ class BackgroundRateLimiterTest {
 
     @Test
     void wait_afterALargeSlice_isCapped() {
-        assertThat(limiter.take(1_000_000)).isTrue();
-        assertThat(limiter.turnNanos(1_000)).isEqualTo(BackgroundRateLimiter.WAIT_MAX_NANOS);
-        assertThat(limiter.turnNanos(1_000)).isEqualTo(BackgroundRateLimiter.WAIT_MAX_NANOS);
+        assertThat(limiter.tryAcquire(1_000_000)).isTrue();
+        assertThat(limiter.reserveTurn(1_000)).isEqualTo(BackgroundRateLimiter.WAIT_MAX_NANOS);
+        assertThat(limiter.reserveTurn(1_000)).isEqualTo(BackgroundRateLimiter.WAIT_MAX_NANOS);
     }
 
     @Test
     void wait_withoutAQueue_isTheMinimum() {
         pass(SECOND);
-        assertThat(limiter.turnNanos(1)).isEqualTo(BackgroundRateLimiter.WAIT_MIN_NANOS);
+        assertThat(limiter.reserveTurn(1)).isEqualTo(BackgroundRateLimiter.WAIT_MIN_NANOS);
     }
 }

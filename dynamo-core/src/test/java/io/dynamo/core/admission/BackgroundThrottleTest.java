@@ -77,7 +77,7 @@ class BackgroundThrottleTest {
 
     @Test
     void share_withAlmostNoRequests_grows() {
-        assertThat(busy(3, SECOND)).isGreaterThan(BackgroundThrottle.BEGIN);
+        assertThat(busy(3, SECOND)).isGreaterThan(BackgroundThrottle.SHARE_INITIAL);
     }
 
     /** If a node repeated the shares of others, no share could ever grow again. */
@@ -98,13 +98,13 @@ class BackgroundThrottleTest {
         for (int run = 0; run < 1_000; run++) {
             LatencyHistogram latencyHistogram = new LatencyHistogram();
             latencyHistogram.add(random.nextLong(SECOND));
-            long[] before = latencyHistogram.counted();
+            long[] before = latencyHistogram.snapshot();
             long[] all = random.longs(100 + random.nextInt(400), 4, 1L << 4 + random.nextInt(40))
                     .toArray();
             Arrays.stream(all).forEach(latencyHistogram::add);
             Arrays.sort(all);
             long real = all[all.length - 1 - all.length / 100];
-            assertThat(LatencyHistogram.p99(before, latencyHistogram.counted(), 50))
+            assertThat(LatencyHistogram.p99(before, latencyHistogram.snapshot(), 50))
                     .isGreaterThanOrEqualTo(real)
                     .isLessThanOrEqualTo(real + real / 16 + 16);
         }
@@ -117,12 +117,12 @@ class BackgroundThrottleTest {
                 new BackgroundRateLimiter(runtime, 1_000, throttle, new BackgroundMemory(1 << 20));
         busy(1_000, 60 * MILLI);
         // Unused rate of 50 ms pays for 25 of them.
-        limiter.take(1);
-        limiter.pay(200);
+        limiter.tryAcquire(1);
+        limiter.charge(200);
         runtime.advance(3 * SECOND / 10);
-        assertThat(limiter.take(1)).isFalse();
+        assertThat(limiter.tryAcquire(1)).isFalse();
         runtime.advance(SECOND / 10);
-        assertThat(limiter.take(1)).isTrue();
+        assertThat(limiter.tryAcquire(1)).isTrue();
     }
 
     @Test
@@ -132,8 +132,8 @@ class BackgroundThrottleTest {
         }
         BackgroundRateLimiter limiter =
                 new BackgroundRateLimiter(runtime, 1_000, throttle, new BackgroundMemory(1 << 20));
-        assertThat(limiter.take(3_000)).isTrue();
+        assertThat(limiter.tryAcquire(3_000)).isTrue();
         wholeShare();
-        assertThat(limiter.take(1)).isTrue();
+        assertThat(limiter.tryAcquire(1)).isTrue();
     }
 }

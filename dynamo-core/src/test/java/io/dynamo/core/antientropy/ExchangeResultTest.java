@@ -21,7 +21,7 @@ class ExchangeResultTest {
         "writes are on their way,              COMPLETE, 12, 3, 11, 2, true",
         "writes do not excuse a lost record,   COMPLETE, 12, 3,  9, 2, false",
         "a record was not acknowledged,        TAKEN,    12, 3, 11, 2, false",
-        "no answer to an owner without data,   GIVEN_UP,  0, 0,  0, 0, false"
+        "no answer to a primary without data,   GIVEN_UP,  0, 0,  0, 0, false"
     })
     void confirmation_afterACopy_dependsOnCountsAndRoots(
             String name, State state, long records, long root, long theirRecords, long theirRoot, boolean expected) {

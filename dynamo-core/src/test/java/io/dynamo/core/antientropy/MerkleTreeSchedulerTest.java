@@ -55,22 +55,24 @@ class MerkleTreeSchedulerTest {
     void smallTrees_areBuiltAtOnce() {
         fill(20 * PARTITIONS);
 
-        assertThat(IntStream.range(0, PARTITIONS).mapToObj(scheduler::ready)).doesNotContainNull();
+        assertThat(IntStream.range(0, PARTITIONS).mapToObj(scheduler::getOrStartBuild))
+                .doesNotContainNull();
     }
 
     @Test
     void largerTrees_areBuiltLater_oneSliceAtATime() {
         fill(400 * PARTITIONS);
 
-        assertThat(IntStream.range(0, PARTITIONS).mapToObj(scheduler::ready)).containsOnlyNulls();
+        assertThat(IntStream.range(0, PARTITIONS).mapToObj(scheduler::getOrStartBuild))
+                .containsOnlyNulls();
         while (runtime.timers() > 0) {
             assertThat(runtime.timers()).isOne();
             runtime.advance(MILLI);
         }
 
         assertThat(IntStream.range(0, PARTITIONS)
-                        .mapToLong(
-                                partition -> trees.ready(partition).get("notes").count())
+                        .mapToLong(partition ->
+                                trees.treesIfBuilt(partition).get("notes").count())
                         .sum())
                 .isEqualTo(400 * PARTITIONS);
     }

@@ -55,7 +55,7 @@ class PartitionTreesTest {
 
     private CommitBatch staged(int number, StoredRecord before, StoredRecord after) {
         CommitBatch batch = new CommitBatch();
-        trees.staged(key(number), before, after, true, batch);
+        trees.onStaged(key(number), before, after, true, batch);
         staged.add(key(number));
         return batch;
     }
@@ -79,14 +79,14 @@ class PartitionTreesTest {
     }
 
     private void build(int slice) {
-        while (!trees.build(0, slice)) {
+        while (!trees.buildSlice(0, slice)) {
             assertThat(slice).isPositive();
         }
     }
 
     /** Compares the trees with the sums of all digests on disk. */
     private void isAsOnDisk() {
-        Map<String, MerkleTree> ready = trees.ready(0);
+        Map<String, MerkleTree> ready = trees.treesIfBuilt(0);
         assertThat(ready).isNotNull();
         for (String store : List.of("carts", "notes")) {
             Digest sum = Digest.NONE;
@@ -106,11 +106,11 @@ class PartitionTreesTest {
 
     @Test
     void emptyPartition_isReadyAtOnce() {
-        assertThat(trees.ready(0)).isNull();
+        assertThat(trees.treesIfBuilt(0)).isNull();
 
-        assertThat(trees.build(0, 1)).isTrue();
+        assertThat(trees.buildSlice(0, 1)).isTrue();
 
-        assertThat(trees.ready(0)).isEmpty();
+        assertThat(trees.treesIfBuilt(0)).isEmpty();
     }
 
     @Test
@@ -118,22 +118,22 @@ class PartitionTreesTest {
         build(ALL);
         put(1, StoredRecord.NONE, write(1));
         put(2, StoredRecord.NONE, write(2));
-        Digest before = trees.ready(0).get("notes").root();
+        Digest before = trees.treesIfBuilt(0).get("notes").root();
 
         CommitBatch batch = staged(1, write(1), write(3));
-        assertThat(trees.ready(0).get("notes").root()).isEqualTo(before);
+        assertThat(trees.treesIfBuilt(0).get("notes").root()).isEqualTo(before);
         apply(batch);
         end(batch, 1);
 
         isAsOnDisk();
-        assertThat(trees.ready(0).get("notes").root()).isNotEqualTo(before);
+        assertThat(trees.treesIfBuilt(0).get("notes").root()).isNotEqualTo(before);
     }
 
     @Test
     void severalChangesOfAKeyInOneCommit_countOnce() {
         build(ALL);
         CommitBatch batch = staged(1, StoredRecord.NONE, write(1));
-        trees.staged(key(1), write(1), write(2), true, batch);
+        trees.onStaged(key(1), write(1), write(2), true, batch);
         apply(batch);
         end(batch, 1);
 
@@ -148,7 +148,7 @@ class PartitionTreesTest {
         put(1, write(1), StoredRecord.NONE);
 
         isAsOnDisk();
-        assertThat(trees.ready(0).get("notes").root()).isEqualTo(Digest.NONE);
+        assertThat(trees.treesIfBuilt(0).get("notes").root()).isEqualTo(Digest.NONE);
     }
 
     /** Covers both orders of commit and scan, at each slice of the build. */
@@ -168,7 +168,7 @@ class PartitionTreesTest {
     private void buildWhileKeysChange(int moment, boolean isShown) {
         boolean isDone = false;
         for (int i = 0; i < moment && !isDone; i++) {
-            isDone = trees.build(0, 1);
+            isDone = trees.buildSlice(0, 1);
         }
         CommitBatch first = staged(2, write(3), write(10));
         CommitBatch second = staged(2, write(10), write(11));
@@ -177,7 +177,7 @@ class PartitionTreesTest {
             apply(first);
         }
         for (int i = 0; i < 4; i++) {
-            trees.build(0, 1);
+            trees.buildSlice(0, 1);
         }
         if (!isShown) {
             apply(first);
@@ -202,7 +202,7 @@ class PartitionTreesTest {
         lost.end(new StorageException("the disk is full", null));
         lost.notifyFollowers();
 
-        assertThat(trees.ready(0)).isNull();
+        assertThat(trees.treesIfBuilt(0)).isNull();
         build(ALL);
         apply(later);
         end(later, 1);
@@ -237,10 +237,10 @@ class PartitionTreesTest {
 
     private void buildWhilePurging(int purged, int slicesBefore, int slicesBetween) {
         IntStream.range(0, 4).forEach(number -> put(number, StoredRecord.NONE, write(1)));
-        IntStream.range(0, slicesBefore).forEach(slice -> trees.build(0, 1));
+        IntStream.range(0, slicesBefore).forEach(slice -> trees.buildSlice(0, 1));
         CommitBatch purge = staged(purged, write(1), StoredRecord.NONE);
         apply(purge);
-        IntStream.range(0, slicesBetween).forEach(slice -> trees.build(0, 1));
+        IntStream.range(0, slicesBetween).forEach(slice -> trees.buildSlice(0, 1));
         end(purge, purged);
         build(1);
         isAsOnDisk();
@@ -252,17 +252,17 @@ class PartitionTreesTest {
         for (int i = 0; i < 100; i++) {
             put(i, StoredRecord.NONE, write(i + 1));
         }
-        assertThat(trees.isToBeBuilt(0)).isTrue();
+        assertThat(trees.needsBuild(0)).isTrue();
 
-        assertThat(trees.build(0, 10)).isFalse();
+        assertThat(trees.buildSlice(0, 10)).isFalse();
         put(1, write(2), write(100));
         isAsOnDisk();
         build(10);
 
         isAsOnDisk();
-        assertThat(trees.ready(0).get("notes").level()).isEqualTo(1);
-        assertThat(trees.ready(0).get("carts").level()).isZero();
-        assertThat(trees.isToBeBuilt(0)).isFalse();
+        assertThat(trees.treesIfBuilt(0).get("notes").level()).isEqualTo(1);
+        assertThat(trees.treesIfBuilt(0).get("carts").level()).isZero();
+        assertThat(trees.needsBuild(0)).isFalse();
     }
 
     @Test
@@ -283,7 +283,7 @@ class PartitionTreesTest {
                     assertThat(Long.compareUnsigned(leaf.key().treePosition(), treeNodeId.last()))
                             .isNotPositive();
                     all.add(leaf.key().toString());
-                    after = leaf.place();
+                    after = leaf.position();
                 }
             } while (page.more());
         }

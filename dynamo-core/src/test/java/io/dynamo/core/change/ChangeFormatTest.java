@@ -19,6 +19,6 @@ class ChangeFormatTest {
 
         Golden.check(
                 "join-proof",
-                JoinProof.of(SettingsReader.read(config).require(List.of()).cluster(), "a"));
+                JoinProof.compute(SettingsReader.read(config).require(List.of()).cluster(), "a"));
     }
 }

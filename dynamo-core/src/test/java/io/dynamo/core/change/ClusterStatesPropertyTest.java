@@ -29,7 +29,7 @@ class ClusterStatesPropertyTest {
     }
 
     private static ClusterState merge(ClusterState known, ClusterState heard) {
-        return ClusterStates.isAfter(heard, known) ? heard : known;
+        return ClusterStateService.isAfter(heard, known) ? heard : known;
     }
 
     private static void assertEqual(ClusterState one, ClusterState other) {

@@ -32,15 +32,15 @@ import io.dynamo.core.wire.MembershipProtocol.ClusterStateMessage;
 import io.dynamo.core.wire.MembershipProtocol.DirectoryTableMessage;
 import io.dynamo.core.wire.MembershipProtocol.GossipMessage;
 import io.dynamo.core.wire.MembershipProtocol.Greeting;
-import io.dynamo.core.wire.MembershipProtocol.Handshake;
-import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse;
-import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse.Verdict;
+import io.dynamo.core.wire.MembershipProtocol.Heartbeat;
+import io.dynamo.core.wire.MembershipProtocol.HeartbeatResponse;
+import io.dynamo.core.wire.MembershipProtocol.HeartbeatResponse.Verdict;
 import io.dynamo.core.wire.MembershipProtocol.JoinRequest;
 import io.dynamo.core.wire.MembershipProtocol.ProbeRequest;
 import io.dynamo.core.wire.MembershipProtocol.ProbeResponse;
 import io.dynamo.core.wire.MembershipProtocol.SeedProbe;
-import io.dynamo.core.wire.MerkleProtocol.CompareOwnersRequest;
-import io.dynamo.core.wire.MerkleProtocol.CompareOwnersResponse;
+import io.dynamo.core.wire.MerkleProtocol.ComparePrimariesRequest;
+import io.dynamo.core.wire.MerkleProtocol.ComparePrimariesResponse;
 import io.dynamo.core.wire.MerkleProtocol.CompareRecordRequest;
 import io.dynamo.core.wire.MerkleProtocol.CompareRecordResponse;
 import io.dynamo.core.wire.MerkleProtocol.CompareTreesRequest;
@@ -107,14 +107,14 @@ class MessageCodecTest {
         return new Version(new Dot(ACTOR, 1), 76, 0, new WriteId(1_700_000_000_000L, 41), (byte[]) null);
     }
 
-    private static final Handshake HANDSHAKE = new Handshake(
+    private static final Heartbeat HEARTBEAT = new Heartbeat(
             "shop",
             1,
             new byte[] {9, 8, 7},
             0x1234_5678_9abc_def1L,
-            List.of(new Handshake.Setting("cluster.partitions", "256"), new Handshake.Setting("quorum.n", "3")),
+            List.of(new Heartbeat.Setting("cluster.partitions", "256"), new Heartbeat.Setting("quorum.n", "3")),
             0,
-            Handshake.DirectoryState.started(0),
+            Heartbeat.DirectoryState.started(0),
             1,
             false,
             false,
@@ -123,17 +123,17 @@ class MessageCodecTest {
             0,
             1_700_000_000_000L,
             null,
-            new Handshake.Definitions(0x0102_0304_0506_0708L, Map.of("carts", new StoreDefinition(StoreMode.LWW, 2))),
-            new Handshake.Promise(1_699_999_930_000L, true));
+            new Heartbeat.Definitions(0x0102_0304_0506_0708L, Map.of("carts", new StoreDefinition(StoreMode.LWW, 2))),
+            new Heartbeat.Watermark(1_699_999_930_000L, true));
 
     /** Returns a sample of each message, and of each of its variants. */
     static List<Message> samples() {
         ReplicaAnswer answer =
                 new ReplicaAnswer("b", ReplicaAnswer.Status.NO_ANSWER, Duration.ofMillis(12), "too slow");
         List<Message> samples = new ArrayList<>(List.of(
-                HANDSHAKE,
-                new HandshakeResponse(Verdict.ACCEPTED, HANDSHAKE, 0, 0, Map.of()),
-                new HandshakeResponse(Verdict.fatal("wiped"), HANDSHAKE, 0, 0, Map.of()),
+                HEARTBEAT,
+                new HeartbeatResponse(Verdict.ACCEPTED, HEARTBEAT, 0, 0, Map.of()),
+                new HeartbeatResponse(Verdict.fatal("wiped"), HEARTBEAT, 0, 0, Map.of()),
                 new GetReplicaRequest("carts", KEY),
                 new GetReplicaResponse(SET),
                 new GetReplicaResponse(VersionSet.EMPTY),
@@ -201,7 +201,7 @@ class MessageCodecTest {
                         new Address("host", 7101),
                         2,
                         "z",
-                        List.of(new Handshake.Setting("quorum.n", "3")),
+                        List.of(new Heartbeat.Setting("quorum.n", "3")),
                         -7,
                         new byte[] {1, 2},
                         List.of("a", "b")),
@@ -219,14 +219,14 @@ class MessageCodecTest {
                 new GossipMessage(0x6162_6364_6566_6768L, 0x7172_7374_7576_7778L, Map.of()),
                 new DirectoryTableMessage(new byte[] {1, 2, 3}, false),
                 new DirectoryTableMessage(new byte[] {1, 2, 3}, true),
-                new Handshake(
+                new Heartbeat(
                         "shop",
                         5,
                         new byte[] {9},
                         1,
                         List.of(),
                         0,
-                        Handshake.DirectoryState.started(0),
+                        Heartbeat.DirectoryState.started(0),
                         1,
                         true,
                         true,
@@ -235,8 +235,8 @@ class MessageCodecTest {
                         0,
                         0,
                         null,
-                        Handshake.Definitions.NONE,
-                        Handshake.Promise.NONE));
+                        Heartbeat.Definitions.NONE,
+                        Heartbeat.Watermark.NONE));
     }
 
     private static List<Message> ofThoseWhoForget() {
@@ -246,10 +246,10 @@ class MessageCodecTest {
                 CompareRecordResponse.removed(SEEN));
     }
 
-    private static Handshake ofAMovedMember() {
-        Handshake.DirectoryState state = Handshake.DirectoryState.started(0);
+    private static Heartbeat ofAMovedMember() {
+        Heartbeat.DirectoryState state = Heartbeat.DirectoryState.started(0);
         Address address = new Address("db-1", 7101);
-        return new Handshake(
+        return new Heartbeat(
                 "shop",
                 5,
                 new byte[] {9},
@@ -265,16 +265,16 @@ class MessageCodecTest {
                 12,
                 0,
                 address,
-                Handshake.Definitions.NONE,
-                Handshake.Promise.NONE);
+                Heartbeat.Definitions.NONE,
+                Heartbeat.Watermark.NONE);
     }
 
-    private static Handshake withState(Handshake.DirectoryState state) {
-        return handshake(state, 1);
+    private static Heartbeat withState(Heartbeat.DirectoryState state) {
+        return heartbeat(state, 1);
     }
 
-    private static Handshake handshake(Handshake.DirectoryState state, double load) {
-        return new Handshake(
+    private static Heartbeat heartbeat(Heartbeat.DirectoryState state, double load) {
+        return new Heartbeat(
                 "shop",
                 2,
                 new byte[] {9},
@@ -290,22 +290,22 @@ class MessageCodecTest {
                 0,
                 0,
                 null,
-                Handshake.Definitions.NONE,
-                Handshake.Promise.NONE);
+                Heartbeat.Definitions.NONE,
+                Heartbeat.Watermark.NONE);
     }
 
     private static List<Message> ofHeartbeats() {
         return List.of(
-                new HandshakeResponse(Verdict.fatal("wiped"), HANDSHAKE, INCARNATION, 0, Map.of()),
-                new HandshakeResponse(Verdict.ACCEPTED, HANDSHAKE, INCARNATION, 300, Map.of()),
-                new Handshake(
+                new HeartbeatResponse(Verdict.fatal("wiped"), HEARTBEAT, INCARNATION, 0, Map.of()),
+                new HeartbeatResponse(Verdict.ACCEPTED, HEARTBEAT, INCARNATION, 300, Map.of()),
+                new Heartbeat(
                         "shop",
                         1,
                         new byte[] {3, 9, 8, 7},
                         1,
                         List.of(),
                         300,
-                        Handshake.DirectoryState.started(0),
+                        Heartbeat.DirectoryState.started(0),
                         1,
                         false,
                         false,
@@ -314,13 +314,13 @@ class MessageCodecTest {
                         0,
                         0,
                         null,
-                        Handshake.Definitions.NONE,
-                        Handshake.Promise.NONE),
-                handshake(Handshake.DirectoryState.started(1_700_000_000_000L), 1.0 / 32));
+                        Heartbeat.Definitions.NONE,
+                        Heartbeat.Watermark.NONE),
+                heartbeat(Heartbeat.DirectoryState.started(1_700_000_000_000L), 1.0 / 32));
     }
 
     private static List<Message> ofThoseOnAnOlderCopy() {
-        Handshake.DirectoryState told = new Handshake.DirectoryState(
+        Heartbeat.DirectoryState told = new Heartbeat.DirectoryState(
                 1_700_000_000_000L,
                 new StartupCheckpoint(1_600_000_000_000L, 300, 1_500_000_000_000L, 200, 1_550_000_000_000L),
                 400,
@@ -328,9 +328,9 @@ class MessageCodecTest {
                 false,
                 List.of(new PurgeProgress(3, 9, 8), new PurgeProgress(300, 1, 0)));
         return List.of(
-                new HandshakeResponse(Verdict.rolledBack("you"), HANDSHAKE, INCARNATION, 302, Map.of()),
+                new HeartbeatResponse(Verdict.rolledBack("you"), HEARTBEAT, INCARNATION, 302, Map.of()),
                 withState(told),
-                withState(new Handshake.DirectoryState(0, StartupCheckpoint.NOTHING, 0, false, true, List.of())));
+                withState(new Heartbeat.DirectoryState(0, StartupCheckpoint.NONE, 0, false, true, List.of())));
     }
 
     private static Message ofAValueThatExpires() {
@@ -344,8 +344,8 @@ class MessageCodecTest {
 
     private static List<Message> ofThoseWhoAreBehind() {
         return List.of(
-                new HandshakeResponse(Verdict.DATA_LOST, HANDSHAKE, INCARNATION, 300, Map.of()),
-                new HandshakeResponse(Verdict.refusedAfterLoss("who are you?"), HANDSHAKE, INCARNATION, 301, Map.of()),
+                new HeartbeatResponse(Verdict.DATA_LOST, HEARTBEAT, INCARNATION, 300, Map.of()),
+                new HeartbeatResponse(Verdict.refusedAfterLoss("who are you?"), HEARTBEAT, INCARNATION, 301, Map.of()),
                 new Rejection(Rejection.Reason.RECOVERING, "why"),
                 new CompareTreesResponse(CompareTreesResponse.State.READY, List.of(), true, PartitionSummary.EMPTY));
     }
@@ -359,8 +359,8 @@ class MessageCodecTest {
                 new RangeRequest("carts", 255, KEY),
                 new RangeResponse(List.of(new RangeResponse.Entry(KEY, SET)), new byte[] {1}),
                 new Greeting(new Address("host", 7101)),
-                new CompareOwnersRequest(255),
-                new CompareOwnersResponse(true),
+                new ComparePrimariesRequest(255),
+                new ComparePrimariesResponse(true),
                 new BatchReplicaRequest("carts", true, true, List.of(new BatchReplicaRequest.Entry(KEY, SET, SEEN))),
                 new BatchReplicaResponse(List.of(true, false)));
     }
@@ -502,8 +502,8 @@ class MessageCodecTest {
         samples.add(new AskRequest(
                 AdminRequest.newBuilder().setStore("carts").setGet("k").build()));
         samples.add(new AskResponse(AdminResponse.newBuilder()
-                .setStatus(NodeStatus.newBuilder().setId("a").putUnlinked("c", "why"))
+                .setStatus(NodeStatus.newBuilder().setId("a").putDisconnected("c", "why"))
                 .build()));
-        samples.add(new HandshakeResponse(Verdict.removed("c"), HANDSHAKE, 1, 2, Map.of("b", 3L)));
+        samples.add(new HeartbeatResponse(Verdict.removed("c"), HEARTBEAT, 1, 2, Map.of("b", 3L)));
     }
 }

@@ -200,7 +200,7 @@ final class SettingsReaderTest {
     void notFound_pluginWithoutItsJar_namesOriginAndAlternatives() throws IOException {
         LoadedConfig read = parse("storage.engine = rocksdb");
 
-        assertThat(read.storage().notFound(List.of("memory")))
+        assertThat(read.storage().notFoundMessage(List.of("memory")))
                 .startsWith("storage.engine = rocksdb (")
                 .contains("dynamo.conf: 2", "found on the class path: memory", "META-INF/services must be merged");
     }

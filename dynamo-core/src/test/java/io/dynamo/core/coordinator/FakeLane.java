@@ -64,8 +64,8 @@ final class FakeLane {
                 runtime,
                 engine,
                 IncarnationStore.open(runtime, engine, "a", new byte[16]).join());
-        ReplicaLookup owners = new ReplicaLookup(routing);
-        Replica replica = new Replica(node, owners, RecordCache.last(), actor -> "");
+        ReplicaLookup primaries = new ReplicaLookup(routing);
+        Replica replica = new Replica(node, primaries, RecordCache.last(), actor -> "");
         data = LaneData.of(
                 node, replica, new HintQuota(hintBytes), new PurgePolicy(Long.MAX_VALUE, false, 0, store -> false));
         lane = new Lane(runtime, replica::commitStaged, failure -> {
@@ -73,12 +73,12 @@ final class FakeLane {
         });
         replica.confineTo(lane);
         requests = new PendingRequests(runtime, lane, 0, runtime.random("requests"));
-        services = new LaneServices(node, self, owners, replica, requests, store -> STORE);
+        services = new LaneServices(node, self, primaries, replica, requests, store -> STORE);
         coordinator = new Coordinator(
                 services,
                 new OperationLimit(100, "limits.in-flight", () -> {}),
                 data.handoffs(),
-                new PutPace(node.engine(), Duration.ZERO, 0),
+                new PutThrottle(node.engine(), Duration.ZERO, 0),
                 runtime.random("coordinator"));
     }
 }

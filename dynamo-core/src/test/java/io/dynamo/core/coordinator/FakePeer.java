@@ -75,7 +75,7 @@ public final class FakePeer implements Peer {
     }
 
     @Override
-    public void answered(long elapsedNanos) {}
+    public void recordResponseTime(long elapsedNanos) {}
 
     @Override
     public long distanceNanos() {
@@ -88,17 +88,17 @@ public final class FakePeer implements Peer {
     }
 
     @Override
-    public void asked(long nowNanos) {
+    public void recordRequest(long nowNanos) {
         asked++;
     }
 
     @Override
-    public void replied() {
+    public void recordReply() {
         replies++;
     }
 
     @Override
-    public void doubted() {
+    public void requestProbe() {
         suspicions++;
     }
 

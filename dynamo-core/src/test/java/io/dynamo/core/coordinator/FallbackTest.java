@@ -43,7 +43,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * A fallback coordinates writes while the owners of the key seem down, and stores them as a hint for all owners (Dynamo
+ * A fallback coordinates writes while the primaries of the key seem down, and stores them as a hint for all primaries (Dynamo
  * §4.6).
  */
 class FallbackTest {
@@ -115,7 +115,7 @@ class FallbackTest {
     }
 
     @Test
-    void newOwners_getTheHintsOfFormerOwners() {
+    void newPrimaries_getTheHintsOfFormerPrimaries() {
         mint();
         VersionSet written = replica.peek(KEY);
 
@@ -127,23 +127,23 @@ class FallbackTest {
         runtime.advance(2 * SECOND);
         PutReplicaRequest sent = (PutReplicaRequest) e.last();
         assertThat(sent.set()).isEqualTo(written);
-        assertThat(sent.hintFor()).as("to an owner").isEmpty();
+        assertThat(sent.hintFor()).as("to a primary").isEmpty();
     }
 
     @Test
-    void fallbackThatBecomesAnOwner_mergesItsHints() {
+    void fallbackThatBecomesAPrimary_mergesItsHints() {
         mint();
         VersionSet written = replica.peek(KEY);
 
         list = new Peer[] {self, b, a, e};
-        replica.forgetCached();
+        replica.clearCache();
         runtime.advance(2 * SECOND);
         assertThat(entries(KeySpace.RECORDS)).hasSize(1);
         assertThat(replica.peek(KEY)).isEqualTo(written);
 
         runtime.advance(2 * SECOND);
         assertThat(replica.hint(KEY).hint().targets())
-                .as("the other owner still gets the write")
+                .as("the other primary still gets the write")
                 .containsExactly("b");
     }
 
@@ -155,9 +155,9 @@ class FallbackTest {
         a.isSuspected = false;
         b.isSuspected = false;
         runtime.advance(2 * SECOND);
-        for (FakePeer owner : List.of(a, b)) {
-            assertThat(owner.last()).isInstanceOf(PutReplicaRequest.class);
-            lane.execute(() -> home.requests.onResponse(owner, owner.lastId, new PutReplicaResponse(false)));
+        for (FakePeer primary : List.of(a, b)) {
+            assertThat(primary.last()).isInstanceOf(PutReplicaRequest.class);
+            lane.execute(() -> home.requests.onResponse(primary, primary.lastId, new PutReplicaResponse(false)));
         }
         runtime.advance(10 * SECOND);
         runtime.advance(10 * SECOND);
@@ -169,8 +169,8 @@ class FallbackTest {
     private void handOver() {
         lane.execute(() -> {
             VersionSet all = replica.peek(KEY);
-            assertThat(home.data.handoffs().handedOver(KEY, "a", all)).isTrue();
-            assertThat(home.data.handoffs().handedOver(KEY, "b", all)).isTrue();
+            assertThat(home.data.handoffs().recordDelivery(KEY, "a", all)).isTrue();
+            assertThat(home.data.handoffs().recordDelivery(KEY, "b", all)).isTrue();
         });
     }
 
@@ -183,7 +183,7 @@ class FallbackTest {
     }
 
     @Test
-    void fallback_mintsInsideItsHint_forEveryOwner() {
+    void fallback_mintsInsideItsHint_forEveryPrimary() {
         Actor first = mint();
 
         assertThat(mint()).as("one hint, one actor").isEqualTo(first);
@@ -211,13 +211,13 @@ class FallbackTest {
         mint();
 
         lane.execute(() ->
-                assertThat(home.data.handoffs().handedOver(KEY, "a", sent)).isFalse());
+                assertThat(home.data.handoffs().recordDelivery(KEY, "a", sent)).isFalse());
 
         assertThat(home.data.handoffs().countFor("a")).isEqualTo(1);
         assertThat(replica.peek(KEY).versions()).hasSize(2);
     }
 
-    /** The owners do not know the ids of writes that only a fallback has seen. */
+    /** The primaries do not know the ids of writes that only a fallback has seen. */
     @Test
     void writeReplacedOnAFallback_isNotResurrectedByARetry() {
         CoordinatedWrite first =
@@ -246,7 +246,7 @@ class FallbackTest {
     }
 
     @Test
-    void retryAfterHandoff_readsTheOwners_andMintsNothing() {
+    void retryAfterHandoff_readsThePrimaries_andMintsNothing() {
         CoordinatedWrite first =
                 put(command(1, CausalContext.EMPTY, Attempt.FIRST)).join();
         VersionSet known = replica.peek(KEY);
@@ -254,15 +254,15 @@ class FallbackTest {
 
         CompletableFuture<CoordinatedWrite> retry = put(command(1, CausalContext.EMPTY, Attempt.RETRY));
         answer(e, known);
-        assertThat(retry).as("a majority of the owners is two").isNotDone();
+        assertThat(retry).as("a majority of the primaries is two").isNotDone();
         answer(a, known);
 
         assertThat(retry.join().dot()).isEqualTo(first.dot());
-        assertThat(replica.peek(KEY)).as("held for the owners once more").isEqualTo(known);
+        assertThat(replica.peek(KEY)).as("held for the primaries once more").isEqualTo(known);
     }
 
     @Test
-    void retryAfterHandoff_unknownToAllOwners_mintsOnce() {
+    void retryAfterHandoff_unknownToAllPrimaries_mintsOnce() {
         CoordinatedWrite first =
                 put(command(1, CausalContext.EMPTY, Attempt.FIRST)).join();
         handOver();
@@ -310,7 +310,7 @@ class FallbackTest {
                 .hasMessageContaining("hints.bytes");
         assertThat(entries(KeySpace.HINTS)).isEmpty();
         assertThat(entries(KeySpace.WRITE_IDS)).isEmpty();
-        assertThat(replica.remembered(KEY, new WriteId(1_000, 1))).isNull();
+        assertThat(replica.findEarlierAttempt(KEY, new WriteId(1_000, 1))).isNull();
         CompletableFuture<CoordinatedWrite> forwarded = new CompletableFuture<>();
         WriteCommand command = command(2, CausalContext.EMPTY, Attempt.FIRST);
         lane.execute(() -> coordinator.putForwarded(STORE, KEY, command, W1, forwarded));

@@ -24,14 +24,14 @@ import org.junit.jupiter.api.Test;
 class QuorumRequestTest extends CoordinatorFixture {
 
     @Test
-    void placementChangesMidRequest_newOwnersMustGiveAQuorumToo() {
+    void placementChangesMidRequest_newPrimariesMustGiveAQuorumToo() {
         CompletableFuture<CoordinatedWrite> result = put();
         routing = list(2, self, d, e);
 
         acknowledge(b);
 
         assertThat(result)
-                .as("two old owners have it, but only one of the new ones")
+                .as("two old primaries have it, but only one of the new ones")
                 .isNotDone();
         assertThat(d.received).hasSize(1);
         assertThat(e.received).hasSize(1);
@@ -69,7 +69,7 @@ class QuorumRequestTest extends CoordinatorFixture {
     }
 
     @Test
-    void placementChangesMidRequest_newOwnersSilent_writeIsUnknown() {
+    void placementChangesMidRequest_newPrimariesUnresponsive_writeIsUnknown() {
         CompletableFuture<CoordinatedWrite> result = put();
         routing = list(2, self, d, e);
         acknowledge(b);
@@ -81,7 +81,7 @@ class QuorumRequestTest extends CoordinatorFixture {
     }
 
     @Test
-    void placementChangesMidRequest_sameOwners_needNoMoreAnswers() {
+    void placementChangesMidRequest_samePrimaries_needNoMoreAnswers() {
         CompletableFuture<CoordinatedWrite> result = put();
         routing = list(2, c, b, self);
 
@@ -91,14 +91,14 @@ class QuorumRequestTest extends CoordinatorFixture {
     }
 
     @Test
-    void placementChangesMidRequest_readAsksTheNewOwners() {
+    void placementChangesMidRequest_readAsksTheNewPrimaries() {
         CompletableFuture<CoordinatedRead> result = get(READ);
         routing = list(2, d, e, c);
 
         answer(b, VersionSet.EMPTY);
 
         assertThat(result)
-                .as("the old owners say not found; the new ones may know it")
+                .as("the old primaries say not found; the new ones may know it")
                 .isNotDone();
         VersionSet known = set();
         answer(d, known);
@@ -161,7 +161,7 @@ class QuorumRequestTest extends CoordinatorFixture {
     }
 
     @Test
-    void silentCoordinator_isSuspected() {
+    void unresponsiveCoordinator_isSuspected() {
         routing = list(1, b, c, d, self);
         put();
         assertThat(b.suspicions).isZero();
@@ -184,7 +184,7 @@ class QuorumRequestTest extends CoordinatorFixture {
     }
 
     @Test
-    void longList_ownersDown_fallbacksAreUsedAndReceiptSaysHinted() {
+    void longList_primariesDown_fallbacksAreUsedAndWriteResultSaysHinted() {
         routing = list(1, self, b, c, d, e);
         b.isSuspected = true;
         c.isSuspected = true;
@@ -231,7 +231,7 @@ class QuorumRequestTest extends CoordinatorFixture {
     }
 
     @Test
-    void longList_notFoundOfAFallback_doesNotOutvoteAnOwner() {
+    void longList_notFoundOfAFallback_doesNotOutvoteAPrimary() {
         routing = list(1, b, c, d, e, self);
         b.isSuspected = true;
         CompletableFuture<CoordinatedRead> result = get(READ);
@@ -252,9 +252,9 @@ class QuorumRequestTest extends CoordinatorFixture {
         assertThat(result.join().set()).isEqualTo(known);
     }
 
-    /** Two of three owners then have the write, so the next read finds it even with one owner down. */
+    /** Two of three primaries then have the write, so the next read finds it even with one primary down. */
     @Test
-    void fallbackAnswersFirst_writeWaitsBrieflyForALiveOwner() {
+    void fallbackAnswersFirst_writeWaitsBrieflyForALivePrimary() {
         routing = list(3, self, b, c, d);
         c.isSuspected = true;
         CompletableFuture<CoordinatedWrite> first = put(WRITE);

@@ -10,7 +10,7 @@ import io.dynamo.core.peer.RoutingTable;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Which answers count. The owners are a, b and c; d and this node are fallbacks. */
+/** Which answers count. The primaries are a, b and c; d and this node are fallbacks. */
 class QuorumTest {
 
     private final FakePeer a = new FakePeer("a", false);
@@ -37,7 +37,7 @@ class QuorumTest {
     }
 
     @Test
-    void write_ownerAndItsFallback_countOnce() {
+    void write_primaryAndItsFallback_countOnce() {
         Quorum quorum = quorum(Kind.WRITE, 2, 0);
         answer(quorum, d, Status.HINTED, "a");
         answer(quorum, a, Status.ACKNOWLEDGED);
@@ -46,17 +46,17 @@ class QuorumTest {
     }
 
     @Test
-    void write_ownHintForAllOwners_countsBesideAHintForOne() {
+    void write_ownHintForAllPrimaries_countsBesideAHintForOne() {
         Quorum quorum = quorum(Kind.WRITE, 2, 0);
         answer(quorum, self, Status.HINTED, "a", "b", "c");
         answer(quorum, d, Status.HINTED, "a");
 
         assertThat(quorum.isMet()).isTrue();
-        assertThat(quorum.isMetByOwners()).isFalse();
+        assertThat(quorum.isMetByPrimaries()).isFalse();
     }
 
     @Test
-    void write_withPw_countsOnlyOwners() {
+    void write_withPw_countsOnlyPrimaries() {
         Quorum quorum = quorum(Kind.WRITE, 2, 2);
         answer(quorum, a, Status.ACKNOWLEDGED);
         answer(quorum, d, Status.HINTED, "b");
@@ -74,12 +74,12 @@ class QuorumTest {
     }
 
     @Test
-    void write_partitionStartsToMove_needsTheNextOwnersToo() {
+    void write_partitionStartsToMove_needsTheNextPrimariesToo() {
         Quorum quorum = quorum(Kind.WRITE, 2, 0);
         answer(quorum, a, Status.ACKNOWLEDGED);
         answer(quorum, b, Status.ACKNOWLEDGED);
         routing = new FakeRoutingTable(2, 3, new Peer[] {a, b, c}, new Peer[] {b, c, d});
-        assertThat(quorum.followRouting()).isTrue();
+        assertThat(quorum.refreshRouting()).isTrue();
         assertUnmet(quorum, "at the replicas that are taking over");
 
         answer(quorum, d, Status.ACKNOWLEDGED);
@@ -87,7 +87,7 @@ class QuorumTest {
     }
 
     @Test
-    void read_notFoundOfAFallback_countsOnceNoOwnerIsLeft() {
+    void read_notFoundOfAFallback_countsOnceNoPrimaryIsLeft() {
         Quorum quorum = quorum(Kind.READ, 2, 0);
         answer(quorum, a, Status.NOT_FOUND);
         answer(quorum, b, Status.UNREACHABLE);
@@ -118,12 +118,12 @@ class QuorumTest {
         assertThat(quorum.isMet()).isTrue();
     }
 
-    private Quorum quorum(Kind kind, int required, int requiredOwners) {
-        return new Quorum(kind, () -> routing, "s", 0, required, requiredOwners);
+    private Quorum quorum(Kind kind, int required, int requiredPrimaries) {
+        return new Quorum(kind, () -> routing, "s", 0, required, requiredPrimaries);
     }
 
     private static void answer(Quorum quorum, Peer peer, Status status, String... hintFor) {
-        ReplicaCall call = quorum.add(peer, quorum.isOwner(peer));
+        ReplicaCall call = quorum.add(peer, quorum.isPrimary(peer));
         call.hintFor = List.of(hintFor);
         call.close(status, "", 0);
     }

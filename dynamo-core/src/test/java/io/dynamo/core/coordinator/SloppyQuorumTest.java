@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Fallbacks take the place of owners that are down, slow or failing, and count once (Dynamo §4.6). */
+/** Fallbacks take the place of primaries that are down, slow or failing, and count once (Dynamo §4.6). */
 class SloppyQuorumTest extends CoordinatorFixture {
 
     SloppyQuorumTest() {
@@ -30,7 +30,7 @@ class SloppyQuorumTest extends CoordinatorFixture {
     }
 
     @Test
-    void suspectedOwner_fallbackStoresAHint() {
+    void suspectedPrimary_fallbackStoresAHint() {
         b.isSuspected = true;
         CompletableFuture<CoordinatedWrite> result = put(plan(3, 0));
         assertThat(b.received).isEmpty();
@@ -43,14 +43,14 @@ class SloppyQuorumTest extends CoordinatorFixture {
     }
 
     @Test
-    void ownerThatJustDied_isTheOnlyTargetOfTheHint() {
+    void primaryThatJustDied_isTheOnlyTargetOfTheHint() {
         b.isGone = true;
         put(plan(3, 0));
         assertThat(hintFor(d)).as("c is about to answer").containsExactly("b");
     }
 
     @Test
-    void silentOwner_fallbackIsAskedAfterAQuarterOfTheTimeout() {
+    void unresponsivePrimary_fallbackIsAskedAfterAQuarterOfTheTimeout() {
         put(plan(3, 0));
         acknowledge(c);
         runtime.advance(SECOND / 4 - 2);
@@ -59,20 +59,20 @@ class SloppyQuorumTest extends CoordinatorFixture {
         assertThat(hintFor(d)).containsExactly("b");
         assertThat(b.received).as("asked again").hasSize(2);
         runtime.advance(SECOND / 4);
-        assertThat(e.received).as("the fallback is silent, too").isNotEmpty();
+        assertThat(e.received).as("the fallback is unresponsive, too").isNotEmpty();
     }
 
     @Test
-    void silentOwners_areAllTargetsOfEachHint() {
+    void unresponsivePrimaries_areAllTargetsOfEachHint() {
         put(plan(3, 0));
         runtime.advance(SECOND / 4);
         assertThat(hintFor(d)).containsExactly("b", "c");
         assertThat(hintFor(e)).containsExactly("b", "c");
     }
 
-    /** Traps T15: the fallback hands its copy to that same owner, and deletes it. */
+    /** Traps T15: the fallback hands its copy to that same primary, and deletes it. */
     @Test
-    void lateOwnerAndItsFallback_countOnce() {
+    void latePrimaryAndItsFallback_countOnce() {
         c.isLinked = false;
         e.isLinked = false;
         CompletableFuture<CoordinatedWrite> result = put(plan(3, 0));
@@ -94,7 +94,7 @@ class SloppyQuorumTest extends CoordinatorFixture {
     }
 
     @Test
-    void nextOwner_countsForTheCurrentOwners_onlyWithAHint() {
+    void nextPrimary_countsForTheCurrentPrimaries_onlyWithAHint() {
         moveTo(self, b, d, c, e);
         cutOff(b, c, e);
         CompletableFuture<CoordinatedWrite> result = put(WRITE);
@@ -109,7 +109,7 @@ class SloppyQuorumTest extends CoordinatorFixture {
     }
 
     @Test
-    void nextOwner_isNotAskedForAHint_whileCurrentOwnersMayAnswer() {
+    void nextPrimary_isNotAskedForAHint_whileCurrentPrimariesMayAnswer() {
         moveTo(self, b, d, c, e);
         put(WRITE);
         acknowledge(d);
@@ -120,7 +120,7 @@ class SloppyQuorumTest extends CoordinatorFixture {
     }
 
     @Test
-    void ownerWithAHint_countsNeitherTwice_norForPw() {
+    void primaryWithAHint_countsNeitherTwice_norForPw() {
         moveTo(self, b, d, c, e);
         for (WritePlan plan : List.of(plan(3, 0), plan(2, 2))) {
             CompletableFuture<CoordinatedWrite> result = put(plan, command(plan.w(), null));
@@ -135,7 +135,7 @@ class SloppyQuorumTest extends CoordinatorFixture {
 
     /** An abort removes it with all its data. */
     @Test
-    void joiningNode_doesNotCountForTheCurrentOwners() {
+    void joiningNode_doesNotCountForTheCurrentPrimaries() {
         FakePeer joining = new FakePeer("f", false);
         moveTo(self, b, joining, c, d, e);
         cutOff(b, c, d);
@@ -167,7 +167,7 @@ class SloppyQuorumTest extends CoordinatorFixture {
     }
 
     @Test
-    void lateOwner_isAwaitedBriefly_beforeAMissedWriteIsRecorded() {
+    void latePrimary_isAwaitedBriefly_beforeAMissedWriteIsRecorded() {
         routing = list(1, self, b, c);
         assertThat(put(plan(1, 0))).isCompleted();
         acknowledge(c);
@@ -187,7 +187,7 @@ class SloppyQuorumTest extends CoordinatorFixture {
     }
 
     @Test
-    void suspectedOwner_getsAMissedWriteAtOnce() {
+    void suspectedPrimary_getsAMissedWriteAtOnce() {
         routing = list(1, self, b, c);
         b.isSuspected = true;
         put(plan(2, 0));
@@ -197,7 +197,7 @@ class SloppyQuorumTest extends CoordinatorFixture {
     }
 
     @Test
-    void ownerThatRefusesLate_getsAMissedWrite_andNoOtherNodeIsAsked() {
+    void primaryThatRefusesLate_getsAMissedWrite_andNoOtherNodeIsAsked() {
         put(plan(2, 0));
         acknowledge(c);
         long request = b.lastId;
@@ -224,7 +224,7 @@ class SloppyQuorumTest extends CoordinatorFixture {
     }
 
     @Test
-    void unreachableOwners_fallbacksCountForWButNotForPw() {
+    void unreachablePrimaries_fallbacksCountForWButNotForPw() {
         b.isLinked = false;
         c.isLinked = false;
         CompletableFuture<CoordinatedWrite> refused = put(plan(1, 2));
@@ -235,7 +235,7 @@ class SloppyQuorumTest extends CoordinatorFixture {
     }
 
     @Test
-    void allOwnersDown_coordinatorIsTheFallbackForAll() {
+    void allPrimariesDown_coordinatorIsTheFallbackForAll() {
         routing = list(1, b, c, d, self, e);
         List.of(b, c, d).forEach(peer -> peer.isLinked = false);
         assertThat(put(plan(1, 0))).isCompleted();
@@ -248,19 +248,19 @@ class SloppyQuorumTest extends CoordinatorFixture {
     }
 
     @Test
-    void fallback_acceptsAForwardedWrite_evenIfOwnersSeemUp() {
+    void fallback_acceptsAForwardedWrite_evenIfPrimariesSeemUp() {
         routing = list(1, b, c, d, e, self);
         CompletableFuture<CoordinatedWrite> result = new CompletableFuture<>();
         lane.execute(() -> assertThat(coordinator.putForwarded(STORE, KEY, command(), plan(2, 0), result))
                 .isTrue());
-        assertThat(hintFor(b)).as("an owner").isEmpty();
+        assertThat(hintFor(b)).as("a primary").isEmpty();
         acknowledge(b);
         acknowledge(c);
         assertThat(result).isCompleted();
     }
 
     @Test
-    void silentCoordinators_forwarderReadsAndThenMints() {
+    void unresponsiveCoordinators_forwarderReadsAndThenMints() {
         routing = list(1, b, c, d, self, e);
         put(plan(1, 0));
         assertThat(b.received).hasSize(1);
@@ -272,7 +272,7 @@ class SloppyQuorumTest extends CoordinatorFixture {
     }
 
     @Test
-    void readOnAFallback_asksAnOwner() {
+    void readOnAFallback_asksAPrimary() {
         routing = list(1, b, c, d, self, e);
         b.isSuspected = true;
         get(new ReadPlan(1, 0, false, SECOND, false));
@@ -280,7 +280,7 @@ class SloppyQuorumTest extends CoordinatorFixture {
     }
 
     @Test
-    void notFoundOfFallbacks_waitsForSuspectedOwners() {
+    void notFoundOfFallbacks_waitsForSuspectedPrimaries() {
         b.isSuspected = true;
         c.isSuspected = true;
         CompletableFuture<CoordinatedRead> result = get(READ);
@@ -289,19 +289,19 @@ class SloppyQuorumTest extends CoordinatorFixture {
         assertThat(b.received).hasSize(1);
         assertThat(c.received).hasSize(1);
         runtime.advance(SECOND / 4);
-        assertThat(result).as("they are silent").isCompleted();
+        assertThat(result).as("they are unresponsive").isCompleted();
     }
 
     @Test
-    void notFoundOfFallbacks_doesNotCountIfAnOwnerFailed() {
+    void notFoundOfFallbacks_doesNotCountIfAPrimaryFailed() {
         b.isSuspected = true;
         c.isSuspected = true;
         CompletableFuture<CoordinatedRead> result = get(READ);
         answer(d.received.isEmpty() ? e : d, VersionSet.EMPTY);
-        for (FakePeer owner : List.of(b, c)) {
-            long request = owner.lastId;
+        for (FakePeer primary : List.of(b, c)) {
+            long request = primary.lastId;
             lane.execute(() -> home.requests.onResponse(
-                    owner, request, new Rejection(Rejection.Reason.STORAGE_FAILED, "the disk is broken")));
+                    primary, request, new Rejection(Rejection.Reason.STORAGE_FAILED, "the disk is broken")));
         }
         answer(d.received.isEmpty() ? d : e, VersionSet.EMPTY);
         assertThat(result).isCompletedExceptionally();

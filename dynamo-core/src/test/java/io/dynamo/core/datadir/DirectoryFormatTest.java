@@ -44,7 +44,7 @@ class DirectoryFormatTest {
     @Test
     void metadata_matchesItsGoldenBytes() {
         DynamoConfig config = DynamoConfig.empty().with("node.id", "a").with("storage.engine", "memory");
-        WriteBatch batch = StoredClusterState.clean(7);
+        WriteBatch batch = StoredClusterState.markClean(7);
         NodeIdentity.put(batch, SettingsReader.read(config).require(List.of()), new byte[DirectoryId.BYTES]);
         MetaKey.INCARNATION.put(batch, IncarnationStore.encode(Incarnation.of(MILLIS, 1, 2)));
         new StartupCheckpoint(MILLIS, 3, 0, 0, 0).putInto(batch, MILLIS + 1);

@@ -219,7 +219,7 @@ class CloseTest {
     void errorWhileOpening_leavesNoThreadAndNoEngine() {
         NodeOpener opener = NodeOpener.prepareAlone(DynamoConfig.empty().with("node.id", "failing"));
         AtomicBoolean isClosed = new AtomicBoolean();
-        opener.use(() -> (StorageEngine) Proxy.newProxyInstance(
+        opener.useEngine(() -> (StorageEngine) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {StorageEngine.class}, (engine, method, arguments) -> {
                     if (method.getName().equals("close")) {
                         isClosed.set(true);

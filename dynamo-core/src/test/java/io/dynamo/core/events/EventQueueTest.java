@@ -90,7 +90,7 @@ class EventQueueTest {
     private static long ask(EventSink sink) {
         long heard = 0;
         for (int i = 0; i < 100_000; i++) {
-            heard += sink.isHeard(RequestDone.class) || sink.isWatching() ? 1 : 0;
+            heard += sink.hasSubscriber(RequestDone.class) || sink.isWatching() ? 1 : 0;
         }
         return heard;
     }

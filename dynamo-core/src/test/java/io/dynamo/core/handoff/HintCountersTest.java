@@ -46,7 +46,7 @@ class HintCountersTest {
     /** Counts a hint and adds it to a batch, as a replica does. */
     private static void stage(
             HintStore store, StoredKey key, StoredRecord before, StoredRecord after, CommitBatch batch) {
-        store.counts().change(key, before, after, batch);
+        store.counts().recordChange(key, before, after, batch);
         if (after == StoredRecord.NONE) {
             batch.writes().delete(KeySpace.HINTS, key.bytes());
         } else {
@@ -63,7 +63,7 @@ class HintCountersTest {
         }
         engine.write(batch, Durability.SYNC, failure -> {});
         for (int partition = 0; partition < PARTITIONS; partition++) {
-            store.mayBeIn(partition);
+            store.addPartitionToRecount(partition);
         }
     }
 
@@ -100,9 +100,9 @@ class HintCountersTest {
                 StoredRecord.NONE,
                 record(100, "b"),
                 new CommitBatch());
-        store.counts().roundBegins();
+        store.counts().onScanStarted();
         change(StoredKey.of("s", new byte[] {2}, PARTITIONS), StoredRecord.NONE, record(5_000, "b"), false);
-        store.counts().roundEnds();
+        store.counts().onScanEnded();
 
         assertThat(all.stats().waitingFor("b")).isEqualTo(new HintQuota.Waiting(2, 100));
     }
@@ -151,9 +151,9 @@ class HintCountersTest {
         assertThat(all.stats().byTarget().get("b")).isEqualTo(new HintQuota.Waiting(2, 100));
 
         change(old, record(100, "b"), StoredRecord.NONE, false);
-        store.counts().roundBegins();
-        store.counts().met(record(200, "b"));
-        store.counts().roundEnds();
+        store.counts().onScanStarted();
+        store.counts().recordScanned(record(200, "b"));
+        store.counts().onScanEnded();
 
         assertThat(all.stats().byTarget().get("b")).isEqualTo(new HintQuota.Waiting(1, 200));
     }

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Missed writes are counted for each owner, within a memory limit. */
+/** Missed writes are counted for each primary, within a memory limit. */
 class LaneMissedWritesTest {
 
     private final MissedWrites all = new MissedWrites(1 << 10);
@@ -19,7 +19,7 @@ class LaneMissedWritesTest {
     }
 
     @Test
-    void writeMissedByTwoOwners_isOneEntry_untilBothHaveIt() {
+    void writeMissedByTwoPrimaries_isOneEntry_untilBothHaveIt() {
         lane.add(key(1), List.of("c"));
         lane.add(key(1), List.of("b", "c"));
         assertThat(lane.count()).isEqualTo(1);
@@ -30,17 +30,17 @@ class LaneMissedWritesTest {
         assertThat(lane.count()).isEqualTo(1);
         assertThat(lane.remove(key(1), "b")).isTrue();
         assertThat(lane.count()).isZero();
-        assertThat(all.missed().bytes()).isZero();
+        assertThat(all.stats().bytes()).isZero();
         assertThat(all.countFor("b") + all.countFor("c")).isZero();
     }
 
     @Test
     void writeMissedByAFormerMember_isKnown() {
         lane.add(key(1), List.of("c"));
-        assertThat(lane.isAnyForOthersThan(new TreeSet<>(List.of("b", "c")))).isFalse();
-        assertThat(lane.isAnyForOthersThan(new TreeSet<>(List.of("b")))).isTrue();
+        assertThat(lane.isAnyForNonMember(new TreeSet<>(List.of("b", "c")))).isFalse();
+        assertThat(lane.isAnyForNonMember(new TreeSet<>(List.of("b")))).isTrue();
         lane.remove(key(1), "c");
-        assertThat(lane.isAnyForOthersThan(new TreeSet<>(List.of("b")))).isFalse();
+        assertThat(lane.isAnyForNonMember(new TreeSet<>(List.of("b")))).isFalse();
     }
 
     @Test
@@ -49,8 +49,8 @@ class LaneMissedWritesTest {
             lane.add(key(i), List.of("c"));
         }
         assertThat(lane.count()).isEqualTo(4);
-        assertThat(all.missed().dropped()).isEqualTo(6);
-        assertThat(all.missed().bytes()).isLessThanOrEqualTo(1 << 10);
+        assertThat(all.stats().dropped()).isEqualTo(6);
+        assertThat(all.stats().bytes()).isLessThanOrEqualTo(1 << 10);
         lane.add(key(0), List.of("b"));
         assertThat(lane.countFor("b")).as("it is there already").isEqualTo(1);
         lane.remove(key(1), "c");
@@ -59,7 +59,7 @@ class LaneMissedWritesTest {
     }
 
     @Test
-    void next_skipsWritesThatOnlyOtherOwnersMissed() {
+    void next_skipsWritesThatOnlyOtherPrimariesMissed() {
         lane.add(key(1), List.of("b"));
         lane.add(key(2), List.of("c"));
         lane.add(key(3), List.of("b", "c"));

@@ -37,7 +37,7 @@ class DetectorStateTest {
         ask();
         rounds(4);
         assertThat(told).containsExactly("SUSPECTED at 800");
-        assertThat(state.why()).isEqualTo("no answer for 800 ms, 2 probes included");
+        assertThat(state.reason()).isEqualTo("no answer for 800 ms, 2 probes included");
     }
 
     @Test
@@ -63,14 +63,14 @@ class DetectorStateTest {
         for (int i = 0; i < 20; i++) {
             ask();
             rounds(3);
-            responses.answered();
+            responses.recordAnswer();
         }
         assertThat(told).isEmpty();
     }
 
     @Test
-    void doubtedMember_withoutRequests_isProbed_andSuspectedIfItIsSilent() {
-        responses.doubted();
+    void doubtedMember_withoutRequests_isProbed_andSuspectedIfItIsUnresponsive() {
+        responses.requestProbe();
         rounds(6);
         assertThat(probes).isEqualTo(4);
         assertThat(told).containsExactly("SUSPECTED at 1000");
@@ -79,7 +79,7 @@ class DetectorStateTest {
     @Test
     void doubtedMember_thatAnswersTheProbe_isUp() {
         answersProbes = true;
-        responses.doubted();
+        responses.requestProbe();
         rounds(6);
         assertThat(probes).isEqualTo(1);
         assertThat(told).isEmpty();
@@ -98,14 +98,14 @@ class DetectorStateTest {
     void suspected_isUpAtOnce_whenItAnswersAnything() {
         ask();
         rounds(5);
-        responses.answered();
+        responses.recordAnswer();
         rounds(1);
         assertThat(told).containsExactly("SUSPECTED at 800", "UP at 1200");
     }
 
     @Test
     void answerFromBeforeTheSuspicion_isIgnored() {
-        responses.answered();
+        responses.recordAnswer();
         ask();
         rounds(5);
         assertThat(state.state()).isEqualTo(State.SUSPECTED);
@@ -131,12 +131,12 @@ class DetectorStateTest {
     void backoff_growsWithRepeatedSuspicion_andResetsAfterCalm() {
         ask();
         rounds(5);
-        responses.answered();
+        responses.recordAnswer();
         rounds(5);
         ask();
         rounds(5);
         assertThat(state.backoffNanos()).isEqualTo(2_000 * MILLI);
-        responses.answered();
+        responses.recordAnswer();
         rounds(60);
         ask();
         rounds(5);
@@ -147,11 +147,11 @@ class DetectorStateTest {
     void pauseOfThisNode_isForgiven() {
         ask();
         millis += 5_000;
-        responses.forgive(nanos());
+        responses.restartTimeout(nanos());
         rounds(3);
         assertThat(state.state()).isEqualTo(State.UP);
         rounds(1);
-        assertThat(state.state()).as("it goes on being silent").isEqualTo(State.SUSPECTED);
+        assertThat(state.state()).as("it goes on being unresponsive").isEqualTo(State.SUSPECTED);
     }
 
     @Test
@@ -160,16 +160,16 @@ class DetectorStateTest {
         rounds(5);
         isLinked = false;
         rounds(1);
-        assertThat(state.why()).isEqualTo("no answer to heartbeats");
+        assertThat(state.reason()).isEqualTo("no answer to heartbeats");
         isLinked = true;
-        responses.answered();
+        responses.recordAnswer();
         rounds(1);
         assertThat(told).containsExactly("SUSPECTED at 800", "UNREACHABLE at 1200", "UP at 1400");
         assertThat(state.backoffNanos()).isZero();
     }
 
     private void ask() {
-        responses.asked(nanos());
+        responses.recordRequest(nanos());
     }
 
     private void rounds(int count) {
@@ -180,13 +180,13 @@ class DetectorStateTest {
                 told.add(next.state() + " at " + (millis - 10_000));
             }
             if (next.state() == State.SUSPECTED && state.state() == State.UP) {
-                responses.listen();
+                responses.forgetAnswers();
             }
             if (next.probes() > state.probes()) {
                 probes++;
-                responses.asked(nanos());
+                responses.recordRequest(nanos());
                 if (answersProbes) {
-                    responses.answered();
+                    responses.recordAnswer();
                 }
             }
             state = next;
@@ -198,8 +198,8 @@ class DetectorStateTest {
                 nanos(),
                 isLinked,
                 isLinked ? "" : "no answer to heartbeats",
-                responses.nanos(nanos()),
-                responses.isDoubted(),
+                responses.unresponsiveNanos(nanos()),
+                responses.needsProbe(),
                 responses.hasAnswered());
     }
 

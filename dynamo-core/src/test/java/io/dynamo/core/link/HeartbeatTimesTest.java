@@ -11,8 +11,8 @@ class HeartbeatTimesTest {
 
     @Test
     void frame_isAsOldAsTheHeartbeatItEchoes() {
-        times.note(1, 1_000);
-        times.note(11, 2_000);
+        times.recordSample(1, 1_000);
+        times.recordSample(11, 2_000);
 
         assertThat(times.isTooOld(10, 1_000 + LIFETIME)).isFalse();
         assertThat(times.isTooOld(10, 1_001 + LIFETIME)).isTrue();
@@ -23,7 +23,7 @@ class HeartbeatTimesTest {
 
     @Test
     void frame_echoingNoHeartbeat_isTooOld() {
-        times.note(1, 0);
+        times.recordSample(1, 0);
 
         assertThat(times.isTooOld(0, 1)).isTrue();
         assertThat(times.isTooOld(-1, 1)).isTrue();
@@ -33,7 +33,7 @@ class HeartbeatTimesTest {
     @Test
     void frame_echoingAForgottenHeartbeat_isTooOld() {
         for (int round = 0; round < 10_000; round++) {
-            times.note(1 + 5L * round, 200L * round);
+            times.recordSample(1 + 5L * round, 200L * round);
         }
         long now = 200L * 9_999;
         for (int round = 0; round < 10_000; round++) {
@@ -45,18 +45,18 @@ class HeartbeatTimesTest {
 
     @Test
     void heartbeatsInQuickSuccession_shareTheTimeOfTheFirst() {
-        times.note(1, 0);
-        times.note(2, 50);
-        times.note(3, 99);
+        times.recordSample(1, 0);
+        times.recordSample(2, 50);
+        times.recordSample(3, 99);
 
         assertThat(times.isTooOld(3, LIFETIME + 1)).isTrue();
     }
 
     @Test
     void pause_agesFramesInFlight() {
-        times.note(1, 0);
-        times.note(2, 200);
-        times.note(3, 10 * LIFETIME);
+        times.recordSample(1, 0);
+        times.recordSample(2, 200);
+        times.recordSample(3, 10 * LIFETIME);
 
         assertThat(times.isTooOld(2, 10 * LIFETIME)).isTrue();
         assertThat(times.isTooOld(3, 10 * LIFETIME)).isFalse();

@@ -3,7 +3,7 @@ package io.dynamo.core.link;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.core.datadir.StorageState;
-import io.dynamo.core.wire.MembershipProtocol.Handshake;
+import io.dynamo.core.wire.MembershipProtocol.Heartbeat;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.Transport;
 import java.util.List;
@@ -22,7 +22,7 @@ class PeerLinkTest {
                 }
 
                 @Override
-                public long placement() {
+                public long placementDigest() {
                     return 0;
                 }
 
@@ -34,15 +34,15 @@ class PeerLinkTest {
             "b",
             new Address("test", 1));
 
-    private static Handshake heartbeat(long incarnationId, long second) {
-        return new Handshake(
+    private static Heartbeat heartbeat(long incarnationId, long second) {
+        return new Heartbeat(
                 "dynamo",
-                Handshake.PROTOCOL,
+                Heartbeat.PROTOCOL,
                 new byte[16],
                 incarnationId,
                 List.of(),
                 second + 1,
-                Handshake.DirectoryState.started(0),
+                Heartbeat.DirectoryState.started(0),
                 1,
                 false,
                 false,
@@ -51,29 +51,29 @@ class PeerLinkTest {
                 0,
                 0,
                 null,
-                Handshake.Definitions.NONE,
-                Handshake.Promise.NONE);
+                Heartbeat.Definitions.NONE,
+                Heartbeat.Watermark.NONE);
     }
 
     @Test
     void secondProcessWithTheSameId_isReportedOnce() {
-        link.linked(heartbeat(1, 0), 0);
+        link.link(heartbeat(1, 0), 0);
         int told = 0;
         for (long second = 1; second < 10; second++) {
-            link.heard(heartbeat(1, second), second * SECOND);
-            told += link.isDuplicated(2, second * SECOND) ? 1 : 0;
+            link.recordHeartbeat(heartbeat(1, second), second * SECOND);
+            told += link.detectDuplicate(2, second * SECOND) ? 1 : 0;
         }
         assertThat(told).isEqualTo(1);
     }
 
     @Test
     void restartedMember_isNotReportedAsASecondProcess() {
-        link.linked(heartbeat(1, 0), 0);
-        link.heard(heartbeat(1, 1), SECOND);
+        link.link(heartbeat(1, 0), 0);
+        link.recordHeartbeat(heartbeat(1, 1), SECOND);
         for (long second = 1; second < 10; second++) {
-            assertThat(link.isDuplicated(2, second * SECOND)).isFalse();
+            assertThat(link.detectDuplicate(2, second * SECOND)).isFalse();
         }
-        link.linked(heartbeat(2, 10), 10 * SECOND);
-        assertThat(link.isDuplicated(2, 20 * SECOND)).isFalse();
+        link.link(heartbeat(2, 10), 10 * SECOND);
+        assertThat(link.detectDuplicate(2, 20 * SECOND)).isFalse();
     }
 }

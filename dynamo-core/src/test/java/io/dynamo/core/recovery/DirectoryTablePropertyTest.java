@@ -142,9 +142,9 @@ class DirectoryTablePropertyTest {
             List<DirectoryTable> tables = new ArrayList<>();
             for (int node = 0; node < 3; node++) {
                 DirectoryTable table = DirectoryTable.EMPTY;
-                int count = random.nextInt(2 * DirectoryTable.KEPT);
+                int count = random.nextInt(2 * DirectoryTable.DIRECTORIES_MAX);
                 for (int i = 0; i < count; i++) {
-                    DirectoryId directory = id(random.nextInt(3 * DirectoryTable.KEPT));
+                    DirectoryId directory = id(random.nextInt(3 * DirectoryTable.DIRECTORIES_MAX));
                     table = random.nextInt(10) == 0
                             ? table.with("a", directory)
                             : table.retire("a", List.of(directory));
@@ -161,7 +161,7 @@ class DirectoryTablePropertyTest {
             }
 
             assertThat(tables.get(0)).isEqualTo(tables.get(1)).isEqualTo(tables.get(2));
-            assertThat(tables.get(0).of("a").retired()).hasSizeLessThanOrEqualTo(DirectoryTable.KEPT);
+            assertThat(tables.get(0).of("a").retired()).hasSizeLessThanOrEqualTo(DirectoryTable.DIRECTORIES_MAX);
         });
     }
 }

@@ -70,11 +70,13 @@ class DirectoryTableTest {
     @Test
     void retiredDirectories_beyondTheLimit_oldestIsForgotten() {
         DirectoryTable table = DirectoryTable.EMPTY;
-        for (int i = 0; i <= DirectoryTable.KEPT; i++) {
+        for (int i = 0; i <= DirectoryTable.DIRECTORIES_MAX; i++) {
             table = table.retire("a", List.of(new DirectoryId(0, i)));
         }
 
-        assertThat(table.of("a").retired()).hasSize(DirectoryTable.KEPT).doesNotContainKey(new DirectoryId(0, 0));
+        assertThat(table.of("a").retired())
+                .hasSize(DirectoryTable.DIRECTORIES_MAX)
+                .doesNotContainKey(new DirectoryId(0, 0));
         assertThat(table.with("a", new DirectoryId(0, 0)).of("a").current()).hasSize(1);
     }
 

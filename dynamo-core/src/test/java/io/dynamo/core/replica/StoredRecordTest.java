@@ -15,9 +15,9 @@ class StoredRecordTest {
 
     private static final byte[] DIRECTORY = new byte[16];
     private static final Incarnation PRESENT = Incarnation.of(2, Incarnation.tagOf(DIRECTORY), 7);
-    private static final Actor PRESENT_ACTOR = PRESENT.draw();
+    private static final Actor PRESENT_ACTOR = PRESENT.newActor();
     private static final Actor EARLIER =
-            Incarnation.of(1, Incarnation.tagOf(DIRECTORY), 7).draw();
+            Incarnation.of(1, Incarnation.tagOf(DIRECTORY), 7).newActor();
     private static final CausalContext BOTH =
             CausalContext.of(List.of(new Dot(PRESENT_ACTOR, 9), new Dot(EARLIER, 4)), List.of());
 
@@ -30,8 +30,8 @@ class StoredRecordTest {
     void actorOfTheCurrentIncarnation_isNeverPruned() {
         StoredRecord after = record(PRESENT_ACTOR).without(BOTH, PRESENT);
 
-        assertThat(after.set().context().highest(PRESENT_ACTOR)).isEqualTo(9);
-        assertThat(after.set().context().highest(EARLIER)).isZero();
+        assertThat(after.set().context().highestCounter(PRESENT_ACTOR)).isEqualTo(9);
+        assertThat(after.set().context().highestCounter(EARLIER)).isZero();
         assertThat(after.own()).isEqualTo(PRESENT_ACTOR);
     }
 
@@ -51,7 +51,7 @@ class StoredRecordTest {
         assertThat(StoredRecord.NONE.merge(received).own())
                 .as("nothing was held")
                 .isNull();
-        Actor drawn = PRESENT.draw();
+        Actor drawn = PRESENT.newActor();
         StoredRecord own =
                 new StoredRecord(VersionSet.of(CausalContext.EMPTY.with(new Dot(drawn, 1)), List.of()), drawn);
         assertThat(own.merge(received).own())

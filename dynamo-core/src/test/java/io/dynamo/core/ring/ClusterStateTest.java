@@ -28,17 +28,17 @@ class ClusterStateTest {
     void join_copiesThenSwitchesThenIsStable() {
         ClusterState copying = THREE.join(member("d"));
         assertThat(copying.phase()).isEqualTo(Phase.COPYING);
-        assertThat(copying.readers()).isSameAs(THREE.owners());
+        assertThat(copying.readPlacement()).isSameAs(THREE.placement());
         assertThat(copying.digest()).isNotEqualTo(THREE.digest());
 
         ClusterState switching = copying.advance();
-        assertThat(switching.readers()).isSameAs(copying.next());
-        assertThat(switching.others()).isSameAs(THREE.owners());
+        assertThat(switching.readPlacement()).isSameAs(copying.next());
+        assertThat(switching.secondWritePlacement()).isSameAs(THREE.placement());
         assertThat(switching.digest()).isEqualTo(copying.digest());
 
         ClusterState stable = switching.advance();
         assertThat(stable.phase()).isEqualTo(Phase.STABLE);
-        assertThat(stable.owners().members()).hasSize(4);
+        assertThat(stable.placement().members()).hasSize(4);
         assertThat(stable.number()).isEqualTo(3);
     }
 
@@ -55,7 +55,7 @@ class ClusterStateTest {
     @Test
     void moreIdsThanAStateHolds_areRefused_butRemovedOnesMayJoinAgain() {
         List<Member> members = IntStream.range(1_000, 2_000)
-                .mapToObj(i -> member("n" + i).as(i < 1_003 ? Standing.JOINED : Standing.REMOVED))
+                .mapToObj(i -> member("n" + i).withStanding(i < 1_003 ? Standing.JOINED : Standing.REMOVED))
                 .toList();
         ClusterState full = WideClusters.of(members, 3, 16);
 
@@ -85,12 +85,12 @@ class ClusterStateTest {
                 .toList();
         ClusterState three = ClusterState.first(six, 256, 3);
         ClusterState five = ClusterStateCodec.decode(ClusterStateCodec.encode(ClusterState.first(six, 256, 5)));
-        ClusterState raised = three.quorum(new StoreQuorum("", 3, 2, 2), new StoreQuorum("", 5, 3, 3))
+        ClusterState raised = three.withQuorum(new StoreQuorum("", 3, 2, 2), new StoreQuorum("", 5, 3, 3))
                 .advance()
                 .advance();
-        assertThat(five.join(member("g")).latest().storedBy("g", 1))
-                .isEqualTo(raised.join(member("g")).latest().storedBy("g", 1))
-                .isNotEqualTo(three.join(member("g")).latest().storedBy("g", 1));
+        assertThat(five.join(member("g")).latestPlacement().storedBy("g", 1))
+                .isEqualTo(raised.join(member("g")).latestPlacement().storedBy("g", 1))
+                .isNotEqualTo(three.join(member("g")).latestPlacement().storedBy("g", 1));
     }
 
     @Test
@@ -102,22 +102,23 @@ class ClusterStateTest {
         ClusterState configured = three.withStores(Map.of("carts", 5));
         StoreQuorum threeCopies = new StoreQuorum("carts", 3, 2, 2);
         StoreQuorum fiveCopies = new StoreQuorum("carts", 5, 3, 3);
-        ClusterState raised = three.quorum(threeCopies, fiveCopies).advance().advance();
+        ClusterState raised =
+                three.withQuorum(threeCopies, fiveCopies).advance().advance();
         ClusterState lowered =
-                configured.quorum(fiveCopies, threeCopies).advance().advance();
+                configured.withQuorum(fiveCopies, threeCopies).advance().advance();
         assertThat(takenByNewMember(configured))
-                .isEqualTo(takenByNewMember(configured.moved("a", new Address("elsewhere", 1))))
+                .isEqualTo(takenByNewMember(configured.withAddress("a", new Address("elsewhere", 1))))
                 .isEqualTo(takenByNewMember(raised))
                 .isNotEqualTo(takenByNewMember(three));
         assertThat(takenByNewMember(lowered)).isEqualTo(takenByNewMember(three));
         assertThat(ClusterStateCodec.decode(ClusterStateCodec.encode(configured))
-                        .owners()
+                        .placement()
                         .replicas())
                 .isEqualTo(Map.of("carts", 5));
     }
 
     private static BitSet takenByNewMember(ClusterState state) {
-        return state.join(member("g")).latest().storedBy("g", 1);
+        return state.join(member("g")).latestPlacement().storedBy("g", 1);
     }
 
     @Test
@@ -158,11 +159,11 @@ class ClusterStateTest {
     @Test
     void replace_waitsForTheNewNode_andMovesNothingElse() {
         ClusterState waiting = THREE.replace("b", "x");
-        assertThat(waiting.member("x").isExpected()).isTrue();
+        assertThat(waiting.member("x").awaitsFirstStart()).isTrue();
         assertThat(waiting.abort().currentIds()).containsExactly("a", "b", "c");
 
         ClusterState started = waiting.join(member("x"));
-        assertThat(started.member("x").isExpected()).isFalse();
+        assertThat(started.member("x").awaitsFirstStart()).isFalse();
         assertThat(started.remove("b").next().digest()).isEqualTo(started.next().digest());
 
         ClusterState replaced = started.advance().advance();
@@ -176,7 +177,10 @@ class ClusterStateTest {
     }
 
     private static String owner(ClusterState state, int partition) {
-        return state.owners().members().get(state.owners().owner(partition)).id();
+        return state.placement()
+                .members()
+                .get(state.placement().owner(partition))
+                .id();
     }
 
     @Test
@@ -207,7 +211,7 @@ class ClusterStateTest {
                 .hasMessageContaining("too late");
     }
 
-    /** It may have died for good, and no phase ends while a member is silent. */
+    /** It may have died for good, and no phase ends while a member is unresponsive. */
     @Test
     void memberRemovedWhileReadsMove_ownsNothingInTheEnd() {
         ClusterState switching = THREE.join(member("d")).advance();
@@ -217,7 +221,8 @@ class ClusterStateTest {
 
         ClusterState copying = removed.advance();
         assertThat(copying.phase()).isEqualTo(Phase.COPYING);
-        assertThat(copying.readers().digest()).isEqualTo(removed.readers().digest());
+        assertThat(copying.readPlacement().digest())
+                .isEqualTo(removed.readPlacement().digest());
         assertThat(copying.next().members()).extracting(RingMember::id).containsExactly("a", "c", "d");
     }
 
@@ -227,7 +232,7 @@ class ClusterStateTest {
         ClusterState removed =
                 THREE.replace("c", "d").join(member("d")).advance().remove("d");
         assertThat(removed.phase()).isEqualTo(Phase.COPYING);
-        assertThat(removed.readers()).isSameAs(THREE.owners());
+        assertThat(removed.readPlacement()).isSameAs(THREE.placement());
         assertThat(removed.digest())
                 .as("the same owners")
                 .isEqualTo(removed.remove("b").digest());
@@ -235,7 +240,7 @@ class ClusterStateTest {
 
         ClusterState copying = removed.advance();
         assertThat(copying.phase()).isEqualTo(Phase.COPYING);
-        assertThat(copying.owners().digest()).isEqualTo(THREE.digest());
+        assertThat(copying.placement().digest()).isEqualTo(THREE.digest());
         assertThat(copying.next().members()).extracting(RingMember::id).containsExactly("a", "b");
         assertThat(THREE.join(member("d")).advance().remove("d").advance().phase())
                 .as("no partition moves without it")
@@ -244,30 +249,30 @@ class ClusterStateTest {
 
     @Test
     void changeOfN_goesThroughAllPhases_andKeepsThePartitionOwners() {
-        ClusterState copying = THREE.quorum(quorum(2, 2), quorum(3, 2));
+        ClusterState copying = THREE.withQuorum(quorum(2, 2), quorum(3, 2));
         assertThat(copying.phase()).isEqualTo(Phase.COPYING);
         assertThat(copying.changesN()).isTrue();
         assertThat(copying.digest()).isNotEqualTo(THREE.digest());
-        assertThat(copying.readers().quorums()).containsExactly(quorum(2, 2));
-        assertThat(copying.others().quorums()).containsExactly(quorum(3, 2));
+        assertThat(copying.readPlacement().quorums()).containsExactly(quorum(2, 2));
+        assertThat(copying.secondWritePlacement().quorums()).containsExactly(quorum(3, 2));
 
         assertThat(copying.join(member("d")).next().quorums())
                 .as("a node that joins meanwhile changes nothing about it")
                 .containsExactly(quorum(3, 2));
-        assertThat(copying.quorum(quorum(2, 2), quorum(3, 2)))
+        assertThat(copying.withQuorum(quorum(2, 2), quorum(3, 2)))
                 .as("a repeated command")
                 .isSameAs(copying);
-        assertThat(copying.abort().owners().quorums()).containsExactly(quorum(2, 2));
+        assertThat(copying.abort().placement().quorums()).containsExactly(quorum(2, 2));
         ClusterState stable = copying.advance().advance();
-        assertThat(stable.owners().quorums()).containsExactly(quorum(3, 2));
+        assertThat(stable.placement().quorums()).containsExactly(quorum(3, 2));
         assertThat(stable.changesN()).isFalse();
     }
 
     @Test
     void changeOfR_movesNothing() {
-        ClusterState changed = THREE.quorum(quorum(3, 2), quorum(3, 1));
+        ClusterState changed = THREE.withQuorum(quorum(3, 2), quorum(3, 1));
         assertThat(changed.phase()).isEqualTo(Phase.STABLE);
-        assertThat(changed.owners().quorums()).containsExactly(quorum(3, 1));
+        assertThat(changed.placement().quorums()).containsExactly(quorum(3, 1));
     }
 
     private static StoreQuorum quorum(int n, int r) {
@@ -284,7 +289,7 @@ class ClusterStateTest {
 
     @Test
     void codec_roundTripsEveryState() {
-        ClusterState copying = THREE.join(member("d")).remove("a").quorum(quorum(3, 2), quorum(2, 2));
+        ClusterState copying = THREE.join(member("d")).remove("a").withQuorum(quorum(3, 2), quorum(2, 2));
         for (ClusterState state :
                 List.of(THREE, copying, copying.advance(), copying.advance().advance())) {
             byte[] bytes = ClusterStateCodec.encode(state);
@@ -292,7 +297,8 @@ class ClusterStateTest {
             assertThat(again.members()).isEqualTo(state.members());
             assertThat(again.digest()).isEqualTo(state.digest());
             assertThat(again.phase()).isEqualTo(state.phase());
-            assertThat(again.latest().quorums()).isEqualTo(state.latest().quorums());
+            assertThat(again.latestPlacement().quorums())
+                    .isEqualTo(state.latestPlacement().quorums());
             assertThat(again.number()).isEqualTo(state.number());
             bytes[bytes.length / 2]++;
             assertThatThrownBy(() -> ClusterStateCodec.decode(bytes)).isInstanceOf(IllegalArgumentException.class);

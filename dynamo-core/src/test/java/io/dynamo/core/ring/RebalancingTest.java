@@ -48,7 +48,7 @@ class RebalancingTest {
                 } else {
                     members.add(new RingMember("new-" + change, 1 + random.nextInt(10), "z" + random.nextInt(regions)));
                 }
-                placement = Rebalancing.of(placement, members, List.of(n));
+                placement = Rebalancing.nextPlacement(placement, members, List.of(n));
             }
         });
     }
@@ -66,7 +66,7 @@ class RebalancingTest {
                     members.add(new RingMember("new-" + change, 1 + random.nextInt(3), "zone"));
                 }
                 members.sort(Comparator.comparing(RingMember::id));
-                placement = Rebalancing.of(placement, members, List.of(N));
+                placement = Rebalancing.nextPlacement(placement, members, List.of(N));
                 assertThat(placement.members()).isEqualTo(members);
                 int total = members.stream().mapToInt(RingMember::weight).sum();
                 int[] given = given(placement);
@@ -90,13 +90,13 @@ class RebalancingTest {
                     members.add(new RingMember(
                             random.nextInt(100) + "-new-" + change, weight, "zone-" + random.nextInt(3)));
                     members.sort(Comparator.comparing(RingMember::id));
-                    placement = Rebalancing.of(placement, members, List.of(N));
+                    placement = Rebalancing.nextPlacement(placement, members, List.of(N));
                 }
                 RingMember old = members.remove(random.nextInt(members.size()));
                 RingMember heir = new RingMember(random.nextInt(100) + "-heir-" + change, old.weight(), old.zone());
                 members.add(heir);
                 members.sort(Comparator.comparing(RingMember::id));
-                Placement next = Rebalancing.of(placement, members, List.of(N));
+                Placement next = Rebalancing.nextPlacement(placement, members, List.of(N));
                 for (int partition = 0; partition < 64; partition++) {
                     List<RingMember> expected = new ArrayList<>(list(placement, partition));
                     expected.replaceAll(member -> member.equals(old) ? heir : member);
@@ -138,7 +138,7 @@ class RebalancingTest {
                     members.add(new RingMember("new-" + change, 1 + random.nextInt(3), "zone-" + random.nextInt(N)));
                 }
                 members.sort(Comparator.comparing(RingMember::id));
-                placement = Rebalancing.of(placement, members, List.of(N));
+                placement = Rebalancing.nextPlacement(placement, members, List.of(N));
                 for (int partition = 0; partition < placement.partitions(); partition++) {
                     assertThat(zones(placement, partition))
                             .as("partition %d", partition)
@@ -162,7 +162,7 @@ class RebalancingTest {
     void growthTo30Members_copiesLittleMoreThanEachShare_andKeepsTheLoadEven(int zones) {
         Placement placement = Placement.of(inTurn(1, zones), PARTITIONS);
         for (int nodes = 2; nodes <= 30; nodes++) {
-            Placement next = Rebalancing.of(placement, inTurn(nodes, zones), List.of(N));
+            Placement next = Rebalancing.nextPlacement(placement, inTurn(nodes, zones), List.of(N));
             double ideal = (double) Math.min(N, nodes) * PARTITIONS / nodes;
             assertThat(copies(placement, next, N)).as("%d nodes", nodes).isLessThanOrEqualTo((int)
                     Math.ceil(1.2 * ideal));
@@ -179,7 +179,7 @@ class RebalancingTest {
             List<RingMember> rest = new ArrayList<>(placement.members());
             rest.remove(nodes / 2);
             double ideal = (double) N * PARTITIONS / nodes;
-            assertThat(copies(placement, Rebalancing.of(placement, rest, List.of(N)), N))
+            assertThat(copies(placement, Rebalancing.nextPlacement(placement, rest, List.of(N)), N))
                     .as("%d nodes", nodes)
                     .isLessThanOrEqualTo((int) Math.ceil(1.2 * ideal));
         }
@@ -191,11 +191,11 @@ class RebalancingTest {
     void leave_fromAGrownCluster_copiesLittleMoreThanTheOldShare(int zones) {
         Placement placement = Placement.of(inTurn(3, zones), PARTITIONS);
         for (int nodes = 4; nodes <= 16; nodes++) {
-            placement = Rebalancing.of(placement, inTurn(nodes, zones), List.of(N));
+            placement = Rebalancing.nextPlacement(placement, inTurn(nodes, zones), List.of(N));
             for (RingMember leaving : placement.members()) {
                 List<RingMember> rest = new ArrayList<>(placement.members());
                 rest.remove(leaving);
-                assertThat(copies(placement, Rebalancing.of(placement, rest, List.of(N)), N))
+                assertThat(copies(placement, Rebalancing.nextPlacement(placement, rest, List.of(N)), N))
                         .as("%s of %d nodes", leaving.id(), nodes)
                         .isLessThanOrEqualTo((int) Math.ceil(1.2 * copiesOn(leaving, placement, N)));
             }
@@ -237,7 +237,7 @@ class RebalancingTest {
                 members.add(one);
                 members.sort(Comparator.comparing(RingMember::id));
             }
-            Placement next = Rebalancing.of(placement, members, ns);
+            Placement next = Rebalancing.nextPlacement(placement, members, ns);
             for (int n : ns) {
                 assertThat((double) copies(placement, next, n))
                         .as("N = %d of %s, %s and %s", n, ns, one, placement.members())
@@ -254,7 +254,7 @@ class RebalancingTest {
         for (int nodes = 8; nodes <= 50; nodes++) {
             List<RingMember> members = new ArrayList<>(Members.equal(nodes));
             members.add(heavy);
-            Placement next = Rebalancing.of(placement, members, List.of(N));
+            Placement next = Rebalancing.nextPlacement(placement, members, List.of(N));
             RingMember joining = nodes == 8 ? heavy : members.get(nodes - 1);
             assertThat((double) copies(placement, next, N))
                     .as("%d nodes", nodes)
@@ -271,7 +271,7 @@ class RebalancingTest {
     void join_evenInATinyCluster_movesPartitionsOnlyToTheNewMember() {
         Placement placement = Placement.of(Members.equal(1), PARTITIONS);
         for (int nodes = 2; nodes <= 9; nodes++) {
-            Placement next = Rebalancing.of(placement, Members.equal(nodes), List.of(N));
+            Placement next = Rebalancing.nextPlacement(placement, Members.equal(nodes), List.of(N));
             for (int partition = 0; partition < PARTITIONS; partition++) {
                 assertThat(next.owner(partition)).isIn(placement.owner(partition), nodes - 1);
             }
@@ -283,7 +283,8 @@ class RebalancingTest {
     void zoneThatOutgrowsTheOthers_takesPartitionsFromThem() {
         Placement placement = Placement.of(inTurn(3, 3), PARTITIONS);
         for (int nodes = 4; nodes <= 12; nodes++) {
-            placement = Rebalancing.of(placement, Members.of(nodes, i -> 1, i -> "zone-" + Math.min(i, 2)), List.of(N));
+            placement = Rebalancing.nextPlacement(
+                    placement, Members.of(nodes, i -> 1, i -> "zone-" + Math.min(i, 2)), List.of(N));
             assertThat(given(placement)[0]).as("%d nodes", nodes).isLessThanOrEqualTo(2 * PARTITIONS / nodes);
         }
     }

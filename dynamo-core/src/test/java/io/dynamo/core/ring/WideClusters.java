@@ -18,7 +18,8 @@ public final class WideClusters {
      */
     public static ClusterState of(List<Member> members, int owners, int partitions) {
         List<RingMember> onRing =
-                members.stream().limit(owners).map(Member::onRing).toList();
-        return new ClusterState(Origin.NONE, 3, 1, Phase.STABLE, members, Placement.of(onRing, partitions), null);
+                members.stream().limit(owners).map(Member::toRingMember).toList();
+        return new ClusterState(
+                ClusterIdentity.NONE, 3, 1, Phase.STABLE, members, Placement.of(onRing, partitions), null);
     }
 }

@@ -34,7 +34,7 @@ class LaneConcurrencyTest {
 
         @Operation
         public void executeOwn() {
-            lane.executeOwn(this::count);
+            lane.executeFromApplication(this::count);
         }
 
         private void count() {

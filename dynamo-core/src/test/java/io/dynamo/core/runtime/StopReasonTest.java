@@ -18,14 +18,14 @@ class StopReasonTest {
             }
         };
         StopReason reason = new StopReason("a");
-        assertThatThrownBy(() -> reason.broken(full)).isSameAs(full);
+        assertThatThrownBy(() -> reason.markBroken(full)).isSameAs(full);
         assertThat(reason.get()).startsWith(StopReason.BROKEN).contains("ran out of memory");
     }
 
     @Test
     void reason_whichEveryClientSees_omitsTheMessageOfAnException() {
         StopReason reason = new StopReason("a");
-        reason.broken(new IllegalStateException("wages/alice"));
+        reason.markBroken(new IllegalStateException("wages/alice"));
         assertThat(reason.get()).contains("IllegalStateException").doesNotContain("alice");
     }
 }

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 class PackedHashTableTest {
 
     private static final byte[] FIRST = {};
-    private static final int[] LENGTHS = {0, 1, 15, 16, 17, 1_000, 1_010, EntryArena.LARGE - 1, EntryArena.LARGE, 20_000
+    private static final int[] LENGTHS = {
+        0, 1, 15, 16, 17, 1_000, 1_010, EntryArena.LARGE_VALUE_BYTES - 1, EntryArena.LARGE_VALUE_BYTES, 20_000
     };
 
     private record Seen(PackedHashTable.Frozen frozen, NavigableMap<byte[], byte[]> model) {}

@@ -27,7 +27,7 @@ class DueQueueTest {
         int scans = 0;
         for (long millis = 0; millis < DAY_MILLIS; millis += 1_000) {
             scans += queue.mayBeDue(0, millis) ? 1 : 0;
-            assertThat(queue.due(0, millis, null, 1)).isEmpty();
+            assertThat(queue.readDue(0, millis, null, 1)).isEmpty();
         }
         return scans;
     }
@@ -49,7 +49,7 @@ class DueQueueTest {
         add(DAY_MILLIS);
         quietDay();
 
-        assertThat(queue.due(0, DAY_MILLIS, null, 1)).containsExactly(new DueQueue.Due(KEY, DAY_MILLIS));
+        assertThat(queue.readDue(0, DAY_MILLIS, null, 1)).containsExactly(new DueQueue.Due(KEY, DAY_MILLIS));
     }
 
     @Test
@@ -57,6 +57,6 @@ class DueQueueTest {
         quietDay();
         add(DAY_MILLIS);
 
-        assertThat(queue.due(0, DAY_MILLIS, null, 1)).containsExactly(new DueQueue.Due(KEY, DAY_MILLIS));
+        assertThat(queue.readDue(0, DAY_MILLIS, null, 1)).containsExactly(new DueQueue.Due(KEY, DAY_MILLIS));
     }
 }

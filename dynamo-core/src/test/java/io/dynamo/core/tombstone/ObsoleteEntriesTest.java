@@ -67,7 +67,7 @@ class ObsoleteEntriesTest {
     }
 
     @Test
-    void owner_agreesToPruneKnownEntries_unlessItStillMintsWithThem() {
+    void primary_agreesToPruneKnownEntries_unlessItStillMintsWithThem() {
         VersionSet held = with(ALL, LAST);
         CausalContext entries = context(FIRST, SECOND);
 
@@ -92,9 +92,9 @@ class ObsoleteEntriesTest {
 
     /** Another process on a copy of the directory has written the key, so this incarnation seems to have ended. */
     @Test
-    void owner_neverAgreesToPruneItsCurrentIncarnation() {
+    void primary_neverAgreesToPruneItsCurrentIncarnation() {
         Incarnation present = Incarnation.of(20, Incarnation.tagOf(HERE), 9);
-        Actor own = present.draw();
+        Actor own = present.newActor();
 
         CausalContext all = context(FIRST, own, LAST);
         assertThat(obsolete.prunable(with(all), 40 + AGE)).isEqualTo(context(FIRST, own));

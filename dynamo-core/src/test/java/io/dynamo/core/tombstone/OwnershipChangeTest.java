@@ -45,8 +45,8 @@ class OwnershipChangeTest {
             runtime,
             engine,
             IncarnationStore.open(runtime, engine, "a", new byte[16]).join());
-    private boolean isOwner = true;
-    private final Replica replica = new Replica(node, key -> isOwner, RecordCache.last(), actor -> "");
+    private boolean isPrimary = true;
+    private final Replica replica = new Replica(node, key -> isPrimary, RecordCache.last(), actor -> "");
     private final LaneData data =
             LaneData.of(node, replica, new HintQuota(1 << 20), new PurgePolicy(60_000, true, 0, store -> false));
     private final Lane lane = new Lane(runtime, replica::commitStaged, failure -> {
@@ -59,28 +59,28 @@ class OwnershipChangeTest {
     }
 
     @Test
-    void valueThatExpiresOnAFormerOwner_isDroppedWhenItIsAnOwnerAgain() {
+    void valueThatExpiresOnAFormerPrimary_isDroppedWhenItIsAPrimaryAgain() {
         onLane(() -> replica.stage(KEY, StoredRecord.NONE, StoredRecord.NONE.merge(value()), Durability.SYNC));
-        isOwner = false;
+        isPrimary = false;
         onLane(() -> data.expiring().drop(KEY.partition(), EXPIRES_MILLIS, null));
-        isOwner = true;
-        assertThat(replica.look(KEY).set().hasValue()).isTrue();
+        isPrimary = true;
+        assertThat(replica.loadUncached(KEY).set().hasValue()).isTrue();
         onLane(() -> data.expiring().drop(KEY.partition(), EXPIRES_MILLIS, null));
-        assertThat(replica.look(KEY).set().hasValue()).isFalse();
+        assertThat(replica.loadUncached(KEY).set().hasValue()).isFalse();
     }
 
     /** The stored hint stands for one whose write failed, and which only a restart would reveal. */
     @Test
-    void ownerThatAgreesToAPurge_deletesItsHint() {
-        onLane(() -> data.handoffs().store(KEY, value(), List.of("b"), 1));
+    void primaryThatAgreesToAPurge_deletesItsHint() {
+        onLane(() -> data.handoffs().storeHint(KEY, value(), List.of("b"), 1));
         assertThat(engine.get(KeySpace.HINTS, KEY.bytes())).isNotNull();
-        onLane(() -> data.tombstones().sync(KEY.partition(), 1, List.of(KEY), failure -> {}));
+        onLane(() -> data.tombstones().syncEpoch(KEY.partition(), 1, List.of(KEY), failure -> {}));
         assertThat(engine.get(KeySpace.HINTS, KEY.bytes())).isNull();
     }
 
     @Test
-    void uncommittedHintOfAnOwner_blocksAPurge() {
-        data.handoffs().store(KEY, value(), List.of("b"), 1);
+    void uncommittedHintOfAPrimary_blocksAPurge() {
+        data.handoffs().storeHint(KEY, value(), List.of("b"), 1);
         assertThat(data.tombstones().hasHint(KEY)).isTrue();
     }
 

@@ -49,7 +49,7 @@ class CausalContextPropertyTest {
                     assertThat(context.contains(new Dot(actor, counter))).isEqualTo(seen);
                     highest = seen ? counter : highest;
                 }
-                assertThat(context.highest(actor)).isEqualTo(highest);
+                assertThat(context.highestCounter(actor)).isEqualTo(highest);
             }
         });
     }

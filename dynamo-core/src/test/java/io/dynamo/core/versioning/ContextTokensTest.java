@@ -39,7 +39,7 @@ class ContextTokensTest {
 
             Context made = TOKENS.context("carts", key, seen, timestamp);
             Context carried = Context.fromToken(made.toToken());
-            ContextTokens.Seen opened = new ContextTokens("shop", "secret").open(carried, "carts", key);
+            ContextTokens.Seen opened = new ContextTokens("shop", "secret").verify(carried, "carts", key);
 
             assertThat(opened.causal()).isEqualTo(seen);
             assertThat(opened.highestTimestamp()).isEqualTo(timestamp);
@@ -52,28 +52,30 @@ class ContextTokensTest {
     @Test
     void context_insideTheProcess_isOpenedWithoutBytes() {
         Context made = TOKENS.context("carts", KEY, SEEN, 1);
-        assertThat(TOKENS.open(made, "carts", KEY)).isSameAs(made);
+        assertThat(TOKENS.verify(made, "carts", KEY)).isSameAs(made);
     }
 
     @Test
     void token_matchesItsGoldenBytes() {
         byte[] golden = Golden.check(
                 "context-token", TOKENS.context("carts", KEY, SEEN, 77).toBytes());
-        assertThat(TOKENS.open(Context.ofBytes(golden), "carts", KEY).causal()).isEqualTo(SEEN);
+        assertThat(TOKENS.verify(Context.ofBytes(golden), "carts", KEY).causal())
+                .isEqualTo(SEEN);
     }
 
     @Test
     void token_ofAnotherKeyStoreOrCluster_isRefused() {
         Context made = TOKENS.context("carts", KEY, SEEN, 1);
         for (Context context : List.of(made, Context.ofBytes(made.toBytes()))) {
-            assertRefused(() -> TOKENS.open(context, "carts2", KEY), "carts2/alice");
-            assertRefused(() -> TOKENS.open(context, "carts", new byte[] {'b', 'o', 'b'}), "carts/bob");
-            assertRefused(() -> TOKENS.open(context, "carts", new byte[0]), "carts/");
-            assertRefused(() -> TOKENS.open(context, "carts", "alicf".getBytes(StandardCharsets.UTF_8)), "carts/alicf");
+            assertRefused(() -> TOKENS.verify(context, "carts2", KEY), "carts2/alice");
+            assertRefused(() -> TOKENS.verify(context, "carts", new byte[] {'b', 'o', 'b'}), "carts/bob");
+            assertRefused(() -> TOKENS.verify(context, "carts", new byte[0]), "carts/");
             assertRefused(
-                    () -> new ContextTokens("shop2", "secret").open(context, "carts", KEY), "another key or cluster");
+                    () -> TOKENS.verify(context, "carts", "alicf".getBytes(StandardCharsets.UTF_8)), "carts/alicf");
             assertRefused(
-                    () -> new ContextTokens("shop", "secret2").open(context, "carts", KEY), "another key or cluster");
+                    () -> new ContextTokens("shop2", "secret").verify(context, "carts", KEY), "another key or cluster");
+            assertRefused(
+                    () -> new ContextTokens("shop", "secret2").verify(context, "carts", KEY), "another key or cluster");
         }
     }
 
@@ -83,7 +85,7 @@ class ContextTokensTest {
         for (int bit = 0; bit < token.length * 8; bit++) {
             byte[] changed = token.clone();
             changed[bit / 8] ^= (byte) (1 << bit % 8);
-            assertRefused(() -> TOKENS.open(Context.ofBytes(changed), "carts", KEY), "or it was altered");
+            assertRefused(() -> TOKENS.verify(Context.ofBytes(changed), "carts", KEY), "or it was altered");
         }
     }
 
@@ -93,24 +95,24 @@ class ContextTokensTest {
         for (int length = 1; length < token.length; length++) {
             byte[] cut = Arrays.copyOf(token, length);
             assertRefused(
-                    () -> TOKENS.open(Context.ofBytes(cut), "carts", KEY),
+                    () -> TOKENS.verify(Context.ofBytes(cut), "carts", KEY),
                     length > 12 ? "or it was altered" : "a context token of " + length + " bytes");
         }
         byte[] longer = Arrays.copyOf(token, token.length + 1);
-        assertRefused(() -> TOKENS.open(Context.ofBytes(longer), "carts", KEY), "or it was altered");
+        assertRefused(() -> TOKENS.verify(Context.ofBytes(longer), "carts", KEY), "or it was altered");
     }
 
     @Test
     void context_beyondTheLimit_worksInsideTheProcess_butIsNotAcceptedAsBytes() {
         Context made = TOKENS.context("carts", KEY, ofStarts(60_000), 1);
-        assertThat(TOKENS.open(made, "carts", KEY)).isEqualTo(made).hasSameHashCodeAs(made);
+        assertThat(TOKENS.verify(made, "carts", KEY)).isEqualTo(made).hasSameHashCodeAs(made);
         assertRefused(() -> Context.ofBytes(made.toBytes()), "at most 1048576");
     }
 
     @Test
     void none_cannotBeOpened() {
-        assertRefused(() -> TOKENS.open(Context.none(), "carts", KEY), "Context.none() used for carts/alice");
-        assertRefused(() -> TOKENS.open(Context.fromToken(""), "carts", KEY), "Context.none() used for carts/alice");
+        assertRefused(() -> TOKENS.verify(Context.none(), "carts", KEY), "Context.none() used for carts/alice");
+        assertRefused(() -> TOKENS.verify(Context.fromToken(""), "carts", KEY), "Context.none() used for carts/alice");
     }
 
     @Test
@@ -123,13 +125,13 @@ class ContextTokensTest {
     void counterAheadOfTheRecord_isLegal() {
         CausalContext ahead = CausalContext.of(List.of(new Dot(Key.actor(1), 1_000_000)), List.of());
         Context carried = Context.ofBytes(TOKENS.context("carts", KEY, ahead, 1).toBytes());
-        CausalContext seen = TOKENS.open(carried, "carts", KEY).causal();
+        CausalContext seen = TOKENS.verify(carried, "carts", KEY).causal();
 
         VersionSet behind = Key.put(VersionSet.EMPTY, Key.actor(1), CausalContext.EMPTY, "old");
         VersionSet after = Key.put(behind, Key.actor(2), seen, "new");
 
         assertThat(Key.values(after)).containsExactly("new");
-        assertThat(after.context().highest(Key.actor(1))).isEqualTo(1_000_000);
+        assertThat(after.context().highestCounter(Key.actor(1))).isEqualTo(1_000_000);
     }
 
     /** Signed with the right secret, but not in a format that this version writes. */
@@ -147,13 +149,13 @@ class ContextTokensTest {
             })
     void signedNonsense_isAnInvalidContext(String body) throws GeneralSecurityException {
         byte[] token = signed(HexFormat.of().parseHex(body));
-        assertRefused(() -> TOKENS.open(Context.ofBytes(token), "carts", KEY), "the context token");
+        assertRefused(() -> TOKENS.verify(Context.ofBytes(token), "carts", KEY), "the context token");
     }
 
     @Test
     void signedBody_ofThisVersion_isOpened() throws GeneralSecurityException {
         byte[] token = signed(HexFormat.of().parseHex("0105000000"));
-        assertThat(TOKENS.open(Context.ofBytes(token), "carts", KEY).causal().isEmpty())
+        assertThat(TOKENS.verify(Context.ofBytes(token), "carts", KEY).causal().isEmpty())
                 .isTrue();
     }
 
@@ -172,7 +174,7 @@ class ContextTokensTest {
     @Test
     void longKey_isTruncatedInMessages() {
         byte[] key = new byte[60_000];
-        assertThatThrownBy(() -> TOKENS.open(Context.ofBytes(new byte[20]), "carts", key))
+        assertThatThrownBy(() -> TOKENS.verify(Context.ofBytes(new byte[20]), "carts", key))
                 .hasMessageContaining("(60000 bytes)")
                 .satisfies(e -> assertThat(e.getMessage()).hasSizeLessThan(300));
     }
@@ -183,7 +185,7 @@ class ContextTokensTest {
         CausalContext all = ofStarts(50_000);
         Context carried = Context.fromToken(
                 TOKENS.context("carts", KEY, all, Long.MAX_VALUE).toToken());
-        assertThat(TOKENS.open(carried, "carts", KEY)
+        assertThat(TOKENS.verify(carried, "carts", KEY)
                         .causal()
                         .without(all, actor -> false)
                         .isEmpty())

@@ -14,7 +14,7 @@ public class EndedIncarnationsTest {
 
     public static Actor actor(long startedMillis, byte[] directory) {
         return Incarnation.of(startedMillis, Incarnation.tagOf(directory), startedMillis)
-                .draw();
+                .newActor();
     }
 
     public static CausalContext context(Actor... actors) {
@@ -33,8 +33,10 @@ public class EndedIncarnationsTest {
         Actor other = actor(15, THERE);
         CausalContext context = context(first, second, last, other);
 
-        assertThat(EndedIncarnations.ends(context)).containsOnlyKeys(first, second);
-        assertThat(EndedIncarnations.ends(context)).containsEntry(first, 20L).containsEntry(second, 30L);
+        assertThat(EndedIncarnations.endTimes(context)).containsOnlyKeys(first, second);
+        assertThat(EndedIncarnations.endTimes(context))
+                .containsEntry(first, 20L)
+                .containsEntry(second, 30L);
         assertThat(EndedIncarnations.endedBefore(context, 19).isEmpty()).isTrue();
         assertThat(EndedIncarnations.endedBefore(context, 20)).isEqualTo(context(first));
         assertThat(EndedIncarnations.endedBefore(context, Long.MAX_VALUE - 1)).isEqualTo(context(first, second));
@@ -43,13 +45,13 @@ public class EndedIncarnationsTest {
     @Test
     void actorsOfOneIncarnation_endTogether() {
         Incarnation run = Incarnation.of(10, Incarnation.tagOf(HERE), 7);
-        Actor one = run.draw();
-        Actor another = run.draw();
+        Actor one = run.newActor();
+        Actor another = run.newActor();
 
-        assertThat(EndedIncarnations.ends(context(one, another)))
+        assertThat(EndedIncarnations.endTimes(context(one, another)))
                 .as("nothing says that it is over")
                 .isEmpty();
-        assertThat(EndedIncarnations.ends(context(one, another, actor(20, HERE))))
+        assertThat(EndedIncarnations.endTimes(context(one, another, actor(20, HERE))))
                 .containsOnlyKeys(one, another)
                 .containsEntry(one, 20L)
                 .containsEntry(another, 20L);

@@ -83,13 +83,13 @@ final class History {
     }
 
     private void put(Replica at, Client client) {
-        if (at.set.context().highest(at.own) < client.context.highest(at.own)) {
+        if (at.set.context().highestCounter(at.own) < client.context.highestCounter(at.own)) {
             at.own = nextActor();
         }
         long wall = (wallMillis + at.skewMillis) * 1_000;
         long trusted = HybridClock.at(wall + SKEW_MAX * 1_000);
         long timestamp = HybridClock.next(wall, at.last.highestTimestamp(trusted));
-        Dot dot = new Dot(at.own, at.set.context().highest(at.own) + 1);
+        Dot dot = new Dot(at.own, at.set.context().highestCounter(at.own) + 1);
         byte[] value = random.nextInt(4) == 0 ? null : new byte[] {(byte) minted.size()};
         Version version = new Version(dot, timestamp, 0, new WriteId(wallMillis, minted.size()), value);
         assertThat(minted.put(dot, version)).as("dot minted twice").isNull();

@@ -28,7 +28,7 @@ class IncarnationTest {
         TreeSet<Actor> actors = new TreeSet<>();
         for (int run = 0; run < RUNS; run++) {
             actors.add(Incarnation.of(1_700_000_000_000L, Incarnation.tagOf(copied), random.nextLong())
-                    .draw());
+                    .newActor());
         }
         assertThat(actors).hasSize(RUNS);
     }
@@ -38,17 +38,17 @@ class IncarnationTest {
     void incarnations_differingInOneBit_areDistinct() {
         Incarnation base = Incarnation.of(0, Incarnation.tagOf(new byte[16]), 0);
         TreeSet<Actor> actors = new TreeSet<>();
-        actors.add(base.draw());
+        actors.add(base.newActor());
         for (int bit = 0; bit < 48; bit++) {
             actors.add(Incarnation.of(1L << bit, Incarnation.tagOf(new byte[16]), 0)
-                    .draw());
+                    .newActor());
             actors.add(Incarnation.of(0, Incarnation.tagOf(new byte[16]), 1L << bit)
-                    .draw());
+                    .newActor());
         }
         for (int bit = 0; bit < 32; bit++) {
             byte[] directory = new byte[16];
             directory[bit / 8] = (byte) (1 << bit % 8);
-            actors.add(Incarnation.of(0, Incarnation.tagOf(directory), 0).draw());
+            actors.add(Incarnation.of(0, Incarnation.tagOf(directory), 0).newActor());
         }
         assertThat(actors).hasSize(1 + 48 + 48 + 32);
     }
@@ -58,8 +58,8 @@ class IncarnationTest {
         Incarnation run = Incarnation.of(5, Incarnation.tagOf(directory(1)), 9);
         TreeSet<Actor> actors = new TreeSet<>();
         for (int i = 0; i < 10_000; i++) {
-            actors.add(run.draw());
+            actors.add(run.newActor());
         }
-        assertThat(actors).hasSize(10_000).allMatch(run::drew);
+        assertThat(actors).hasSize(10_000).allMatch(run::hasCreated);
     }
 }

@@ -23,7 +23,7 @@ final class Key {
     }
 
     static Dot next(VersionSet set, Actor actor) {
-        return new Dot(actor, set.context().highest(actor) + 1);
+        return new Dot(actor, set.context().highestCounter(actor) + 1);
     }
 
     static VersionSet put(VersionSet set, Actor actor, CausalContext seen, String value) {

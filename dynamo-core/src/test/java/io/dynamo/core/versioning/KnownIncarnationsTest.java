@@ -14,19 +14,19 @@ class KnownIncarnationsTest {
     private final KnownIncarnations runs = new KnownIncarnations();
 
     private static Actor actor(long startedMillis, String member) {
-        return Incarnation.of(startedMillis, Incarnation.tagOf(member), -1).draw();
+        return Incarnation.of(startedMillis, Incarnation.tagOf(member), -1).newActor();
     }
 
     @Test
     void incarnation_carriesItsStartAndItsMember_andSortsByAge() {
         Incarnation incarnation = Incarnation.of(1_700_000_000_123L, Incarnation.tagOf(THERE), 0xabcd_0123_4567_89abL);
-        Actor actor = incarnation.draw();
+        Actor actor = incarnation.newActor();
 
         assertThat(incarnation.startedMillis()).isEqualTo(1_700_000_000_123L);
         assertThat(Incarnation.startedMillis(actor)).isEqualTo(1_700_000_000_123L);
         assertThat(Incarnation.tagOf(actor)).isEqualTo(Incarnation.tagOf(THERE));
         assertThat(incarnation.low() & 0xffff_ffff_ffffL).as("chance").isEqualTo(0x0123_4567_89abL);
-        assertThat(incarnation.drew(actor)).isTrue();
+        assertThat(incarnation.hasCreated(actor)).isTrue();
         assertThat(actor).isLessThan(actor(1_700_000_000_124L, HERE));
         assertThat(actor).isGreaterThan(actor(1_700_000_000_122L, THERE));
         assertThat(Incarnation.startedMillis(actor(-5, HERE))).isZero();
@@ -37,27 +37,27 @@ class KnownIncarnationsTest {
     void incarnation_withAKnownSuccessor_hasEnded() {
         assertThat(runs.hasEnded(actor(1, HERE))).as("unknown member").isFalse();
 
-        runs.heard(HERE, DISK, 10);
+        runs.recordRunning(HERE, DISK, 10);
 
         assertThat(runs.hasEnded(actor(9, HERE))).isTrue();
         assertThat(runs.hasEnded(actor(10, HERE))).as("the present one").isFalse();
         assertThat(runs.hasEnded(actor(11, HERE))).as("one not heard of yet").isFalse();
         assertThat(runs.hasEnded(actor(9, THERE))).as("another member").isFalse();
-        runs.heard(HERE, DISK, 12);
+        runs.recordRunning(HERE, DISK, 12);
         assertThat(runs.hasEnded(actor(11, HERE))).isTrue();
     }
 
     @Test
     void lateNewsOfAnEarlierIncarnation_changesNothing() {
-        runs.heard(HERE, DISK, 10);
-        runs.heard(HERE, DISK, 5);
+        runs.recordRunning(HERE, DISK, 10);
+        runs.recordRunning(HERE, DISK, 5);
 
         assertThat(runs.hasEnded(actor(9, HERE))).isTrue();
     }
 
     @Test
     void peerWithoutAStartTime_endsNoIncarnation() {
-        runs.heard(HERE, DISK, 0);
+        runs.recordRunning(HERE, DISK, 0);
 
         assertThat(runs.hasEnded(actor(0, HERE))).isFalse();
     }
@@ -65,8 +65,8 @@ class KnownIncarnationsTest {
     @Test
     void membersWithOneTag_mustBothBeLater() {
         assertThat(Incarnation.tagOf("plumless")).isEqualTo(Incarnation.tagOf("buckeroo"));
-        runs.heard("plumless", DISK, 10);
-        runs.heard("buckeroo", DISK, 5);
+        runs.recordRunning("plumless", DISK, 10);
+        runs.recordRunning("buckeroo", DISK, 5);
 
         assertThat(runs.hasEnded(actor(4, "plumless"))).isTrue();
         assertThat(runs.hasEnded(actor(7, "plumless")))
@@ -76,8 +76,8 @@ class KnownIncarnationsTest {
 
     @Test
     void newDirectory_isTheRunningOne_evenWithAnEarlierStart() {
-        runs.heard(HERE, DISK, 10);
-        runs.heard(HERE, new byte[] {7}, 3);
+        runs.recordRunning(HERE, DISK, 10);
+        runs.recordRunning(HERE, new byte[] {7}, 3);
 
         assertThat(runs.isRunning(actor(3, HERE))).isTrue();
         assertThat(runs.hasEnded(actor(3, HERE))).isFalse();

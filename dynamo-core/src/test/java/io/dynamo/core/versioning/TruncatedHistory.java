@@ -88,10 +88,12 @@ final class TruncatedHistory {
 
     private void put(Node at, Client client) {
         VersionSet before = at.set;
-        if (at.own == null || !at.drew(at.own) || before.context().highest(at.own) < client.context.highest(at.own)) {
+        if (at.own == null
+                || !at.drew(at.own)
+                || before.context().highestCounter(at.own) < client.context.highestCounter(at.own)) {
             at.own = new Actor(at.started, at.directory, ++at.drawn);
         }
-        Dot dot = new Dot(at.own, before.context().highest(at.own) + 1);
+        Dot dot = new Dot(at.own, before.context().highestCounter(at.own) + 1);
         Version version = new Version(dot, 0, 0, new WriteId(0, minted.size()), new byte[] {1});
         assertThat(minted.put(dot, version)).as("dot minted twice").isNull();
         replaced.addAll(client.seen);
@@ -119,7 +121,8 @@ final class TruncatedHistory {
     private void assertBounded(VersionSet set, VersionSet before) {
         if (set.context().entries() > 2 * ENTRIES_MAX) {
             assertThat(set.context().actors())
-                    .allMatch(actor -> !hasEnded(actor) || set.hasLiveOf(actor) || before.hasLiveOf(actor));
+                    .allMatch(
+                            actor -> !hasEnded(actor) || set.hasLiveVersionOf(actor) || before.hasLiveVersionOf(actor));
         }
     }
 

@@ -27,7 +27,7 @@ class TruncationPropertyTest {
     }
 
     private static VersionSet truncated(VersionSet set, int entriesMax, Predicate<Actor> over) {
-        return set.without(Truncation.excess(set, entriesMax, over), NONE);
+        return set.without(Truncation.oldestExcessEntries(set, entriesMax, over), NONE);
     }
 
     @Test
@@ -41,7 +41,7 @@ class TruncationPropertyTest {
             assertThat(after.versions()).isEqualTo(set.versions());
             for (Actor actor : set.context().actors()) {
                 CausalContext kept = after.context().only(actor::equals);
-                if (!over.test(actor) || set.hasLiveOf(actor)) {
+                if (!over.test(actor) || set.hasLiveVersionOf(actor)) {
                     assertThat(kept).isEqualTo(set.context().only(actor::equals));
                 } else {
                     assertThat(kept).isIn(CausalContext.EMPTY, set.context().only(actor::equals));
@@ -60,7 +60,8 @@ class TruncationPropertyTest {
             VersionSet after = truncated(set, entriesMax, over);
 
             if (after.context().entries() > entriesMax) {
-                assertThat(after.context().actors()).noneMatch(actor -> over.test(actor) && !set.hasLiveOf(actor));
+                assertThat(after.context().actors())
+                        .noneMatch(actor -> over.test(actor) && !set.hasLiveVersionOf(actor));
             }
             if (set.context().entries() <= entriesMax) {
                 assertThat(after).isSameAs(set);
@@ -75,10 +76,11 @@ class TruncationPropertyTest {
             VersionSet set = Generated.set(random);
             int entriesMax = random.nextInt(1, 12);
             Predicate<Actor> over = someActors(random);
-            List<Actor> gone = Truncation.excess(set, entriesMax, over).actors();
+            List<Actor> gone =
+                    Truncation.oldestExcessEntries(set, entriesMax, over).actors();
 
             List<Actor> inOrder = set.context().actors().stream()
-                    .filter(actor -> over.test(actor) && !set.hasLiveOf(actor))
+                    .filter(actor -> over.test(actor) && !set.hasLiveVersionOf(actor))
                     .toList();
             assertThat(gone).isEqualTo(inOrder.subList(0, gone.size()));
             if (!gone.isEmpty()) {
@@ -113,7 +115,7 @@ class TruncationPropertyTest {
     void without_onAReplicaThatIsAhead_keepsTheNewerEntries() {
         Cases.sample(CASES, random -> {
             VersionSet sent = Generated.set(random);
-            CausalContext truncated = Truncation.excess(sent, random.nextInt(1, 12), someActors(random));
+            CausalContext truncated = Truncation.oldestExcessEntries(sent, random.nextInt(1, 12), someActors(random));
             VersionSet merged = Generated.set(random).merge(sent);
             Predicate<Actor> stays = someActors(random);
             VersionSet after = merged.without(truncated, stays);
@@ -122,7 +124,7 @@ class TruncationPropertyTest {
             for (Actor actor : merged.context().actors()) {
                 CausalContext part = merged.context().only(actor::equals);
                 boolean goes = !stays.test(actor)
-                        && !merged.hasLiveOf(actor)
+                        && !merged.hasLiveVersionOf(actor)
                         && truncated.actors().contains(actor)
                         && Naive.dotsOf(truncated).containsAll(Naive.dotsOf(part));
                 assertThat(after.context().only(actor::equals)).isEqualTo(goes ? CausalContext.EMPTY : part);

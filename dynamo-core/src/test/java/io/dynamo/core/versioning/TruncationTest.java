@@ -38,8 +38,9 @@ class TruncationTest {
     void p24_pairsReachTheThreshold_theOldestIsRemoved() {
         VersionSet record = record(all(), new Dot(PRESENT, 1));
 
-        assertThat(Truncation.excess(record, 3, OVER)).isEqualTo(vector(new Dot(OLDEST, 5)));
-        assertThat(Truncation.excess(record, 2, OVER)).isEqualTo(vector(new Dot(OLDEST, 5), new Dot(OLDER, 2)));
+        assertThat(Truncation.oldestExcessEntries(record, 3, OVER)).isEqualTo(vector(new Dot(OLDEST, 5)));
+        assertThat(Truncation.oldestExcessEntries(record, 2, OVER))
+                .isEqualTo(vector(new Dot(OLDEST, 5), new Dot(OLDER, 2)));
         assertThat(record.without(vector(new Dot(OLDEST, 5)), NONE))
                 .isEqualTo(
                         record(vector(new Dot(OLDER, 2), new Dot(OLD, 7), new Dot(PRESENT, 1)), new Dot(PRESENT, 1)));
@@ -80,7 +81,7 @@ class TruncationTest {
     void vectorWithinTheLimit_isUnchanged() {
         VersionSet record = record(all(), new Dot(PRESENT, 1));
 
-        assertThat(Truncation.excess(record, 4, OVER).isEmpty()).isTrue();
+        assertThat(Truncation.oldestExcessEntries(record, 4, OVER).isEmpty()).isTrue();
         assertThat(truncated(record, all(), 4).isEmpty()).isTrue();
         assertThat(truncated(record, all(), Truncation.OFF).isEmpty()).isTrue();
         assertThat(record.without(CausalContext.EMPTY, NONE)).isSameAs(record);
@@ -90,7 +91,7 @@ class TruncationTest {
     void liveDot_keepsItsEntry() {
         VersionSet record = record(all(), new Dot(OLDEST, 5), new Dot(PRESENT, 1));
 
-        assertThat(Truncation.excess(record, 3, OVER)).isEqualTo(vector(new Dot(OLDER, 2)));
+        assertThat(Truncation.oldestExcessEntries(record, 3, OVER)).isEqualTo(vector(new Dot(OLDER, 2)));
         assertThat(record.without(all(), NONE).context()).isEqualTo(vector(new Dot(OLDEST, 5), new Dot(PRESENT, 1)));
     }
 
@@ -98,8 +99,9 @@ class TruncationTest {
     void actorThatCanStillMint_stays() {
         VersionSet record = record(all());
 
-        assertThat(Truncation.excess(record, 1, actor -> actor.equals(OLD))).isEqualTo(vector(new Dot(OLD, 7)));
-        assertThat(Truncation.excess(record, 1, NONE).isEmpty()).isTrue();
+        assertThat(Truncation.oldestExcessEntries(record, 1, actor -> actor.equals(OLD)))
+                .isEqualTo(vector(new Dot(OLD, 7)));
+        assertThat(Truncation.oldestExcessEntries(record, 1, NONE).isEmpty()).isTrue();
     }
 
     @Test
@@ -111,7 +113,7 @@ class TruncationTest {
 
         assertThat(context.entries()).isEqualTo(4);
         assertThat(context.actors()).containsExactly(OLDEST, OLDER, OLD);
-        assertThat(Truncation.excess(record, 3, OVER)).isEqualTo(oldest);
+        assertThat(Truncation.oldestExcessEntries(record, 3, OVER)).isEqualTo(oldest);
         assertThat(record.without(oldest, NONE).context())
                 .isEqualTo(CausalContext.of(List.of(new Dot(OLD, 1)), List.of(new Dot(OLDER, 9))));
     }
@@ -134,7 +136,7 @@ class TruncationTest {
     void truncatingAfterTheMerge_leavesNoFalseSibling() {
         VersionSet before = record(all(), new Dot(OLDEST, 5));
         VersionSet whole = before.write(before.context(), version(new Dot(PRESENT, 2), "new"));
-        CausalContext truncated = Truncation.excess(whole, 3, OVER);
+        CausalContext truncated = Truncation.oldestExcessEntries(whole, 3, OVER);
         assertThat(truncated).isEqualTo(vector(new Dot(OLDEST, 5)));
 
         assertThat(values(before.merge(whole).without(truncated, NONE))).containsExactly("new");

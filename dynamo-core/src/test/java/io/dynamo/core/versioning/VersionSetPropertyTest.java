@@ -205,7 +205,7 @@ class VersionSetPropertyTest {
             before.write(seen, version).assertSameAs(after);
             assertThat(after.versions()).contains(version);
             assertThat(after.versions().size() - 1)
-                    .isEqualTo(before.toSet().unseenBy(context))
+                    .isEqualTo(before.toSet().countUnseenBy(context))
                     .isEqualTo((int) before.live().keySet().stream()
                             .filter(live -> !seen.contains(live))
                             .count());

@@ -74,7 +74,7 @@ class VersionSetTest {
     }
 
     /**
-     * The receipt's context is the caller's context plus the minted dot. The coordinator's context would cover writes
+     * The write result's context is the caller's context plus the minted dot. The coordinator's context would cover writes
      * that the caller never saw.
      */
     @Test

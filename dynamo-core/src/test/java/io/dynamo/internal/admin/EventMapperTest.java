@@ -31,7 +31,7 @@ class EventMapperTest {
     void everyEvent_survivesTheRoundTrip(Class<?> kind) throws ReflectiveOperationException {
         NodeEvent event = (NodeEvent) sample(kind);
 
-        assertThat(EventMapper.event(EventMapper.message(event)))
+        assertThat(EventMapper.fromProto(EventMapper.toProto(event)))
                 .usingRecursiveComparison()
                 .isEqualTo(event);
     }
@@ -68,7 +68,7 @@ class EventMapperTest {
 
     @Test
     void event_ofALaterVersion_countsAsLost() {
-        assertThat(EventMapper.event(Event.newBuilder().setNode("a").build()))
+        assertThat(EventMapper.fromProto(Event.newBuilder().setNode("a").build()))
                 .isEqualTo(new NodeEvent.EventsLost("a", Instant.EPOCH, 1));
     }
 }

@@ -53,15 +53,15 @@ class SystemRuntimeTest {
         for (int i = 0; i < 10_000; i++) {
             long now = random.nextLong() >>> 1;
             long delay = 1 + (random.nextLong(TimeUnit.MINUTES.toNanos(1)) >>> random.nextInt(36));
-            long until = SystemRuntime.toTick(now, delay);
+            long until = SystemRuntime.roundUpToTick(now, delay);
 
             assertThat(until).isBetween(delay, delay + tick - 1);
             assertThat(Math.floorMod(now + until, tick)).isZero();
         }
-        assertThat(SystemRuntime.toTick(1, 0)).isZero();
-        assertThat(SystemRuntime.toTick(1, -5)).isEqualTo(-5);
-        assertThat(SystemRuntime.toTick(Long.MAX_VALUE, 7)).isBetween(7L, 7 + tick);
-        assertThat(SystemRuntime.toTick(1, Long.MAX_VALUE)).isEqualTo(Long.MAX_VALUE);
+        assertThat(SystemRuntime.roundUpToTick(1, 0)).isZero();
+        assertThat(SystemRuntime.roundUpToTick(1, -5)).isEqualTo(-5);
+        assertThat(SystemRuntime.roundUpToTick(Long.MAX_VALUE, 7)).isBetween(7L, 7 + tick);
+        assertThat(SystemRuntime.roundUpToTick(1, Long.MAX_VALUE)).isEqualTo(Long.MAX_VALUE);
     }
 
     @Test

@@ -19,7 +19,12 @@ import org.rocksdb.RocksDBException;
 
 /**
  * Writes batches to RocksDB in groups, on a single thread. While one group is being synced to disk, new batches queue
- * up for the next one, so that many writers share each sync.
+ * up for the next one, so that many writers share each sync. Each batch has a completion, a callback that receives null
+ * on success, or else the failure.
+ *
+ * <p>RocksDB gives each change in its write-ahead log a sequence number. The committer records the last synced one in
+ * the {@link SequenceFile} before it runs the completions, and syncs that file once per second. If the log ends before
+ * that number at the next open, synced writes have been lost, which is called a <em>rollback</em>.
  *
  * <p>After a failed commit the content of the log is unknown. The committer then refuses all writes until the engine is
  * opened again.
@@ -28,22 +33,22 @@ final class Committer implements Runnable {
 
     private static final int GROUP_BATCHES_MAX = 1_024;
     private static final int CHANGE_OVERHEAD_BYTES = 64;
-    private static final long SYNC_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long SYNC_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private record Pending(
             WriteBatch batch, boolean sync, long bytes, Consumer<@Nullable StorageException> completion) {
-        /** Returns whether this marks the end of the queue. A real batch always has a size. */
+        /** Returns whether this marks the end of the queue. A real batch, even if empty, has over 0 bytes. */
         boolean isStop() {
             return bytes == 0;
         }
     }
 
-    private static final Pending STOP = new Pending(new WriteBatch(), false, 0, failure -> {});
+    private static final Pending STOP = new Pending(new WriteBatch(), /* sync= */ false, /* bytes= */ 0, failure -> {});
 
     private final Path path;
     private final RocksDbSettings settings;
     private final NativeDatabase database;
-    private final SequenceFile sequences;
+    private final SequenceFile sequenceFile;
     private final Reclaimer reclaimer;
     // Bounded by submit. Requests to sync or stop are accepted even if it is full.
     private final LinkedBlockingQueue<Pending> queue = new LinkedBlockingQueue<>();
@@ -51,22 +56,23 @@ final class Committer implements Runnable {
     private final AtomicLong groups = new AtomicLong();
     private final AtomicLong batches = new AtomicLong();
     private final Thread thread;
-    private volatile @Nullable StorageException failure;
+    private volatile @Nullable StorageException failure; // null until a commit fails
     private volatile boolean isSuspended;
 
-    // Created beforehand, because there is no memory for it when it is needed.
+    // Allocated in advance, because it is needed when the heap is full.
     private final StorageException outOfMemory = new StorageException("a commit failed, as the heap was full", null);
 
-    // RocksDB wrote the recovered log to new files when it opened, so everything up to here is synced.
-    private final long recovered;
-    // Until the rollback is acknowledged, the sequence file is not overwritten, so that the next open finds it again.
+    // The last sequence number at open. RocksDB flushes the recovered log, so everything up to it is synced.
+    private final long recoveredSequence;
+    // True until the node has recorded a rollback. Meanwhile the sequence file is left as it is, so that the next open
+    // detects the rollback again.
     private volatile boolean unacknowledgedRollback;
-    private volatile long synced;
+    private volatile long syncedSequence;
 
-    // Used only by the committer's thread, or by the closing thread after that has ended.
+    // Used only by the committer's thread, or by the closing thread once the committer has stopped.
     private final List<Pending> group = new ArrayList<>(GROUP_BATCHES_MAX);
-    private long last;
-    // What this committer has written to the sequence file.
+    private long lastSequence;
+    // The values that this committer last wrote to the sequence file; 0 before its first write.
     private long recordedSynced;
     private long recordedLast;
     private long lastSyncNanos = System.nanoTime();
@@ -82,18 +88,18 @@ final class Committer implements Runnable {
     Committer(
             RocksDbSettings settings,
             NativeDatabase database,
-            SequenceFile sequences,
+            SequenceFile sequenceFile,
             Reclaimer reclaimer,
             LogEnd end) {
         this.reclaimer = reclaimer;
         this.settings = settings;
         this.path = settings.path();
         this.database = database;
-        this.sequences = sequences;
-        this.recovered = end.recovered();
-        this.last = recovered;
-        this.synced = Math.min(end.synced(), recovered);
-        this.unacknowledgedRollback = end.synced() > recovered;
+        this.sequenceFile = sequenceFile;
+        this.recoveredSequence = end.recovered();
+        this.lastSequence = recoveredSequence;
+        this.syncedSequence = Math.min(end.synced(), recoveredSequence);
+        this.unacknowledgedRollback = end.synced() > recoveredSequence;
         thread = new Thread(null, this, "dynamo-rocksdb-committer " + path, 0, false);
         thread.setDaemon(true);
     }
@@ -109,7 +115,7 @@ final class Committer implements Runnable {
     void submit(WriteBatch batch, Durability durability, Consumer<@Nullable StorageException> completion) {
         StorageException refusal = refusal();
         if (refusal == null) {
-            long bytes = size(batch);
+            long bytes = estimateBytes(batch);
             long before = queuedBytes.getAndAdd(bytes);
             // An empty queue accepts even a batch that is larger than the limit.
             boolean fits = before == 0 || before + bytes <= settings.queuedBytesMax();
@@ -130,15 +136,15 @@ final class Committer implements Runnable {
 
     /**
      * Requests a sync of everything submitted so far, even if the queue is full. The caller has entered the
-     * {@link NativeCallGuard}, and must leave it before waiting for the result. Otherwise a completion that closes the
-     * engine would deadlock.
+     * {@link NativeCallGuard}, and must leave it before waiting for the result: an earlier completion may close the
+     * engine, and closing waits until all callers have left the guard.
      */
     CompletableFuture<@Nullable StorageException> requestSync() {
         CompletableFuture<@Nullable StorageException> outcome = new CompletableFuture<>();
         WriteBatch nothing = new WriteBatch();
-        long bytes = size(nothing);
+        long bytes = estimateBytes(nothing);
         queuedBytes.addAndGet(bytes);
-        queue.add(new Pending(nothing, true, bytes, outcome::complete));
+        queue.add(new Pending(nothing, /* sync= */ true, bytes, outcome::complete));
         return outcome;
     }
 
@@ -146,9 +152,9 @@ final class Committer implements Runnable {
         return Thread.currentThread() == thread;
     }
 
-    /** Returns the last sequence number that is synced to disk. Every later open finds at least this one. */
-    long synced() {
-        return Math.max(recovered, synced);
+    /** Returns the last sequence number that is synced to disk. It survives a crash or a power failure. */
+    long syncedSequence() {
+        return Math.max(recoveredSequence, syncedSequence);
     }
 
     /** Lets the next commit overwrite the sequence file, so that the next open no longer reports the rollback. */
@@ -156,7 +162,7 @@ final class Committer implements Runnable {
         unacknowledgedRollback = false;
     }
 
-    /** Sets whether batches are refused for a rebuild, including those in the queue. */
+    /** Suspends or resumes writes. While a damaged database is being rebuilt, new and queued batches are refused. */
     void setSuspended(boolean suspended) {
         isSuspended = suspended;
     }
@@ -186,8 +192,8 @@ final class Committer implements Runnable {
     /** Commits the queued batches and ends the thread. No batch may be submitted afterwards. */
     void stop() {
         if (isCurrentThread()) {
-            // A completion closes the engine: commit the rest here. The loop then finds the stop mark and ends.
-            while (collect(queue.poll())) {
+            // Called from a completion, so the thread cannot be joined. Commit the rest here; run() then ends at STOP.
+            while (fillGroup(queue.poll())) {
                 commitGroup();
             }
             queue.add(STOP);
@@ -201,17 +207,17 @@ final class Committer implements Runnable {
     void syncAll() throws RocksDBException, IOException {
         if (failure == null) {
             database.db().syncWal();
-            synced = last;
-            writeSequences();
-            sequences.sync();
+            syncedSequence = lastSequence;
+            writeSequenceFile();
+            sequenceFile.sync();
         }
     }
 
-    private void writeSequences() throws IOException {
+    private void writeSequenceFile() throws IOException {
         if (!unacknowledgedRollback) {
-            sequences.write(synced, last);
-            recordedSynced = synced;
-            recordedLast = last;
+            sequenceFile.write(syncedSequence, lastSequence);
+            recordedSynced = syncedSequence;
+            recordedLast = lastSequence;
         }
     }
 
@@ -219,14 +225,14 @@ final class Committer implements Runnable {
     public void run() {
         while (true) {
             try {
-                @Nullable Pending first = await();
+                @Nullable Pending first = awaitBatch();
                 if (first != null && first.isStop()) {
                     return;
                 }
-                if (collect(first)) {
+                if (fillGroup(first)) {
                     commitGroup();
                 }
-                syncSequencesWhenDue();
+                syncSequenceFileIfDue();
             } catch (RuntimeException | Error e) {
                 // Most likely the heap is full. The thread must keep running, as every writer waits for its answer.
                 failure = failure == null ? outOfMemory : failure;
@@ -234,9 +240,9 @@ final class Committer implements Runnable {
         }
     }
 
-    private @Nullable Pending await() {
+    private @Nullable Pending awaitBatch() {
         try {
-            return queue.poll(SYNC_EVERY_NANOS, TimeUnit.NANOSECONDS);
+            return queue.poll(SYNC_INTERVAL_NANOS, TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             // The engine never interrupts this thread. If a completion did, the thread must keep running.
             return null;
@@ -244,10 +250,10 @@ final class Committer implements Runnable {
     }
 
     /**
-     * Fills the group from the queue, and returns whether it has any batch. Only the queue limits its bytes: a smaller
-     * group would cap the throughput of a disk whose syncs are slow.
+     * Fills the group from the queue, and returns whether it has any batch. A group has no byte limit besides that of
+     * the queue, because smaller groups would reduce the throughput of a disk with slow syncs.
      */
-    private boolean collect(@Nullable Pending first) {
+    private boolean fillGroup(@Nullable Pending first) {
         @Nullable Pending next = first;
         while (next != null) {
             group.add(next);
@@ -266,7 +272,7 @@ final class Committer implements Runnable {
             try {
                 commit(current);
             } catch (RocksDBException | IOException | RuntimeException | Error e) {
-                outcome = database.failed(
+                outcome = database.recordFailure(
                         "commit of " + current.size() + " batches (they may or may not have been written)", e);
                 failure = outcome;
             }
@@ -287,19 +293,20 @@ final class Committer implements Runnable {
                 }
             }
             if (merged.count() > 0) {
-                database.db().write(sync ? database.synced : database.buffered, merged);
+                database.db().write(sync ? database.syncedWriteOptions : database.bufferedWriteOptions, merged);
             } else if (sync) {
                 database.db().syncWal();
             }
         }
         groups.incrementAndGet();
         batches.addAndGet(current.size());
-        last = database.db().getLatestSequenceNumber();
+        lastSequence = database.db().getLatestSequenceNumber();
         // A synced write also syncs everything before it.
-        synced = sync ? last : synced;
-        // Before the completions, so that the next open knows of every synced write, and that the database was in use.
-        if (synced != recordedSynced || recordedLast == 0) {
-            writeSequences();
+        syncedSequence = sync ? lastSequence : syncedSequence;
+        // Written before the completions run, so that the next open can detect the loss of any synced write. The first
+        // commit is recorded even if it is not synced, to show that the database is no longer new.
+        if (syncedSequence != recordedSynced || recordedLast == 0) {
+            writeSequenceFile();
         }
     }
 
@@ -307,14 +314,15 @@ final class Committer implements Runnable {
         ColumnFamilyHandle handle = database.handle(change.space());
         byte[] value = change.value();
         byte[] end = change.end();
+        // A change with a value is a put. Without one, it deletes a key, or a range if it has an end.
         if (value != null) {
             merged.put(handle, change.key(), value);
         } else if (end == null) {
             merged.delete(handle, change.key());
         } else if (Arrays.compareUnsigned(change.key(), end) < 0) {
-            // RocksDB would fail the whole group because of a reversed range.
+            // A reversed range is skipped, because RocksDB would fail the whole group for it.
             merged.deleteRange(handle, change.key(), end);
-            reclaimer.deleting(change.space(), change.key(), end);
+            reclaimer.recordRangeDeletion(change.space(), change.key(), end);
         }
     }
 
@@ -322,32 +330,33 @@ final class Committer implements Runnable {
         try {
             pending.completion().accept(outcome);
         } catch (RuntimeException | Error e) {
-            // One completion failed. The other writers still need their answers, even if the report fails too.
+            // The other writers still need their answers, so report the failure without letting anything propagate.
             try {
                 thread.getUncaughtExceptionHandler().uncaughtException(thread, e);
-            } catch (RuntimeException | Error again) {
-                e.addSuppressed(again);
+            } catch (RuntimeException | Error handlerFailure) {
+                e.addSuppressed(handlerFailure);
             }
         }
     }
 
-    private void syncSequencesWhenDue() {
+    private void syncSequenceFileIfDue() {
         long now = System.nanoTime();
-        if (now - lastSyncNanos < SYNC_EVERY_NANOS || failure != null) {
+        if (now - lastSyncNanos < SYNC_INTERVAL_NANOS || failure != null) {
             return;
         }
         lastSyncNanos = now;
         try {
-            // Brings the older slot up to date too, which counts if the newer one is damaged.
-            if (last != recordedLast) {
-                writeSequences();
+            // Unsynced commits are normally not recorded at once, so record the last of them now.
+            if (lastSequence != recordedLast) {
+                writeSequenceFile();
             }
-            sequences.sync();
+            sequenceFile.sync();
         } catch (IOException e) {
             failure = RocksDbErrors.failed("sync of the sequence file", path, e);
         }
     }
 
+    /** Returns why writes are currently refused, or null if they are accepted. */
     private @Nullable StorageException refusal() {
         if (isSuspended) {
             return new StorageException("the engine at " + path + " is being rebuilt; nothing was written", null);
@@ -363,7 +372,7 @@ final class Committer implements Runnable {
                         first);
     }
 
-    private static long size(WriteBatch batch) {
+    private static long estimateBytes(WriteBatch batch) {
         long bytes = CHANGE_OVERHEAD_BYTES;
         for (WriteBatch.Change change : batch.changes()) {
             byte[] value = change.value();

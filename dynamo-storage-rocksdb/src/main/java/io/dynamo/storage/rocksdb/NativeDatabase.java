@@ -42,22 +42,22 @@ import org.rocksdb.WriteOptions;
 final class NativeDatabase {
 
     private static final int BLOOM_BITS_PER_KEY = 10;
-    /** The only key of RocksDB's default column family. */
+    /** The key under which {@link #sequenceBase} is stored, in RocksDB's otherwise unused default column family. */
     private static final byte[] SEQUENCE_BASE = "sequence-base".getBytes(StandardCharsets.UTF_8);
-    /** The share of the block cache in which indexes and filters cannot be evicted by data blocks. */
+    /** The share of the block cache that is reserved for indexes and filters, so data blocks cannot evict them. */
     private static final double INDEX_SHARE = 0.75;
-    /** The share of a write buffer for its Bloom filter, which saves most reads a search of the buffer. */
+    /** The share of a write buffer for its Bloom filter, which lets most reads skip the buffer. */
     private static final double WRITE_BUFFER_FILTER_SHARE = 0.02;
-    /** After each range deletion, the next read sorts all those in the write buffer. This many cause a flush. */
+    /** A write buffer is flushed at this many range deletions, because the first read after each one sorts them all. */
     private static final int RANGE_DELETIONS_MAX = 1_000;
-    /** Records of this size are kept in blob files, which a compaction of their keys does not copy (ADR 0056). */
+    /** Records of at least this size are stored in blob files, so that compactions do not copy them (ADR 0056). */
     private static final int BLOB_BYTES_MIN = 8 << 10;
-    /** As large as the files that a flush writes by default, because garbage is collected by numbers of files. */
+    /** About the size of a blob file from a flush. Garbage collection counts files, so they should be of equal size. */
     private static final int BLOB_FILE_BYTES = 16 << 20;
 
     private final Deque<AbstractNativeReference> owned = new ArrayDeque<>();
     private final Map<KeySpace, ColumnFamilyHandle> handles = new EnumMap<>(KeySpace.class);
-    private final List<ColumnFamilyHandle> opened = new ArrayList<>();
+    private final List<ColumnFamilyHandle> openedHandles = new ArrayList<>();
     private final RocksDB db;
     private final Path path;
 
@@ -67,32 +67,33 @@ final class NativeDatabase {
     final Cache cache;
     final Statistics statistics;
     final ReadOptions readOptions;
-    final WriteOptions synced;
-    final WriteOptions buffered;
+    final WriteOptions syncedWriteOptions;
+    final WriteOptions bufferedWriteOptions;
 
     private NativeDatabase(RocksDbSettings settings, boolean create) throws RocksDBException {
         path = settings.path();
         try {
-            cache = own(new LRUCache(settings.blockCacheBytes(), /* numShardBits= */ -1, false, INDEX_SHARE));
-            // Only the counters are used. Each histogram would read the clock twice for every call.
-            statistics = own(new Statistics(EnumSet.allOf(HistogramType.class)));
-            readOptions = own(new ReadOptions().setVerifyChecksums(true));
-            synced = own(new WriteOptions().setSync(true));
-            buffered = own(new WriteOptions().setSync(false));
-            DBOptions options = own(options(settings, create));
-            BloomFilter bloom = own(new BloomFilter(BLOOM_BITS_PER_KEY, false));
+            cache = closeOnRelease(new LRUCache(
+                    settings.blockCacheBytes(), /* numShardBits= */ -1, /* strictCapacityLimit= */ false, INDEX_SHARE));
+            // The argument lists the histograms to disable: all, as each would read the clock twice for every call.
+            statistics = closeOnRelease(new Statistics(EnumSet.allOf(HistogramType.class)));
+            readOptions = closeOnRelease(new ReadOptions().setVerifyChecksums(true));
+            syncedWriteOptions = closeOnRelease(new WriteOptions().setSync(true));
+            bufferedWriteOptions = closeOnRelease(new WriteOptions().setSync(false));
+            DBOptions options = closeOnRelease(options(settings, create));
+            BloomFilter bloom = closeOnRelease(new BloomFilter(BLOOM_BITS_PER_KEY, false));
             List<ColumnFamilyDescriptor> families = new ArrayList<>();
             families.add(new ColumnFamilyDescriptor(
-                    RocksDB.DEFAULT_COLUMN_FAMILY, own(familyOptions(settings, KeySpace.META, bloom))));
+                    RocksDB.DEFAULT_COLUMN_FAMILY, closeOnRelease(familyOptions(settings, KeySpace.META, bloom))));
             for (KeySpace space : KeySpace.values()) {
                 byte[] name = nameOf(space).getBytes(StandardCharsets.UTF_8);
-                families.add(new ColumnFamilyDescriptor(name, own(familyOptions(settings, space, bloom))));
+                families.add(new ColumnFamilyDescriptor(name, closeOnRelease(familyOptions(settings, space, bloom))));
             }
-            db = RocksDB.open(options, settings.database().toString(), families, opened);
+            db = RocksDB.open(options, settings.database().toString(), families, openedHandles);
             // RocksDB returns the handles in the order of the descriptors; the first is the default family.
             int next = 1;
             for (KeySpace space : KeySpace.values()) {
-                handles.put(space, opened.get(next++));
+                handles.put(space, openedHandles.get(next++));
             }
         } catch (RocksDBException | RuntimeException | Error e) {
             release();
@@ -104,18 +105,18 @@ final class NativeDatabase {
      * Opens the database, and creates it if it has never been written to. Otherwise a missing database or column family
      * is an error.
      *
-     * @throws RocksDBException if it cannot be opened
+     * @param reading the content of the {@link SequenceFile}, whose last sequence number is 0 until the first write
      */
     static NativeDatabase open(RocksDbSettings settings, Reading reading) throws RocksDBException {
-        return new NativeDatabase(settings, reading.last() == 0);
+        return new NativeDatabase(settings, /* create= */ reading.last() == 0);
     }
 
     RocksDB db() {
         return db;
     }
 
-    /** Converts the failure of a call, and reports it if it is damage. */
-    StorageException failed(String action, Throwable cause) {
+    /** Converts the failure of a RocksDB call into an exception, and completes {@link #damage} if it is damage. */
+    StorageException recordFailure(String action, Throwable cause) {
         StorageException failure = RocksDbErrors.failed(action, path, cause);
         if (failure.isDamage()) {
             damage.complete(failure);
@@ -123,7 +124,7 @@ final class NativeDatabase {
         return failure;
     }
 
-    /** Returns the sequence number that the predecessors of a rebuilt database have reached; 0 if there were none. */
+    /** Returns the last sequence number of the damaged database that this one has replaced; 0 if there was none. */
     long sequenceBase() throws RocksDBException {
         byte[] stored = db.get(SEQUENCE_BASE);
         return stored == null ? 0 : ByteBuffer.wrap(stored).getLong();
@@ -131,7 +132,7 @@ final class NativeDatabase {
 
     void setSequenceBase(long base) throws RocksDBException {
         db.put(
-                synced,
+                syncedWriteOptions,
                 SEQUENCE_BASE,
                 ByteBuffer.allocate(Long.BYTES).putLong(base).array());
     }
@@ -147,8 +148,8 @@ final class NativeDatabase {
 
     /** Closes the database, then releases its native objects, even if closing fails. */
     void close() throws RocksDBException {
-        db.cancelAllBackgroundWork(true);
-        opened.forEach(ColumnFamilyHandle::close);
+        db.cancelAllBackgroundWork(/* wait= */ true);
+        openedHandles.forEach(ColumnFamilyHandle::close);
         try {
             db.closeE();
         } finally {
@@ -162,16 +163,15 @@ final class NativeDatabase {
         notInTheJavaApi.setProperty("track_and_verify_wals", "true");
         DBOptions options = DBOptions.getDBOptionsFromProps(notInTheJavaApi);
         if (options == null) {
-            // The node cannot check the version if the application has merged its jars.
+            // The node's own version check misses an old RocksDB that is merged into the application's jar.
             throw new RocksDBException("this RocksDB is too old: use org.rocksdb:rocksdbjni 11.8 or newer");
         }
         return options.setCreateIfMissing(create)
                 .setCreateMissingColumnFamilies(create)
                 .setParanoidChecks(true)
-                // Refuses a damaged log, but accepts an incomplete last record. The sequence file detects a truncated
-                // log.
+                // Refuses a damaged log, but accepts an incomplete last record. SequenceFile detects a truncated log.
                 .setWalRecoveryMode(WALRecoveryMode.TolerateCorruptedTailRecords)
-                // Only the committer writes.
+                // Only one thread writes, that of the Committer.
                 .setAllowConcurrentMemtableWrite(false)
                 .setDbWriteBufferSize(settings.writeBufferBytes())
                 .setMaxTotalWalSize(4 * settings.writeBufferBytes())
@@ -188,30 +188,31 @@ final class NativeDatabase {
 
     private ColumnFamilyOptions familyOptions(RocksDbSettings settings, KeySpace space, BloomFilter bloom) {
         BlockBasedTableConfig table = new BlockBasedTableConfig()
-                // The newest format that RocksDB 10.1 can read. In a merged jar, it escapes the check (ADR 0071).
+                // The newest format that RocksDB 10.1 can read. If the application's jar bundles that old version, the
+                // node may not notice, and the old version must then not mistake the files for damage (ADR 0071).
                 .setFormatVersion(6)
                 .setBlockCache(cache)
                 .setChecksumType(ChecksumType.kXXH3)
-                // In the block cache, so that its size limits them too.
+                // Keeps indexes and filters in the block cache, so that the cache's size limits them too.
                 .setCacheIndexAndFilterBlocks(true)
-                // In blocks of 4 KiB, so that a cache miss costs the same in a file of any size.
+                // Splits them into blocks of 4 KiB, so that a cache miss costs the same in a file of any size.
                 .setIndexType(IndexType.kTwoLevelIndexSearch)
                 .setPartitionFilters(true)
                 .setPinTopLevelIndexAndFilter(true)
                 .setPinL0FilterAndIndexBlocksInCache(true);
         try {
-            // Otherwise some index blocks get a flag that RocksDB 10.1 takes for damage, even in format 6.
+            // -1 disables a flag on index blocks that RocksDB 10.1 mistakes for damage, even in format 6.
             table.setUniformCvThreshold(-1);
         } catch (NoSuchMethodError e) {
             // An older RocksDB has no such flag.
         }
         ColumnFamilyOptions options = new ColumnFamilyOptions();
-        if (space == KeySpace.RECORDS || space == KeySpace.WRITE_IDS) {
+        if (space == KeySpace.RECORDS || space == KeySpace.WRITE_IDS) { // frequent lookups by key: use Bloom filters
             table.setFilterPolicy(bloom);
             options.setMemtableWholeKeyFiltering(true).setMemtablePrefixBloomSizeRatio(WRITE_BUFFER_FILTER_SHARE);
         }
         if (space == KeySpace.RECORDS) {
-            // The Reclaimer collects their garbage. RocksDB would copy the oldest of them in every compaction.
+            // The Reclaimer collects blob garbage. RocksDB's collector would copy the oldest blobs in every compaction.
             options.setEnableBlobFiles(true)
                     .setMinBlobSize(BLOB_BYTES_MIN)
                     .setBlobFileSize(BLOB_FILE_BYTES)
@@ -223,7 +224,7 @@ final class NativeDatabase {
                 .setWriteBufferSize(settings.writeBufferBytes() / (space == KeySpace.RECORDS ? 2 : 4));
     }
 
-    private <T extends AbstractNativeReference> T own(T reference) {
+    private <T extends AbstractNativeReference> T closeOnRelease(T reference) {
         owned.push(reference);
         return reference;
     }

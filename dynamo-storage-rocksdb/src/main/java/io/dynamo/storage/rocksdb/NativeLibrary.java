@@ -25,9 +25,9 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.util.Environment;
 
 /**
- * Loads RocksDB's native library, once for each process. RocksDB itself unpacks it into a new file at every start, and
- * a killed process leaves 17 MB on the disk. This class unpacks it to a fixed place for each version, which the next
- * start reuses.
+ * Loads RocksDB's native library, once per process. RocksDB's own loader unpacks it into a new file at every start, so
+ * each killed process leaves 17 MB on the disk. This class unpacks it into a fixed directory per user and version,
+ * which the next start reuses. If that directory is not safe to use, it loads a temporary copy instead.
  */
 final class NativeLibrary {
 
@@ -38,14 +38,15 @@ final class NativeLibrary {
     /**
      * Loads the library unless it is loaded already.
      *
-     * <p>Never calls {@code RocksDB.loadLibrary()}: if that fails once, each later call waits forever.
+     * <p>Avoids {@code RocksDB.loadLibrary()} without arguments: if that fails once, each later call waits forever.
      *
-     * @param setting the directory for the unpacked library; empty for the system's temporary directory
+     * @param configured the directory for the unpacked library; if empty, {@code ROCKSDB_SHAREDLIB_DIR} or else the
+     *     system's temporary directory
      * @throws StorageException if the library cannot be loaded; the next call tries again
      */
-    static synchronized void load(String setting) {
-        String given = System.getenv("ROCKSDB_SHAREDLIB_DIR");
-        String directory = setting.isEmpty() && given != null ? given : setting;
+    static synchronized void load(String configured) {
+        String fromEnvironment = System.getenv("ROCKSDB_SHAREDLIB_DIR");
+        String directory = configured.isEmpty() && fromEnvironment != null ? fromEnvironment : configured;
         Path unpacked = unpack(directory);
         try {
             if (unpacked != null) {
@@ -54,53 +55,53 @@ final class NativeLibrary {
             }
         } catch (UnsatisfiedLinkError e) {
             if (!directory.isEmpty()) {
-                throw refused(unpacked, e);
+                throw loadFailure(unpacked, e);
             }
-            // Another class loader may have loaded this file: a copy of it can be loaded.
+            // Another class loader may have loaded this file. The JVM loads a file only once, so try a copy.
         }
         loadCopy();
     }
 
     private static void loadCopy() {
-        Path place = null;
+        Path libraryDir = null;
         try {
-            place = Files.createTempDirectory("dynamo-rocksdbjni-");
-            Path library = place.resolve(Environment.getJniLibraryFileName("rocksdbjni"));
-            copy(Environment.getJniLibraryFileName("rocksdb"), place, library);
-            RocksDB.loadLibrary(List.of(place.toString()));
+            libraryDir = Files.createTempDirectory("dynamo-rocksdbjni-");
+            Path library = libraryDir.resolve(Environment.getJniLibraryFileName("rocksdbjni"));
+            extract(Environment.getJniLibraryFileName("rocksdb"), libraryDir, library);
+            RocksDB.loadLibrary(List.of(libraryDir.toString()));
         } catch (IOException | UnsatisfiedLinkError e) {
-            throw refused(place, e);
+            throw loadFailure(libraryDir, e);
         } finally {
-            delete(place);
+            delete(libraryDir);
         }
     }
 
-    /** Deletes a copy. The library stays loaded. */
-    private static void delete(@Nullable Path place) {
-        if (place == null) {
+    /** Deletes the directory of a temporary copy. The library stays loaded. */
+    private static void delete(@Nullable Path libraryDir) {
+        if (libraryDir == null) {
             return;
         }
-        try (Stream<Path> files = Files.list(place)) {
+        try (Stream<Path> files = Files.list(libraryDir)) {
             for (Path file : files.toList()) {
                 Files.delete(file);
             }
-            Files.delete(place);
+            Files.delete(libraryDir);
         } catch (IOException e) {
             // Windows locks a loaded library: the JVM deletes it on exit if it can.
-            place.toFile().deleteOnExit();
+            libraryDir.toFile().deleteOnExit();
         }
     }
 
-    private static StorageException refused(@Nullable Path place, Throwable cause) {
+    private static StorageException loadFailure(@Nullable Path libraryDir, Throwable cause) {
         return new StorageException(
-                "the RocksDB library cannot be loaded from " + place
+                "the RocksDB library cannot be loaded from " + libraryDir
                         + ": set storage.rocksdb.native-directory to a directory whose file"
                         + " system allows execution (it is not mounted noexec): "
                         + cause.getMessage(),
                 cause);
     }
 
-    /** Returns the directory that contains the unpacked library, or null if there is no safe place for it. */
+    /** Unpacks the library unless an intact copy exists. Returns its directory, or null to use a temporary copy. */
     private static @Nullable Path unpack(String directory) {
         String name = Environment.getJniLibraryFileName("rocksdb");
         try {
@@ -108,16 +109,16 @@ final class NativeLibrary {
             if (checksum == null) {
                 return null;
             }
-            Path place = place(directory, Long.toHexString(checksum));
-            if (place == null) {
+            Path libraryDir = createLibraryDirectory(directory, Long.toHexString(checksum));
+            if (libraryDir == null) {
                 return null;
             }
-            // RocksDB.loadLibrary(paths) looks for the name with "jni" twice.
-            Path library = place.resolve(Environment.getJniLibraryFileName("rocksdbjni"));
+            // RocksDB.loadLibrary(paths) expects "jni" twice in the file name, as in librocksdbjnijni-linux64.so.
+            Path library = libraryDir.resolve(Environment.getJniLibraryFileName("rocksdbjni"));
             if (!checksum.equals(Files.exists(library) ? checksum(Files.newInputStream(library)) : null)) {
-                copy(name, place, library);
+                extract(name, libraryDir, library);
             }
-            return place;
+            return libraryDir;
         } catch (IOException | OverlappingFileLockException e) {
             // OverlappingFileLockException: another class loader of this process is unpacking right now.
             if (directory.isEmpty()) {
@@ -128,53 +129,54 @@ final class NativeLibrary {
         }
     }
 
-    private static @Nullable Path place(String directory, String version) throws IOException {
+    /** Creates the directory for a version of the library. Returns null if other users have access to it. */
+    private static @Nullable Path createLibraryDirectory(String directory, String version) throws IOException {
         String user = System.getProperty("user.name", "").replaceAll("[^A-Za-z0-9]", "_");
         Path parent = Path.of(directory.isEmpty() ? System.getProperty("java.io.tmpdir", ".") : directory);
-        Path place =
+        Path libraryDir =
                 parent.toAbsolutePath().resolve(("dynamo-rocksdbjni-" + user + "-" + version).toLowerCase(Locale.ROOT));
         if (!Files.getFileStore(Files.createDirectories(parent)).supportsFileAttributeView("posix")) {
-            return Files.createDirectories(place);
+            return Files.createDirectories(libraryDir);
         }
-        if (!Files.exists(place, LinkOption.NOFOLLOW_LINKS)) {
+        if (!Files.exists(libraryDir, LinkOption.NOFOLLOW_LINKS)) {
             try {
-                Files.createDirectory(place, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
+                Files.createDirectory(libraryDir, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
             } catch (IOException e) {
                 // Another node may have created it just now; the check below decides.
-                if (!Files.isDirectory(place, LinkOption.NOFOLLOW_LINKS)) {
+                if (!Files.isDirectory(libraryDir, LinkOption.NOFOLLOW_LINKS)) {
                     throw e;
                 }
             }
         }
-        return isPrivate(place) ? place : null;
+        return isPrivate(libraryDir) ? libraryDir : null;
     }
 
     /**
      * Returns whether only the current user can write to the directory. Other users can write to the temporary
      * directory and could plant a library there.
      */
-    private static boolean isPrivate(Path place) throws IOException {
-        if (!Files.isDirectory(place, LinkOption.NOFOLLOW_LINKS)) {
+    private static boolean isPrivate(Path libraryDir) throws IOException {
+        if (!Files.isDirectory(libraryDir, LinkOption.NOFOLLOW_LINKS)) {
             return false;
         }
-        Path probe = Files.createTempFile(place, "owner", ".part");
+        Path probe = Files.createTempFile(libraryDir, "owner", ".part"); // its owner is the current user
         try {
             Set<PosixFilePermission> granted =
-                    EnumSet.copyOf(Files.getPosixFilePermissions(place, LinkOption.NOFOLLOW_LINKS));
+                    EnumSet.copyOf(Files.getPosixFilePermissions(libraryDir, LinkOption.NOFOLLOW_LINKS));
             granted.removeAll(OWNER_ONLY);
             return granted.isEmpty()
-                    && Files.getOwner(place, LinkOption.NOFOLLOW_LINKS).equals(Files.getOwner(probe));
+                    && Files.getOwner(libraryDir, LinkOption.NOFOLLOW_LINKS).equals(Files.getOwner(probe));
         } finally {
             Files.delete(probe);
         }
     }
 
-    private static void copy(String name, Path place, Path library) throws IOException {
-        // The same name for every process, so that the next one overwrites a file that a killed process left
-        // incomplete.
-        Path part = place.resolve(name + ".part");
-        try (FileChannel lock =
-                        FileChannel.open(place.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    /** Copies the library from the jar, atomically and under a file lock that excludes other processes. */
+    private static void extract(String name, Path libraryDir, Path library) throws IOException {
+        // Every process uses the same temporary name, so an incomplete file left by a killed process is overwritten.
+        Path part = libraryDir.resolve(name + ".part");
+        try (FileChannel lock = FileChannel.open(
+                        libraryDir.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
                 InputStream in = RocksDB.class.getResourceAsStream("/" + name)) {
             lock.lock();
             if (in != null) {

@@ -24,41 +24,51 @@ import org.rocksdb.SizeApproximationFlag;
 import org.rocksdb.Slice;
 
 /**
- * Reclaims the disk space of deleted records and hints. RocksDB compacts only when new data arrives, so a quiet node
- * would keep it for ever.
+ * Reclaims the disk space of deleted records and hints. RocksDB compacts only when new data arrives, so an idle node
+ * would never free that space.
  *
- * <p>A round compacts the database if a quarter of it is estimated to be deleted. The estimate misses a few large
- * values among many small ones, and ranges that were deleted before a restart. So it is raised in each round in which a
- * deletion is pending. Overwritten records in blob files count as deleted, and nothing else removes them.
+ * <p>In a round every 30 seconds, it compacts the database if at least a quarter of it is estimated to be garbage. The
+ * estimate is the sum of:
+ *
+ * <ul>
+ *   <li>the bytes of deleted keys and ranges;
+ *   <li>the garbage in blob files (RocksDB's separate files for large values), which nothing else removes;
+ *   <li>an amount that grows in every round while a deletion awaits compaction. The first item can be far too low: it
+ *       assumes that deleted values have the average size, and forgets deleted ranges at a restart. The growing amount
+ *       ensures that their space is still freed eventually.
+ * </ul>
  */
 final class Reclaimer {
 
     private static final long ROUND_SECONDS = 30;
-    private static final int GARBAGE_SHARE = 4;
-    /** Causes at most 100 KB of compaction a second. */
-    private static final long RISE_BYTES = ROUND_SECONDS * 100_000 / GARBAGE_SHARE;
-    /** The other key spaces are small, or shrink with these. */
+    private static final int GARBAGE_THRESHOLD_DIVISOR = 4;
+    /**
+     * The growth of the estimate per round. A database of N bytes is compacted when the estimate reaches N / 4, so this
+     * growth alone causes a compaction every N / 100,000 seconds, which averages 100 KB of work per second.
+     */
+    private static final long GROWTH_PER_ROUND_BYTES = ROUND_SECONDS * 100_000 / GARBAGE_THRESHOLD_DIVISOR;
+    /** The key spaces whose garbage is estimated. The others are small, or shrink together with these. */
     private static final Set<KeySpace> WATCHED = EnumSet.of(KeySpace.RECORDS, KeySpace.HINTS);
 
-    /** One compaction copies about this much of the blob files, as no other compaction can run meanwhile. */
+    /** The blob bytes to copy per compaction. The amount is limited because that compaction blocks all others. */
     private static final long BLOB_STEP_BYTES = 256L << 20;
 
     private final NativeDatabase database;
     private final RocksDB db;
-    private final ScheduledExecutorService thread;
+    private final ScheduledExecutorService executor;
     private final CompactRangeOptions options = new CompactRangeOptions()
             .setExclusiveManualCompaction(false)
             .setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized)
             .setCanceled(false);
     // The estimated bytes of deleted ranges, plus the increase per round, since the last compaction.
-    private final AtomicLong garbage = new AtomicLong();
+    private final AtomicLong extraGarbageBytes = new AtomicLong();
     private final AtomicLong compactions = new AtomicLong();
     private final AtomicLong failures = new AtomicLong();
 
     Reclaimer(NativeDatabase database, Path path) {
         this.database = database;
         this.db = database.db();
-        this.thread = Executors.newSingleThreadScheduledExecutor(task -> {
+        this.executor = Executors.newSingleThreadScheduledExecutor(task -> {
             Thread created = new Thread(null, task, "dynamo-rocksdb-reclaimer " + path, 0, false);
             created.setDaemon(true);
             return created;
@@ -66,19 +76,20 @@ final class Reclaimer {
     }
 
     void start() {
-        var unused = thread.scheduleWithFixedDelay(this::round, ROUND_SECONDS, ROUND_SECONDS, TimeUnit.SECONDS);
+        var unused =
+                executor.scheduleWithFixedDelay(this::compactIfDue, ROUND_SECONDS, ROUND_SECONDS, TimeUnit.SECONDS);
     }
 
     /** Cancels a running compaction, and waits for its end. */
     void stop() {
         options.setCanceled(true);
-        thread.shutdown();
-        Uninterruptibles.await(() -> thread.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS));
+        executor.shutdown();
+        Uninterruptibles.await(() -> executor.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS));
         options.close();
     }
 
     /** Counts a range that is about to be deleted. RocksDB counts the deletions of single keys itself. */
-    void deleting(KeySpace space, byte[] from, byte[] to) throws RocksDBException {
+    void recordRangeDeletion(KeySpace space, byte[] from, byte[] to) throws RocksDBException {
         if (WATCHED.contains(space)) {
             try (Slice start = new Slice(from);
                     Slice limit = new Slice(to)) {
@@ -89,7 +100,7 @@ final class Reclaimer {
                         SizeApproximationFlag.INCLUDE_MEMTABLES);
                 // RocksDB's estimate excludes blobs. Assume that they are distributed like their keys.
                 double share = Math.min(1, (double) sizes[0] / Math.max(1, tableBytes(space)));
-                garbage.addAndGet(Math.max(1, sizes[0] + (long) (share * blobBytes(space))));
+                extraGarbageBytes.addAndGet(Math.max(1, sizes[0] + (long) (share * blobBytes(space))));
             }
         }
     }
@@ -103,20 +114,20 @@ final class Reclaimer {
     }
 
     /** Compacts the database if that is worth its cost. */
-    void round() {
+    void compactIfDue() {
         try {
-            if (isDue()) {
-                garbage.set(0);
+            if (updateEstimateAndCheckDue()) {
+                extraGarbageBytes.set(0);
                 compact();
                 compactions.incrementAndGet();
             }
         } catch (RocksDBException e) {
-            // A damaged file or a full disk also stops RocksDB's writes, and the next commit reports the cause.
+            // Only counted: a damaged file or a full disk also stops writes, so the next commit reports the cause.
             failures.incrementAndGet();
         }
     }
 
-    private boolean isDue() throws RocksDBException {
+    private boolean updateEstimateAndCheckDue() throws RocksDBException {
         long bytes = 0;
         double deleted = 0;
         for (KeySpace space : WATCHED) {
@@ -124,9 +135,10 @@ final class Reclaimer {
             bytes += size;
             deleted += size * deletedShare(space);
         }
-        boolean isWaiting = deleted > 0 || garbage.get() > 0;
-        double estimate = blobGarbageBytes() + (isWaiting ? deleted + garbage.addAndGet(RISE_BYTES) : 0);
-        return estimate > 0 && estimate * GARBAGE_SHARE >= bytes;
+        boolean hasPendingDeletions = deleted > 0 || extraGarbageBytes.get() > 0;
+        double estimate = blobGarbageBytes()
+                + (hasPendingDeletions ? deleted + extraGarbageBytes.addAndGet(GROWTH_PER_ROUND_BYTES) : 0);
+        return estimate > 0 && estimate * GARBAGE_THRESHOLD_DIVISOR >= bytes;
     }
 
     private long tableBytes(KeySpace space) throws RocksDBException {
@@ -139,7 +151,7 @@ final class Reclaimer {
         return space == KeySpace.RECORDS ? database.blobBytes() : 0;
     }
 
-    /** Returns the share of the entries that are deletions, or are hidden by one. */
+    /** Returns the share of entries that are garbage. Each deletion counts twice: its marker, and the old entry. */
     private double deletedShare(KeySpace space) throws RocksDBException {
         ColumnFamilyHandle family = database.handle(space);
         long entries = db.getLongProperty(family, "rocksdb.num-entries-active-mem-table");
@@ -156,23 +168,24 @@ final class Reclaimer {
     private void compact() throws RocksDBException {
         List<ColumnFamilyHandle> families =
                 Stream.of(KeySpace.values()).map(database::handle).toList();
-        // A log file is deleted only when all key spaces have flushed their part of it.
+        // Flush all key spaces, because RocksDB deletes a write-ahead log only when all have flushed their part of it.
         try (FlushOptions flush = new FlushOptions()) {
             db.flush(flush, families);
         }
         for (ColumnFamilyHandle family : families) {
-            db.compactRange(family, null, null, options);
+            db.compactRange(family, /* begin= */ null, /* end= */ null, options);
         }
-        collectBlobs();
+        collectBlobGarbage();
     }
 
     /** Copies the live blobs to new files, the oldest first, if the compaction has left garbage among them. */
-    private void collectBlobs() throws RocksDBException {
+    private void collectBlobGarbage() throws RocksDBException {
         if (blobGarbageBytes() == 0) {
             return;
         }
         ColumnFamilyHandle records = database.handle(KeySpace.RECORDS);
-        // Each step also rewrites all table files, which must not become most of the work.
+        // Each step is a compaction that copies the oldest 1/steps of the blob files. It also rewrites all table files,
+        // so a step copies about as many blob bytes as the tables have, if that is more than BLOB_STEP_BYTES.
         long steps = 1 + database.blobBytes() / Math.max(BLOB_STEP_BYTES, tableBytes(KeySpace.RECORDS));
         try {
             db.setOptions(
@@ -182,7 +195,7 @@ final class Reclaimer {
                             .setBlobGarbageCollectionAgeCutoff(1.0 / steps)
                             .build());
             for (long step = 0; step < steps; step++) {
-                db.compactRange(records, null, null, options);
+                db.compactRange(records, /* begin= */ null, /* end= */ null, options);
             }
         } finally {
             db.setOptions(

@@ -18,10 +18,12 @@ final class RocksDbErrors {
             "; this process may not write there: correct the owner or the permissions"
                     + " of the directory, or choose another storage.rocksdb.path";
 
-    // The system's part of a message is translated, so this relies on the part that RocksDB writes.
-    private static final Pattern OPENING = Pattern.compile("While open a file for random read: (.+\\.(?:sst|blob)): ");
+    // Matches only RocksDB's part of the message, because the operating system's part depends on the locale.
+    private static final Pattern FILE_OPEN_FAILURE =
+            Pattern.compile("While open a file for random read: (.+\\.(?:sst|blob)): ");
 
-    // RocksDB reports these as corruption. Only a table format from 7 to 99 is plausible; any other number is damage.
+    // RocksDB reports files of a newer version as corruption. Only table formats 7 to 99 are plausible as newer
+    // versions; any other number means real damage.
     private static final Pattern NEWER_FORMAT = Pattern.compile(
             "unsupported format_version:? (?:[7-9]|\\d\\d)\\b|VersionEdit: (?:unknown tag|.*field not supported)");
 
@@ -52,9 +54,10 @@ final class RocksDbErrors {
     /** Returns whether a checksum failed, a sector is unreadable, or a file is missing. */
     private static boolean isDamage(RocksDBException e) {
         Status status = e.getStatus();
-        Matcher opening = OPENING.matcher(String.valueOf(e.getMessage()));
+        Matcher opening = FILE_OPEN_FAILURE.matcher(String.valueOf(e.getMessage()));
         return (status != null && status.getCode() == Status.Code.Corruption)
                 || (opening.find() && Files.notExists(Path.of(opening.group(1))))
+                // "orruption" matches both "Corruption" and "corruption".
                 || Stream.of("orruption", "checksum", "While pread", "Input/output error", "No such file")
                         .anyMatch(String.valueOf(e.getMessage())::contains);
     }

@@ -18,14 +18,15 @@ final class RocksDbScan implements StorageEngine.Scan {
     private final NativeCallGuard nativeCallGuard;
     private final Path path;
     private final NativeDatabase database;
+    // Shared with the engine, which releases the scans that are still open when it closes.
     private final Set<RocksDbScan> open;
-    private final @Nullable Slice end;
+    private final @Nullable Slice upperBound;
     private final ReadOptions options;
     private final RocksIterator iterator;
-    private final boolean empty;
+    private final boolean isEmptyRange;
     private boolean released;
 
-    /** Creates the scan. The caller has entered the {@link NativeCallGuard}. */
+    /** Creates the scan. The caller has entered the {@link NativeCallGuard}, which keeps the database from closing. */
     RocksDbScan(
             NativeCallGuard nativeCallGuard,
             Path path,
@@ -38,12 +39,12 @@ final class RocksDbScan implements StorageEngine.Scan {
         this.path = path;
         this.database = database;
         this.open = open;
-        // RocksDB treats an empty upper bound as no bound.
-        empty = to != null && to.length == 0;
-        end = to == null || empty ? null : new Slice(to);
+        // RocksDB would treat an empty upper bound as no bound, but here it means an empty range.
+        isEmptyRange = to != null && to.length == 0;
+        upperBound = to == null || isEmptyRange ? null : new Slice(to);
         options = new ReadOptions().setVerifyChecksums(true);
-        if (end != null) {
-            options.setIterateUpperBound(end);
+        if (upperBound != null) {
+            options.setIterateUpperBound(upperBound);
         }
         iterator = database.db().newIterator(database.handle(space), options);
         iterator.seek(from);
@@ -52,7 +53,7 @@ final class RocksDbScan implements StorageEngine.Scan {
 
     @Override
     public boolean hasNext() {
-        enter();
+        enterGuardOrThrow();
         try {
             return isValid();
         } finally {
@@ -62,7 +63,7 @@ final class RocksDbScan implements StorageEngine.Scan {
 
     @Override
     public Map.Entry<byte[], byte[]> next() {
-        enter();
+        enterGuardOrThrow();
         try {
             if (!isValid()) {
                 throw new NoSuchElementException();
@@ -93,20 +94,20 @@ final class RocksDbScan implements StorageEngine.Scan {
             released = true;
             iterator.close();
             options.close();
-            if (end != null) {
-                end.close();
+            if (upperBound != null) {
+                upperBound.close();
             }
         }
     }
 
-    private void enter() {
+    private void enterGuardOrThrow() {
         if (!nativeCallGuard.enter()) {
             throw RocksDbErrors.closed(path);
         }
     }
 
     private boolean isValid() {
-        if (released || empty) {
+        if (released || isEmptyRange) {
             return false;
         }
         if (iterator.isValid()) {
@@ -116,7 +117,7 @@ final class RocksDbScan implements StorageEngine.Scan {
             // An invalid iterator means the end of the range or an unreadable block. The status distinguishes them.
             iterator.status();
         } catch (RocksDBException e) {
-            throw database.failed("scan", e);
+            throw database.recordFailure("scan", e);
         }
         return false;
     }

@@ -26,7 +26,7 @@ final class RocksDbStatistics {
             TickerType.COMPACT_WRITE_BYTES,
             TickerType.STALL_MICROS);
 
-    private static final List<String> SUMS = List.of(
+    private static final List<String> SUMMED_PROPERTIES = List.of(
             "cur-size-all-mem-tables",
             "estimate-table-readers-mem",
             "estimate-pending-compaction-bytes",
@@ -42,7 +42,7 @@ final class RocksDbStatistics {
                     ticker.name().toLowerCase(Locale.ROOT).replace('_', '.'),
                     database.statistics.getTickerCount(ticker));
         }
-        for (String name : SUMS) {
+        for (String name : SUMMED_PROPERTIES) {
             long sum = 0;
             for (KeySpace space : KeySpace.values()) {
                 sum += property(database, space, name);
@@ -60,7 +60,7 @@ final class RocksDbStatistics {
         stats.put("sequence", database.db().getLatestSequenceNumber());
     }
 
-    /** Returns a property, or -1 if it cannot be read, because metrics must not cause failures. */
+    /** Returns a RocksDB property, or -1 if it cannot be read: collecting metrics must never fail. */
     private static long property(NativeDatabase database, KeySpace space, String name) {
         try {
             return database.db().getLongProperty(database.handle(space), "rocksdb." + name);

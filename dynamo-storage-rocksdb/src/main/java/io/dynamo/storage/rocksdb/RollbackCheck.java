@@ -11,8 +11,9 @@ import java.nio.file.StandardOpenOption;
 import java.util.stream.Stream;
 
 /**
- * Checks at open whether the data is undamaged and complete, by comparing the database with its sequence file. If
- * acknowledged writes are missing, the node must not serve reads until it has copied them from other replicas.
+ * Detects at open whether the database has lost synced writes (a rollback). The {@link SequenceFile} beside it records
+ * how far RocksDB's write-ahead log had been synced, and the recovered log must reach that far. If acknowledged writes
+ * are missing, the node must not serve reads until it has copied them from other replicas.
  */
 final class RollbackCheck {
 
@@ -23,21 +24,21 @@ final class RollbackCheck {
         try {
             Files.createDirectories(settings.database());
             Reading reading = SequenceFile.read(settings.sequenceFile());
-            boolean exists = !isEmpty(settings.database());
-            if (exists && reading.state() == State.MISSING) {
-                // Another process may be creating the engine right now: look again.
+            boolean databaseExists = !isEmpty(settings.database());
+            if (databaseExists && reading.state() == State.MISSING) {
+                // Another process may be creating the engine right now, so read the file again.
                 reading = SequenceFile.read(settings.sequenceFile());
             }
-            if (!exists && reading.state() == State.UNFINISHED) {
+            if (!databaseExists && reading.state() == State.UNFINISHED) {
                 // The database is created after the sequence file is complete, so nothing was ever written here.
                 Files.delete(settings.sequenceFile());
-                reading = Reading.without(State.MISSING);
+                reading = Reading.unusable(State.MISSING);
             }
-            if (!exists && reading.state() == State.MISSING) {
-                create(settings.path());
+            if (!databaseExists && reading.state() == State.MISSING) {
+                createSequenceFile(settings.path());
                 reading = SequenceFile.read(settings.sequenceFile());
             }
-            refuseMismatch(settings, reading);
+            throwIfUntrustworthy(settings, reading);
             WalCheck.run(settings.database());
             return reading;
         } catch (IOException e) {
@@ -46,8 +47,8 @@ final class RollbackCheck {
     }
 
     /** Creates the sequence file of the engine at a path, and syncs the directories that contain it. */
-    private static void create(Path path) throws IOException {
-        SequenceFile.create(path.resolve("sequence"), 0);
+    private static void createSequenceFile(Path path) throws IOException {
+        SequenceFile.create(path.resolve("sequence"), /* sequence= */ 0);
         syncDirectory(path);
         if (path.getParent() != null) {
             syncDirectory(path.getParent());
@@ -56,18 +57,18 @@ final class RollbackCheck {
 
     /**
      * Compares the sequence file with the log that RocksDB recovered, while RocksDB's lock excludes other processes.
-     * Returns a description of the missing writes, or an empty text.
+     * Returns a description of the missing writes, or an empty string if there are none.
      */
-    static String afterOpen(RocksDbSettings settings, Reading reading, long recovered) {
-        long missing = reading.synced() - recovered;
+    static String afterOpen(RocksDbSettings settings, Reading reading, long recoveredSequence) {
+        long missing = reading.synced() - recoveredSequence;
         return missing <= 0
                 ? ""
                 : "the storage at " + settings.path() + " was rolled back: " + missing
-                        + " synced changes are missing (the log ends at " + recovered + ", it had reached "
+                        + " synced changes are missing (the log ends at " + recoveredSequence + ", it had reached "
                         + reading.synced() + ")";
     }
 
-    private static void refuseMismatch(RocksDbSettings settings, Reading reading) {
+    private static void throwIfUntrustworthy(RocksDbSettings settings, Reading reading) {
         if (reading.state() == State.OTHER_FORMAT) {
             throw new StorageException(
                     "the file 'sequence' in " + settings.path() + " has the format of another version:"
@@ -98,7 +99,7 @@ final class RollbackCheck {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         } catch (java.nio.file.AccessDeniedException e) {
-            // Windows cannot open directories, and does not need it.
+            // Windows cannot open directories, and does not need them to be synced.
             if (!System.getProperty("os.name", "").startsWith("Windows")) {
                 throw e;
             }

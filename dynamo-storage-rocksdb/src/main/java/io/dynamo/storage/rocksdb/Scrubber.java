@@ -14,13 +14,14 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.SstFileReader;
 
 /**
- * Verifies the checksums of all table files and blobs, at the start and then once a day. Otherwise damage to data that
- * nobody reads would stay hidden until the other copies are damaged too. Has its own thread, which works a tenth of the time.
+ * Verifies the checksums of RocksDB's table files and blob files (which hold large values), at startup and then daily.
+ * Otherwise damage to data that nobody reads would stay hidden until the other replicas are damaged too. The scrubber
+ * runs on its own thread, and pauses nine times as long as it works to limit the load on the disk.
  */
 final class Scrubber {
 
-    private static final long PASS_EVERY_NANOS = TimeUnit.DAYS.toNanos(1);
-    private static final int REST_PER_WORK = 9;
+    private static final long PASS_INTERVAL_NANOS = TimeUnit.DAYS.toNanos(1);
+    private static final int PAUSE_TO_WORK_RATIO = 9;
     private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final Path directory;
@@ -39,7 +40,7 @@ final class Scrubber {
         thread.start();
     }
 
-    /** Ends the thread, after the file that it is reading. */
+    /** Stops the thread, and waits until it has finished the file that it is reading. */
     void stop() {
         stopped.countDown();
         Uninterruptibles.await(thread::join);
@@ -48,7 +49,7 @@ final class Scrubber {
     private void run() {
         try {
             while (!database.damage.isDone()) {
-                if (!verifyTables() || !verifyBlobs() || stopped.await(PASS_EVERY_NANOS, TimeUnit.NANOSECONDS)) {
+                if (!verifyTables() || !verifyBlobs() || stopped.await(PASS_INTERVAL_NANOS, TimeUnit.NANOSECONDS)) {
                     return;
                 }
             }
@@ -57,54 +58,57 @@ final class Scrubber {
         }
     }
 
-    /** Returns false if the scrubber was stopped meanwhile. */
+    /** Verifies all table files. Returns false if the scrubber was stopped meanwhile. */
     private boolean verifyTables() throws InterruptedException {
         for (String table : tables()) {
             long startNanos = System.nanoTime();
             verify(table);
-            if (!rest(startNanos)) {
+            if (!pause(startNanos)) {
                 return false;
             }
         }
         return true;
     }
 
-    /** Reads all records, as RocksDB cannot verify a blob file by itself. Returns false if the scrubber was stopped. */
+    /** Verifies blob files by reading all records, as RocksDB has no such check. Returns false if stopped meanwhile. */
     private boolean verifyBlobs() throws InterruptedException {
         try {
-            byte[] next = database.blobBytes() == 0 ? null : new byte[0];
+            byte[] next = database.blobBytes() == 0 ? null : new byte[0]; // null: done; empty: from the first key
             while (next != null) {
                 long startNanos = System.nanoTime();
                 next = readRecords(next, startNanos);
-                if (!rest(startNanos)) {
+                if (!pause(startNanos)) {
                     return false;
                 }
             }
         } catch (RocksDBException e) {
-            var unused = database.failed("check of the blob files", e);
+            var unused = database.recordFailure("check of the blob files", e);
         }
         return true;
     }
 
-    /** Reads only briefly, as an iterator pins obsolete files. Returns the key to continue at; null at the end. */
+    /**
+     * Reads records for one time slice, because an open iterator keeps obsolete files from being deleted. Returns the
+     * key at which to continue, or null after the last record.
+     */
     private byte @Nullable [] readRecords(byte[] from, long startNanos) throws RocksDBException {
         try (ReadOptions options = new ReadOptions().setVerifyChecksums(true).setFillCache(false);
                 RocksIterator records = database.db().newIterator(database.handle(KeySpace.RECORDS), options)) {
             records.seek(from);
             while (records.isValid()) {
-                records.next();
+                records.next(); // reads the value, which verifies its checksum
                 if (records.isValid() && System.nanoTime() - startNanos > SLICE_NANOS) {
                     return records.key();
                 }
             }
-            records.status();
+            records.status(); // throws if the iteration ended on an error
             return null;
         }
     }
 
     /** Pauses after work that began at the given time. Returns false if the scrubber was stopped. */
-    private boolean rest(long startNanos) throws InterruptedException {
-        return !stopped.await(REST_PER_WORK * (System.nanoTime() - startNanos), TimeUnit.NANOSECONDS);
+    private boolean pause(long startNanos) throws InterruptedException {
+        return !stopped.await(PAUSE_TO_WORK_RATIO * (System.nanoTime() - startNanos), TimeUnit.NANOSECONDS);
     }
 
     private List<String> tables() {
@@ -121,7 +125,7 @@ final class Scrubber {
         } catch (RocksDBException e) {
             // A compaction may have deleted the file meanwhile.
             if (tables().contains(table)) {
-                var unused = database.failed("check of the table files", e);
+                var unused = database.recordFailure("check of the table files", e);
             }
         }
     }

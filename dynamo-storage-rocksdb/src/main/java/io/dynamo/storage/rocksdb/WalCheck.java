@@ -12,16 +12,16 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Checks the record headers of RocksDB's log files before RocksDB reads them. A single flipped bit can turn a record
- * into one of a recycled log, on which RocksDB 11.8.1 loops forever. This engine never recycles logs, so such a record
- * means damage. RocksDB's checksums find all other damage.
+ * Checks the record headers of RocksDB's write-ahead logs before RocksDB reads them. A flipped bit can give a record a
+ * type that is reserved for recycled (reused) log files, and RocksDB 11.8.1 loops forever on such a record. This engine
+ * never recycles logs, so such a record means damage. RocksDB's checksums find all other damage.
  */
 final class WalCheck {
 
     private static final int BLOCK_BYTES = 32 << 10;
-    private static final int HEADER_BYTES = 7;
-    private static final int LENGTH_AT = 4;
-    private static final int TYPE_AT = 6;
+    private static final int HEADER_BYTES = 7; // checksum (4), length (2), type (1)
+    private static final int LENGTH_OFFSET = 4;
+    private static final int TYPE_OFFSET = 6;
 
     private WalCheck() {}
 
@@ -62,22 +62,22 @@ final class WalCheck {
     }
 
     private static void checkBlock(Path log, ByteBuffer block, int length, long start) throws IOException {
-        int at = 0;
-        while (at + HEADER_BYTES <= length) {
-            int type = Byte.toUnsignedInt(block.get(at + TYPE_AT));
+        int offset = 0;
+        while (offset + HEADER_BYTES <= length) {
+            int type = Byte.toUnsignedInt(block.get(offset + TYPE_OFFSET));
             if (isRecycled(type)) {
                 throw StorageException.damage(
-                        "the record at byte " + (start + at) + " of " + log + " has type " + type
+                        "the record at byte " + (start + offset) + " of " + log + " has type " + type
                                 + ", which this engine never writes: the file is damaged",
                         null);
             }
-            at += HEADER_BYTES + Short.toUnsignedInt(block.getShort(at + LENGTH_AT));
+            offset += HEADER_BYTES + Short.toUnsignedInt(block.getShort(offset + LENGTH_OFFSET));
         }
     }
 
     /**
-     * Returns whether the type belongs to recycled logs: a full, first, middle or last part (5 to 8), the size of
-     * timestamps (11), or facts about the previous log (131).
+     * Returns whether the record type occurs only in recycled logs: a whole record or a fragment (5 to 8), the
+     * timestamp size (11), or information about the previous log (131).
      */
     private static boolean isRecycled(int type) {
         return (type >= 5 && type <= 8) || type == 11 || type == 131;

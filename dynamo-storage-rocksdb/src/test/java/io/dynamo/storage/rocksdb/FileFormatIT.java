@@ -46,7 +46,7 @@ class FileFormatIT {
     @Test
     void sequenceFile_matchesItsGoldenBytes(@TempDir Path empty) throws IOException {
         try (SequenceFile file = SequenceFile.open(
-                empty.resolve("sequence"), SequenceFile.Reading.without(SequenceFile.State.MISSING))) {
+                empty.resolve("sequence"), SequenceFile.Reading.unusable(SequenceFile.State.MISSING))) {
             file.write(7, 9);
         }
 

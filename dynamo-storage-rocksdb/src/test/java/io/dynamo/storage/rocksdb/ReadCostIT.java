@@ -52,7 +52,7 @@ class ReadCostIT {
             for (int i = 0; i < keys; i++) {
                 batch.put(records, key(i), new byte[1_000]);
             }
-            db.write(database.buffered, batch);
+            db.write(database.bufferedWriteOptions, batch);
         }
         db.compactRange(records);
         // The index of a file that was just flushed stays pinned.

@@ -135,7 +135,7 @@ class ReclaimerIT {
 
     private long compactionsAfter(int rounds) {
         for (int i = 0; i < rounds; i++) {
-            engine.reclaimer().round();
+            engine.reclaimer().compactIfDue();
         }
         assertThat(engine.reclaimer().failures()).isZero();
         return engine.reclaimer().compactions();

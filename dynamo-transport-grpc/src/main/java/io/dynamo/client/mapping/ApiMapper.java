@@ -10,7 +10,7 @@ import io.dynamo.client.proto.GetResponse;
 import io.dynamo.client.proto.ScanResponse;
 import io.dynamo.client.proto.Seen;
 import io.dynamo.client.proto.Value;
-import io.dynamo.client.proto.WriteName;
+import io.dynamo.client.proto.WriteIdentity;
 import io.dynamo.client.proto.WriteResponse;
 import io.dynamo.internal.admin.TraceMapper;
 import io.dynamo.spi.ByteStore.Page;
@@ -23,12 +23,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts contexts, write ids, results and traces between the API and protobuf; {@link OptionMapper} converts options.
+ * Converts contexts, write ids and results between the API and protobuf. Overloads of one name convert in opposite
+ * directions. A {@code ring} parameter is the digest of the node's ring, by which a client detects that its own is old.
  */
 public final class ApiMapper {
 
     private ApiMapper() {}
 
+    /** Encodes the versions that a write replaces. A write without a context must be marked as blind explicitly. */
     public static Seen seen(Context context) {
         return context.isNone()
                 ? Seen.newBuilder().setBlind(true).build()
@@ -66,20 +68,20 @@ public final class ApiMapper {
         return new WriteId(id.getEpochMillis(), id.getRandom());
     }
 
-    public static WriteName name(WriteId id, boolean isRetry) {
-        return WriteName.newBuilder().setId(writeId(id)).setIsRetry(isRetry).build();
+    public static WriteIdentity identity(WriteId id, boolean isRetry) {
+        return WriteIdentity.newBuilder().setId(writeId(id)).setIsRetry(isRetry).build();
     }
 
-    /** Returns the id of a write as an option. If the client sent none, creates one. */
-    public static RequestOptions.Id named(WriteName name, Supplier<WriteId> fresh) {
-        if (name.hasId()) {
-            return new RequestOptions.Id(writeId(name.getId()), name.getIsRetry());
+    /** Returns the id and retry flag of a write. If the client sent no id, {@code newId} creates one. */
+    public static RequestOptions.Id idOrNew(WriteIdentity identity, Supplier<WriteId> newId) {
+        if (identity.hasId()) {
+            return new RequestOptions.Id(writeId(identity.getId()), identity.getIsRetry());
         }
-        if (name.getIsRetry()) {
+        if (identity.getIsRetry()) {
             throw new IllegalArgumentException(
                     "name.is_retry = true without name.id; allowed: the id of the first try");
         }
-        return new RequestOptions.Id(fresh.get(), false);
+        return new RequestOptions.Id(newId.get(), /* isRetry= */ false);
     }
 
     public static WriteResponse result(WriteResult result, long ring) {
@@ -113,8 +115,7 @@ public final class ApiMapper {
                 .addAllAnswered(read.answered())
                 .setTrace(TraceMapper.toProto(read.trace()))
                 .setRing(ring);
-        read.tombstoneMetadata()
-                .forEach(tombstoneMetadata -> response.addTombstoneMetadata(tombstoneMetadata(tombstoneMetadata)));
+        read.tombstoneMetadata().forEach(metadata -> response.addTombstoneMetadata(tombstoneMetadata(metadata)));
         for (Sibling sibling : read.values()) {
             response.addValues(Value.newBuilder()
                     .setData(UnsafeByteOperations.unsafeWrap(sibling.bytes()))
@@ -141,6 +142,7 @@ public final class ApiMapper {
                         .toList());
     }
 
+    /** Encodes the CRDT state that a delete keeps in its tombstone. Empty bytes stand for none. */
     public static ByteString tombstoneMetadata(byte @Nullable [] tombstoneMetadata) {
         return tombstoneMetadata == null ? ByteString.EMPTY : UnsafeByteOperations.unsafeWrap(tombstoneMetadata);
     }
@@ -153,6 +155,7 @@ public final class ApiMapper {
         ScanResponse.Builder response = ScanResponse.newBuilder()
                 .setNextPage(ByteString.copyFrom(page.next()))
                 .setRing(ring);
+        // The page carries the ring digest once, so its entries have 0.
         page.items()
                 .forEach(entry ->
                         response.addEntriesBuilder().setKey(entry.key()).setRead(siblings(entry.read(), 0)));

@@ -7,14 +7,18 @@ import io.dynamo.spi.ByteStore.Fate;
 import io.dynamo.spi.ByteStore.Head;
 import java.util.Optional;
 
-/** Converts the results of batches between the API and protobuf. */
+/**
+ * Converts the per-key results of batches between the API and protobuf. A {@link Head} is the context of a key, with
+ * its values if requested; it is absent if the key must be read separately. A {@link Fate} is the outcome of a write.
+ */
 public final class BatchMapper {
     private BatchMapper() {}
 
     public static BatchResponse.Head head(Optional<Head> read) {
         BatchResponse.Head.Builder out = BatchResponse.Head.newBuilder();
         if (read.isPresent() && read.get().read() != null) {
-            return out.setRead(ApiMapper.siblings(read.get().read(), 0)).build();
+            return out.setRead(ApiMapper.siblings(read.get().read(), /* ring= */ 0))
+                    .build();
         }
         read.ifPresent(head -> out.setContext(ByteString.copyFrom(head.context().toBytes()))
                 .setHasRecord(head.hasRecord())
@@ -25,7 +29,7 @@ public final class BatchMapper {
     public static Optional<Head> head(BatchResponse.Head in) {
         if (in.hasRead()) {
             var read = ApiMapper.siblings(in.getRead());
-            return Optional.of(new Head(read.context(), true, read.lowWatermarkMillis(), read));
+            return Optional.of(new Head(read.context(), /* hasRecord= */ true, read.lowWatermarkMillis(), read));
         }
         return in.getContext().isEmpty()
                 ? Optional.empty()
@@ -33,7 +37,7 @@ public final class BatchMapper {
                         Context.ofBytes(in.getContext().toByteArray()),
                         in.getHasRecord(),
                         in.getLowWatermarkMillis(),
-                        null));
+                        /* read= */ null));
     }
 
     public static BatchResponse.Fate fate(Fate fate) {

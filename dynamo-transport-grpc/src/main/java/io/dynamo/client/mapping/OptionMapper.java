@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Converts request options between the API and protobuf. */
+/** Converts request options to protobuf on the client, and back to {@link RequestOptions} on the node. */
 public final class OptionMapper {
 
     /**
@@ -25,7 +25,7 @@ public final class OptionMapper {
 
     private OptionMapper() {}
 
-    public static ReadOptions read(RequestOptions options) {
+    public static ReadOptions readOptions(RequestOptions options) {
         ReadOptions.Builder read = ReadOptions.newBuilder()
                 .setNeedsPrimary(options.needsPrimary())
                 .setAskAll(options.askAll())
@@ -37,7 +37,7 @@ public final class OptionMapper {
         return read.build();
     }
 
-    public static WriteOptions write(RequestOptions options, @Nullable Expiry expiry) {
+    public static WriteOptions writeOptions(RequestOptions options, @Nullable Expiry expiry) {
         WriteOptions.Builder write =
                 WriteOptions.newBuilder().setTrace(options.trace()).setRestored(options.restored());
         ifSet(options.w(), write::setW);
@@ -79,16 +79,17 @@ public final class OptionMapper {
         if (!read.getSession().isEmpty()) {
             options.session(io.dynamo.api.Context.ofBytes(read.getSession().toByteArray()));
         }
-        return common(options, read.hasTimeoutMillis() ? read.getTimeoutMillis() : null, read.getTrace());
+        return applyCommon(options, read.hasTimeoutMillis() ? read.getTimeoutMillis() : null, read.getTrace());
     }
 
-    public static RequestOptions options(Verb verb, WriteOptions write, RequestOptions.Id name) {
+    public static RequestOptions options(Verb verb, WriteOptions write, RequestOptions.Id identity) {
         RequestOptions.Builder options = new RequestOptions.Builder(verb);
-        return fill(name.isRetry() ? options.retryOf(name.id()) : options.writeId(name.id()), write)
+        return applyWriteOptions(
+                        identity.isRetry() ? options.retryOf(identity.id()) : options.writeId(identity.id()), write)
                 .build();
     }
 
-    public static RequestOptions.Builder fill(RequestOptions.Builder options, WriteOptions write) {
+    public static RequestOptions.Builder applyWriteOptions(RequestOptions.Builder options, WriteOptions write) {
         if (write.hasW()) {
             options.w(write.getW());
         }
@@ -102,31 +103,31 @@ public final class OptionMapper {
             options.restored();
         }
         if (write.hasExpiresAfterMillis()) {
-            long most = Long.MAX_VALUE / 1_000_000;
+            long maxMillis = Long.MAX_VALUE / 1_000_000; // the most that fits in a long as nanoseconds
             options.expiresAfter(Duration.ofMillis(
-                    Long.compareUnsigned(write.getExpiresAfterMillis(), most) > 0
-                            ? most
+                    Long.compareUnsigned(write.getExpiresAfterMillis(), maxMillis) > 0
+                            ? maxMillis
                             : write.getExpiresAfterMillis()));
         }
         if (write.hasExpiresAtMillis()) {
             long at = write.getExpiresAtMillis();
-            if (at == 0) {
+            if (at == 0) { // in the protocol, 0 means that the value never expires
                 options.neverExpires();
             } else {
                 options.expiresAt(Instant.ofEpochMilli(at));
             }
         }
-
-        return common(options, write.hasTimeoutMillis() ? write.getTimeoutMillis() : null, write.getTrace());
+        return applyCommon(options, write.hasTimeoutMillis() ? write.getTimeoutMillis() : null, write.getTrace());
     }
 
-    private static RequestOptions.Builder common(
-            RequestOptions.Builder options, @Nullable Integer millis, boolean trace) {
+    /** Sets the trace flag and the timeout, and caps the timeout by the deadline of the current gRPC call. */
+    private static RequestOptions.Builder applyCommon(
+            RequestOptions.Builder options, @Nullable Integer timeoutMillis, boolean trace) {
         if (trace) {
             options.trace();
         }
-        if (millis != null) {
-            options.timeout(Duration.ofMillis(Integer.toUnsignedLong(millis)));
+        if (timeoutMillis != null) {
+            options.timeout(Duration.ofMillis(Integer.toUnsignedLong(timeoutMillis)));
         }
         Deadline deadline = Context.current().getDeadline();
         if (deadline != null) {

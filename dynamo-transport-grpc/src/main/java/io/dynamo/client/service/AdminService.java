@@ -33,8 +33,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Implements the gRPC service {@code dynamo.v1.Admin}: health, ring, members and quorums of a cluster. Thread: called on event loops; never
- * blocks.
+ * Implements the gRPC service {@code dynamo.v1.Admin}: health, ring, members and quorums of a cluster. Thread: called
+ * on event loops; never blocks.
  */
 final class AdminService extends AdminGrpc.AdminImplBase {
 
@@ -48,7 +48,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
 
     @Override
     public void health(HealthRequest request, StreamObserver<HealthResponse> answer) {
-        answer(request.getCluster(), answer, node -> {
+        answerNow(request.getCluster(), answer, node -> {
             Health health = node.health();
             return HealthResponse.newBuilder()
                     .setNode(health.node())
@@ -63,7 +63,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
 
     @Override
     public void ring(RingRequest request, StreamObserver<RingResponse> answer) {
-        answer(request.getCluster(), answer, node -> {
+        answerNow(request.getCluster(), answer, node -> {
             RingView ring = node.ring();
             Health health = node.health();
             RingResponse.Builder response = RingResponse.newBuilder()
@@ -74,10 +74,11 @@ final class AdminService extends AdminGrpc.AdminImplBase {
                     .setWriteIdRetentionMillis(ring.writeIdRetention().toMillis())
                     .setDigest(ring.digest())
                     .setStoreDefaults(StoreSettings.newBuilder().setN(ring.defaultN()));
-            node.admin().stores().forEach(store -> response.addStores(MembershipMapper.message(store)));
+            node.admin().stores().forEach(store -> response.addStores(MembershipMapper.toProto(store)));
             for (ClientService.Member member : ring.members()) {
                 connectedIp.apply(member.address()).ifPresent(ip -> response.putMemberIps(member.id(), ip));
             }
+            // The digest is a hash of the ring. A client that already has this ring does not receive it again.
             if (!request.hasKnownDigest() || request.getKnownDigest() != ring.digest()) {
                 ring.members().forEach(member -> response.addMembers(member(member)));
                 ring.preferenceLists()
@@ -99,7 +100,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
 
     @Override
     public void locate(LocateRequest request, StreamObserver<LocateResponse> answer) {
-        answer(request.getCluster(), answer, node -> {
+        answerNow(request.getCluster(), answer, node -> {
             Location location = node.locate(request.getKey());
             RingView ring = node.ring();
             LocateResponse.Builder response =
@@ -113,10 +114,10 @@ final class AdminService extends AdminGrpc.AdminImplBase {
 
     @Override
     public void members(MembersRequest request, StreamObserver<Membership> answer) {
-        answer(
+        answerNow(
                 request.getCluster(),
                 answer,
-                node -> MembershipMapper.message(node.admin().members(), node.ringDigest()));
+                node -> MembershipMapper.toProto(node.admin().members(), node.ringDigest()));
     }
 
     @Override
@@ -127,14 +128,14 @@ final class AdminService extends AdminGrpc.AdminImplBase {
     @Override
     public void change(ChangeRequest request, StreamObserver<Membership> answer) {
         answerLater(request.getCluster(), answer, node -> {
-            ClusterChange change = MembershipMapper.change(request);
-            var result =
+            ClusterChange change = MembershipMapper.toChange(request);
+            var completion =
                     request.getPlan() ? node.admin().plan(change) : node.admin().change(change);
-            return result.thenApply(done -> MembershipMapper.message(done, node.ringDigest()));
+            return completion.thenApply(result -> MembershipMapper.toProto(result, node.ringDigest()));
         });
     }
 
-    private <A> void answer(String cluster, StreamObserver<A> answer, Function<ClientService, A> response) {
+    private <A> void answerNow(String cluster, StreamObserver<A> answer, Function<ClientService, A> response) {
         answerLater(cluster, answer, node -> CompletableFuture.completedFuture(response.apply(node)));
     }
 
@@ -145,8 +146,8 @@ final class AdminService extends AdminGrpc.AdminImplBase {
                 answer,
                 node -> ((Inspection) node.admin())
                         .ask(request.getMember(), request.getRequest())
-                        .thenApply(done -> InspectResponse.newBuilder()
-                                .setResponse(done)
+                        .thenApply(result -> InspectResponse.newBuilder()
+                                .setResponse(result)
                                 .setRing(node.ringDigest())
                                 .build()));
     }
@@ -154,6 +155,6 @@ final class AdminService extends AdminGrpc.AdminImplBase {
     private <A> void answerLater(
             String cluster, StreamObserver<A> answer, Function<ClientService, CompletionStage<A>> work) {
         var unused = Failures.attempt(() -> work.apply(services.node(cluster)))
-                .whenComplete((done, failure) -> RemoteServices.reply(answer, done, failure));
+                .whenComplete((response, failure) -> RemoteServices.reply(answer, response, failure));
     }
 }

@@ -17,7 +17,10 @@ import io.dynamo.spi.ByteStore.Put;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 
-/** Implements the gRPC service {@code dynamo.internal.v1.Batches} (ADR 0060). Thread: called on event loops; never blocks. */
+/**
+ * Implements the gRPC service {@code dynamo.internal.v1.Batches}, which reads or writes many keys in one call and
+ * returns a result per key (a "head" for a read, a "fate" for a write). Thread: called on event loops; never blocks.
+ */
 final class BatchesService extends BatchesGrpc.BatchesImplBase {
     private final RemoteServices services;
 
@@ -28,12 +31,12 @@ final class BatchesService extends BatchesGrpc.BatchesImplBase {
     @Override
     public void read(BatchRequest request, StreamObserver<BatchResponse> answer) {
         services.admit(request, request.getReadOptions().getTimeoutMillis(), answer, call -> {
-            check(request.getKeysList());
+            checkKeys(request.getKeysList());
             ByteStore store = services.store(request.getCluster(), request.getStore(), request.getMode());
             RequestOptions options =
                     OptionMapper.options(Verb.GET_ALL, request.getReadOptions()).build();
             var response = BatchResponse.newBuilder().setRing(services.node().ringDigest());
-            long leftNanos = call.leftNanos(store.timeoutNanos(options, false));
+            long leftNanos = call.leftNanos(store.timeoutNanos(options, /* isWrite= */ false));
             return store.readBatch(request.getKeysList(), request.getWithValues(), options, leftNanos)
                     .thenApply(heads -> response.addAllHeads(
                                     heads.stream().map(BatchMapper::head).toList())
@@ -44,13 +47,13 @@ final class BatchesService extends BatchesGrpc.BatchesImplBase {
     @Override
     public void write(BatchRequest request, StreamObserver<BatchResponse> answer) {
         services.admit(request, request.getWriteOptions().getTimeoutMillis(), answer, call -> {
-            check(request.getPutsList().stream().map(PutRequest::getKey).toList());
+            checkKeys(request.getPutsList().stream().map(PutRequest::getKey).toList());
             ByteStore store = services.store(request.getCluster(), request.getStore(), request.getMode());
             RequestOptions options = options(request.getWriteOptions());
             List<Put> puts =
-                    request.getPutsList().stream().map(BatchesService::put).toList();
+                    request.getPutsList().stream().map(BatchesService::toPut).toList();
             var response = BatchResponse.newBuilder().setRing(services.node().ringDigest());
-            // Once a write has begun, nothing may refuse the call: the client would take all keys as not applied.
+            // All checks come before this point: a later refusal would make the client assume nothing was written.
             return store.writeBatch(puts, options, call.leftNanos(store.timeoutNanos(options, true)))
                     .thenApply(fates -> response.addAllFates(
                                     fates.stream().map(BatchMapper::fate).toList())
@@ -58,16 +61,17 @@ final class BatchesService extends BatchesGrpc.BatchesImplBase {
         });
     }
 
-    private static Put put(PutRequest in) {
+    private static Put toPut(PutRequest in) {
         WriteId id = ApiMapper.writeId(in.getName().getId());
         return new Put(in.getKey(), KeyValueService.toWrite(in, options(in.getOptions()), id, Attempt.FIRST));
     }
 
     private static RequestOptions options(WriteOptions in) {
-        return OptionMapper.fill(new RequestOptions.Builder(Verb.PUT_ALL), in).build();
+        return OptionMapper.applyWriteOptions(new RequestOptions.Builder(Verb.PUT_ALL), in)
+                .build();
     }
 
-    private static void check(List<String> keys) {
+    private static void checkKeys(List<String> keys) {
         if (keys.isEmpty() || keys.size() > ByteStore.BATCH_KEYS_MAX || keys.contains("")) {
             throw new IllegalArgumentException("a batch of " + keys.size() + " keys; allowed: 1 to "
                     + ByteStore.BATCH_KEYS_MAX + " keys, none of them empty");

@@ -11,27 +11,31 @@ import java.util.function.BiConsumer;
  * Pauses connections that flood a node. Receiving and refusing a call costs CPU, so enough of them would leave none for
  * the calls that are served. The calls of a paused connection wait at their client, where they cost the node nothing.
  *
- * <p>A connection is flooding if far more of its calls are lost (refused or timed out) than served. Paused connections
- * resume a few at a time, the oldest first, and soon if no call waits. Thread: under the lock of the {@link Admission}.
+ * <p>A connection is paused once its lost calls (refused or cancelled) exceed its served calls by {@link #LOSSES_MAX}.
+ * Paused connections resume a tenth at a time, the oldest first, and more often while no call waits in the queue of
+ * {@link Admission}. Thread: under the lock of that class.
  */
 final class FloodControl {
 
     static final int LOSSES_MAX = 200;
 
-    /** An idle node resumes a connection this often: its calls need some time to arrive. */
-    static final long IDLE_TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    /** The interval between resumptions while no call waits. It gives the resumed calls time to arrive. */
+    static final long IDLE_RESUME_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-    /** For this time after a connection resumes, losses do not count: its backlog arrives, mostly too late. */
+    /** How long losses are ignored after a resumption, because the calls held back meanwhile have mostly expired. */
     private static final long BACKLOG_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** A busy node resumes a connection this often, so that none starves. */
-    static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(5);
+    /** The interval between resumptions while calls wait, so that no connection starves. */
+    static final long BUSY_RESUME_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final BiConsumer<Object, Boolean> setPaused;
     // Lost calls minus served calls, for each connection.
     private final Map<Object, Integer> losses = new HashMap<>();
     private final Set<Object> paused = new LinkedHashSet<>();
-    private long turnNanos;
+    /** When connections were last resumed, or when the first one was paused. */
+    private long lastResumeNanos;
+
+    /** Whether connections were resumed less than {@link #BACKLOG_NANOS} ago. */
     private boolean hasBacklog;
 
     /** {@code setPaused} pauses or resumes a connection, and does not block. */
@@ -39,15 +43,15 @@ final class FloodControl {
         this.setPaused = setPaused;
     }
 
-    void served(Object connection) {
+    void recordServed(Object connection) {
         losses.computeIfPresent(connection, (same, lost) -> lost == 1 ? null : lost - 1);
     }
 
     /** Counts a call that was refused, or that its client gave up while it waited. */
-    void lost(Object connection, long nowNanos) {
+    void recordLost(Object connection, long nowNanos) {
         if (!hasBacklog && !paused.contains(connection) && losses.merge(connection, 1, Integer::sum) >= LOSSES_MAX) {
             losses.remove(connection);
-            turnNanos = paused.isEmpty() ? nowNanos : turnNanos;
+            lastResumeNanos = paused.isEmpty() ? nowNanos : lastResumeNanos;
             paused.add(connection);
             setPaused.accept(connection, true);
         }
@@ -55,12 +59,12 @@ final class FloodControl {
 
     /** Resumes connections whose turn has come. Called every few milliseconds while calls wait or any is paused. */
     void tick(boolean isAnyWaiting, long nowNanos) {
-        hasBacklog &= nowNanos - turnNanos < BACKLOG_NANOS;
+        hasBacklog &= nowNanos - lastResumeNanos < BACKLOG_NANOS;
         if (!isAnyWaiting) {
             losses.clear();
         }
-        if (isAnyPaused() && nowNanos - turnNanos >= (isAnyWaiting ? TURN_NANOS : IDLE_TURN_NANOS)) {
-            turnNanos = nowNanos;
+        if (isAnyPaused() && nowNanos - lastResumeNanos >= (isAnyWaiting ? BUSY_RESUME_NANOS : IDLE_RESUME_NANOS)) {
+            lastResumeNanos = nowNanos;
             hasBacklog = true;
             for (Object oldest : paused.stream().limit(1 + paused.size() / 10).toList()) {
                 paused.remove(oldest);

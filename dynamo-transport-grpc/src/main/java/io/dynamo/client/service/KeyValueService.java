@@ -23,7 +23,7 @@ import io.dynamo.client.proto.OpenResponse;
 import io.dynamo.client.proto.PutRequest;
 import io.dynamo.client.proto.ScanRequest;
 import io.dynamo.client.proto.ScanResponse;
-import io.dynamo.client.proto.WriteName;
+import io.dynamo.client.proto.WriteIdentity;
 import io.dynamo.client.proto.WriteOptions;
 import io.dynamo.client.proto.WriteResponse;
 import io.dynamo.internal.operation.Failures;
@@ -37,8 +37,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
 /**
- * Implements the gRPC service {@code dynamo.v1.KeyValue}: reads and writes for remote clients. Thread: called on event
- * loops; never blocks.
+ * Implements the gRPC service {@code dynamo.v1.KeyValue}: reads and writes for remote clients. Every call except a long
+ * poll first waits for {@link Admission}, the overload control. A write has an identity: an id by which nodes recognize
+ * its retries, and whether it is one. Thread: called on event loops; never blocks.
  */
 final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
 
@@ -52,13 +53,17 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
 
     @Override
     public void open(OpenRequest request, StreamObserver<OpenResponse> answer) {
-        services.admit(request, 0, answer, call -> {
-            ByteStore store = services.store(request.getCluster(), request.getStore(), request.getMode());
-            return CompletableFuture.completedFuture(OpenResponse.newBuilder()
-                    .setGeneration(store.generation())
-                    .setReconciler(store.reconciler())
-                    .build());
-        });
+        services.admit(
+                request,
+                /* timeoutMillis= */ 0,
+                answer,
+                call -> {
+                    ByteStore store = services.store(request.getCluster(), request.getStore(), request.getMode());
+                    return CompletableFuture.completedFuture(OpenResponse.newBuilder()
+                            .setGeneration(store.generation())
+                            .setReconciler(store.reconciler())
+                            .build());
+                });
     }
 
     @Override
@@ -68,13 +73,14 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
             ByteStore store = services.store(request.getCluster(), request.getStore(), request.getMode());
             RequestOptions options =
                     OptionMapper.options(Verb.GET, request.getOptions()).build();
-            long leftNanos = call.leftNanos(store.timeoutNanos(options, false));
-            if (request.getComplete()) {
+            long leftNanos = call.leftNanos(store.timeoutNanos(options, /* isWrite= */ false));
+            if (request.getComplete()) { // a read that needs a response from every member
                 return store.getComplete(request.getKey(), leftNanos)
                         .thenApply(read -> ApiMapper.siblings(read.siblings(), node.ringDigest()).toBuilder()
                                 .setCompleteBeforeMillis(read.beforeMillis())
                                 .build());
             }
+            // Versions that a long poll or a scan has reported to the client. The read must include them.
             Context announced = Context.ofBytes(request.getAnnounced().toByteArray());
             var found = announced.isNone()
                     ? store.get(request.getKey(), options, leftNanos)
@@ -85,7 +91,7 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
 
     @Override
     public void longPoll(LongPollRequest request, StreamObserver<LongPollResponse> answer) {
-        services.waits().serve(request, answer);
+        services.longPolls().serve(request, answer);
     }
 
     @Override
@@ -98,7 +104,7 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
             return store.keys(
                             request.getPage().toByteArray(),
                             options,
-                            call.leftNanos(store.timeoutNanos(options, false)))
+                            call.leftNanos(store.timeoutNanos(options, /* isWrite= */ false)))
                     .thenApply(page -> KeysResponse.newBuilder()
                             .addAllKeys(page.items())
                             .setNextPage(ByteString.copyFrom(page.next()))
@@ -117,7 +123,7 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
                 given.after(request.getAfter());
             }
             RequestOptions options = given.build();
-            long leftNanos = call.leftNanos(store.timeoutNanos(options, false));
+            long leftNanos = call.leftNanos(store.timeoutNanos(options, /* isWrite= */ false));
             return store.scan(request.getPrefix(), request.getPage().toByteArray(), options, leftNanos)
                     .thenApply(page -> ApiMapper.page(page, node.ringDigest()));
         });
@@ -125,10 +131,10 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
 
     @Override
     public void put(PutRequest request, StreamObserver<WriteResponse> answer) {
-        write(request, request.getOptions(), request.getName(), answer, (call, name) -> {
+        write(request, request.getOptions(), request.getName(), answer, (call, identity) -> {
             ByteStore store = services.store(request.getCluster(), request.getStore(), request.getMode());
-            RequestOptions options = OptionMapper.options(Verb.PUT, request.getOptions(), name);
-            Write put = toWrite(request, options, name.id(), attempt(request.getName(), name));
+            RequestOptions options = OptionMapper.options(Verb.PUT, request.getOptions(), identity);
+            Write put = toWrite(request, options, identity.id(), attempt(request.getName(), identity));
             return store.write(request.getKey(), put, options, call.leftNanos(store.timeoutNanos(options, true)));
         });
     }
@@ -141,38 +147,39 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
 
     @Override
     public void delete(DeleteRequest request, StreamObserver<WriteResponse> answer) {
-        write(request, request.getOptions(), request.getName(), answer, (call, name) -> {
+        write(request, request.getOptions(), request.getName(), answer, (call, identity) -> {
             ByteStore store = services.store(request.getCluster(), request.getStore(), request.getMode());
-            RequestOptions options = OptionMapper.options(Verb.DELETE, request.getOptions(), name);
+            RequestOptions options = OptionMapper.options(Verb.DELETE, request.getOptions(), identity);
             Write delete = new Write(
-                    null,
+                    /* value= */ null,
                     ApiMapper.context(request.getSeen()),
                     options.expiry(),
-                    name.id(),
-                    attempt(request.getName(), name),
+                    identity.id(),
+                    attempt(request.getName(), identity),
                     request.getOptions().getSinceMillis(),
                     ApiMapper.tombstoneMetadata(request.getTombstoneMetadata()));
             return store.write(request.getKey(), delete, options, call.leftNanos(store.timeoutNanos(options, true)));
         });
     }
 
-    /** A write is anonymous if the node has created its id, which the client does not know yet (ADR 0004). */
-    private static Attempt attempt(WriteName given, RequestOptions.Id name) {
+    /** Returns whether this is a first attempt or a retry. It is anonymous if the client sent no id. */
+    private static Attempt attempt(WriteIdentity given, RequestOptions.Id identity) {
         if (!given.hasId()) {
             return Attempt.ANONYMOUS;
         }
-        return name.isRetry() ? Attempt.RETRY_ELSEWHERE : Attempt.FIRST;
+        return identity.isRetry() ? Attempt.RETRY_ELSEWHERE : Attempt.FIRST;
     }
 
+    /** Runs a put or delete once it is admitted. Its errors carry the write id, so that the client can retry it. */
     private void write(
             MessageLite request,
             WriteOptions options,
-            WriteName given,
+            WriteIdentity given,
             StreamObserver<WriteResponse> answer,
             BiFunction<AdmittedCall, RequestOptions.Id, CompletionStage<WriteResult>> work) {
-        RequestOptions.Id name;
+        RequestOptions.Id identity;
         try {
-            name = ApiMapper.named(given, services::newWriteId);
+            identity = ApiMapper.idOrNew(given, services::newWriteId);
         } catch (RuntimeException e) {
             // Without a valid id nothing was written, so this is reported like a failed read.
             answer.onError(ErrorMapper.ofRead(e));
@@ -181,11 +188,11 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
         admission.offer(new AdmittedCall(admission, services.loop(), request, options.getTimeoutMillis(), answer) {
             @Override
             CompletionStage<?> serve() {
-                return Failures.attempt(() -> work.apply(this, name)).whenComplete((result, failure) -> {
+                return Failures.attempt(() -> work.apply(this, identity)).whenComplete((result, failure) -> {
                     if (failure == null) {
-                        answer(answer, name, result);
+                        sendWriteResult(answer, identity, result);
                     } else {
-                        answer.onError(ErrorMapper.ofWrite(failure, name, false));
+                        answer.onError(ErrorMapper.ofWrite(failure, identity, /* succeeded= */ false));
                     }
                 });
             }
@@ -193,17 +200,17 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
             @Override
             public void refuse() {
                 services.countShed();
-                answer.onError(ErrorMapper.notBegun(name));
+                answer.onError(ErrorMapper.notBegun(identity));
             }
         });
     }
 
-    private void answer(StreamObserver<WriteResponse> answer, RequestOptions.Id name, WriteResult result) {
+    private void sendWriteResult(StreamObserver<WriteResponse> answer, RequestOptions.Id identity, WriteResult result) {
         WriteResponse response;
         try {
             response = ApiMapper.result(result, services.node().ringDigest());
         } catch (RuntimeException e) {
-            answer.onError(ErrorMapper.ofWrite(e, name, true));
+            answer.onError(ErrorMapper.ofWrite(e, identity, /* succeeded= */ true));
             return;
         }
         answer.onNext(response);

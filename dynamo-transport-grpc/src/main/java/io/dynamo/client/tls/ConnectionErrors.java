@@ -15,12 +15,12 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** Describes why a connection or a TLS handshake failed. Parts of each text may come from the other side. */
+/** Describes why a connection or a TLS handshake failed. The texts may quote the peer, so they are untrusted. */
 public final class ConnectionErrors {
 
     private static final int DEPTH_MAX = 10;
 
-    /** The causes of a failed handshake. OpenSSL and the JDK distinguish most of them only in their messages. */
+    /** Causes of a failed handshake, each with a pattern for the exception and a text in which "it" is the peer. */
     private enum Cause {
         PLAINTEXT("NotSslRecordException", "it does not use TLS"),
         NO_CERTIFICATE("did_not_return_a_certificate|empty client certificate", "it sent no client certificate"),
@@ -45,8 +45,8 @@ public final class ConnectionErrors {
         }
 
         boolean explains(@Nullable Throwable failure) {
-            return chain(failure).stream()
-                    .anyMatch(one -> symptom.matcher(one.toString()).find());
+            return causeChain(failure).stream()
+                    .anyMatch(e -> symptom.matcher(e.toString()).find());
         }
     }
 
@@ -58,7 +58,7 @@ public final class ConnectionErrors {
         if (failure == null) {
             return status.getCode() + (status.getDescription() == null ? "" : ": " + status.getDescription());
         }
-        // The other lines describe gRPC's internals.
+        // Use only the first line, because the others describe gRPC's internals.
         String description = Stream.ofNullable(status.getDescription())
                 .flatMap(String::lines)
                 .findFirst()
@@ -68,18 +68,18 @@ public final class ConnectionErrors {
 
     /** Names the cause of a failure if it is a known one, followed by the message of the innermost exception. */
     public static String text(Throwable failure) {
-        List<Throwable> chain = chain(failure);
+        List<Throwable> chain = causeChain(failure);
         Throwable root = chain.get(chain.size() - 1);
         String detail = Objects.requireNonNullElse(root.getMessage(), root.toString());
         return Stream.of(Cause.values())
                 .filter(cause -> cause.explains(failure))
                 .findFirst()
-                // The message about plaintext may be a dump of the received bytes.
+                // For plaintext the exception's message is omitted, because it may be a dump of the received bytes.
                 .map(cause -> cause == Cause.PLAINTEXT ? cause.text : cause.text + ": " + detail)
                 .orElse(detail);
     }
 
-    /** Returns why a caller has shown no certificate; empty if its handshake did not fail for that reason. */
+    /** Returns why a caller has presented no certificate; empty if its handshake did not fail for that reason. */
     public static Optional<String> missingCertificate(@Nullable Throwable failure) {
         return Stream.of(Cause.PLAINTEXT, Cause.NO_CERTIFICATE)
                 .filter(cause -> cause.explains(failure))
@@ -119,11 +119,11 @@ public final class ConnectionErrors {
     }
 
     private static boolean isTls(@Nullable Throwable failure) {
-        return chain(failure).stream()
-                .anyMatch(one -> one instanceof SSLException || one instanceof GeneralSecurityException);
+        return causeChain(failure).stream()
+                .anyMatch(e -> e instanceof SSLException || e instanceof GeneralSecurityException);
     }
 
-    private static List<Throwable> chain(@Nullable Throwable failure) {
+    private static List<Throwable> causeChain(@Nullable Throwable failure) {
         return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
                 .limit(DEPTH_MAX)
                 .toList();

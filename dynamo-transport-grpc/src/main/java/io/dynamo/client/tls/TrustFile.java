@@ -32,7 +32,8 @@ import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
  * Trusts the certificates that the authorities in a PEM file have signed, unless a revocation list in that file names
- * them. The file may change. TLS checks a certificate only in a full handshake, so this class checks open connections too.
+ * them. The file may change at run time. TLS checks a certificate only in a full handshake, so {@link #reload} also
+ * checks the open connections again.
  *
  * <p>A revocation list is trusted because it is in the file: its signature and its dates are not checked.
  */
@@ -40,7 +41,7 @@ public final class TrustFile extends X509ExtendedTrustManager {
 
     private static final Pattern BLOCK = Pattern.compile("-----BEGIN ([^-]+)-----[^-]*(-----END \\1-----)?");
 
-    /** The key exchange name to use after a handshake: the JDK's name for that of TLS 1.3. */
+    /** The authentication type for checks after the handshake. The JDK passes this value for TLS 1.3. */
     private static final String ANY_EXCHANGE = "UNKNOWN";
 
     private record Content(X509ExtendedTrustManager authorities, List<CRL> revocations) {}
@@ -58,7 +59,8 @@ public final class TrustFile extends X509ExtendedTrustManager {
     /**
      * Reads the file.
      *
-     * @param onRefusal receives the subject of each refused certificate of a caller, and the reason; neither is safe for a log
+     * @param onRefusal receives the subject of each refused client certificate, and the reason; both contain text from
+     *     the peer, and must be escaped for a log
      */
     public TrustFile(String setting, String file, BiConsumer<String, String> onRefusal)
             throws GeneralSecurityException {
@@ -68,15 +70,15 @@ public final class TrustFile extends X509ExtendedTrustManager {
         this.content = read();
     }
 
-    /** Returns the connection, which is checked again at each {@link #reload} for as long as it is open. */
+    /** Registers a connection to be checked at each {@link #reload} while it is open, and returns it. */
     public Channel watch(Channel connection) {
         connections.add(connection);
         return connection;
     }
 
     /**
-     * Reads the file again; if that fails, its previous content stays in use. Then closes each connection whose certificate
-     * has expired or is no longer trusted.
+     * Reads the file again; if that fails, its previous content stays in use. Then closes each connection whose
+     * certificate has expired or is no longer trusted.
      */
     public void reload() throws GeneralSecurityException {
         try {
@@ -97,11 +99,11 @@ public final class TrustFile extends X509ExtendedTrustManager {
         }
     }
 
-    /** Returns whether the other side of a session is trusted now; {@code isCaller} says whether it began the session. */
+    /** Returns whether the peer of a session is trusted now; {@code isCaller} says whether it is the TLS client. */
     public boolean trusts(SSLSession session, boolean isCaller) {
         try {
-            Certificate[] shown = session.getPeerCertificates();
-            X509Certificate[] chain = Arrays.copyOf(shown, shown.length, X509Certificate[].class);
+            Certificate[] presented = session.getPeerCertificates();
+            X509Certificate[] chain = Arrays.copyOf(presented, presented.length, X509Certificate[].class);
             if (isCaller) {
                 checkClientTrusted(chain, ANY_EXCHANGE);
             } else {
@@ -151,7 +153,7 @@ public final class TrustFile extends X509ExtendedTrustManager {
         }
     }
 
-    /** Without the report, the TLS stack would close the connection without a log line. */
+    /** Checks a client's chain and reports a refusal, because TLS alone would close the connection silently. */
     private void checkCaller(X509Certificate[] chain, Check check) throws CertificateException {
         try {
             check(chain, check);

@@ -7,8 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects frames that travel in one gRPC message, because they were queued at the same time. A single frame is sent
- * without delay.
+ * Collects frames (encoded messages) that were queued at the same time, and so travel in one gRPC message. A sender
+ * never waits for a batch to fill.
  *
  * <p>Thread: filled by one thread, then passed on.
  */
@@ -23,10 +23,7 @@ public final class FrameBatch {
     /** The maximum overhead of a frame in bytes: the tag, and its length as a varint. */
     public static final int HEADER_BYTES_MAX = 6;
 
-    /**
-     * With gRPC's five-byte header, a full batch fits exactly into one HTTP/2 frame, so the receiver need not
-     * reassemble it.
-     */
+    /** With gRPC's five-byte header, a full batch fills one HTTP/2 DATA frame (16 KiB), and needs no reassembly. */
     private static final int BYTES_MAX = (16 << 10) - 5;
 
     final List<Frame> frames = new ArrayList<>(4);
@@ -71,6 +68,7 @@ public final class FrameBatch {
 
     /** Returns the number of bytes that a frame adds to a message: tag, length as a varint, content. */
     static int encodedBytes(int frameBytes) {
+        // A varint holds 7 bits per byte, so divide the number of significant bits by 7, rounding up.
         int lengthBytes = (Integer.SIZE - Integer.numberOfLeadingZeros(frameBytes | 1) + 6) / 7;
         return 1 + lengthBytes + frameBytes;
     }

@@ -14,12 +14,13 @@ import java.net.ProtocolException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes and decodes {@code dynamo.internal.v1.Batch} by hand. Each frame is copied only once when it is sent and once
- * when it is received. Generated code would copy it twice each time.
+ * Encodes and decodes the protobuf message {@code dynamo.internal.v1.Batch}, a list of frames (byte strings). Each
+ * frame is written as a tag, its length as a varint, and its content. This is done by hand so that a frame is copied
+ * only once when it is sent or received; generated code would copy it twice.
  */
 public final class FrameBatchMarshaller implements MethodDescriptor.Marshaller<FrameBatch> {
 
-    /** Field 1, length-delimited. */
+    /** The protobuf tag of a frame: field 1, length-delimited. */
     private static final int TAG = 0x0A;
 
     private final int maxFrameBytes;
@@ -45,7 +46,7 @@ public final class FrameBatchMarshaller implements MethodDescriptor.Marshaller<F
             }
             return batch;
         } catch (ProtocolException e) {
-            // Not thrown, because gRPC would log a stack trace for each malformed message that it receives.
+            // Return the error instead of throwing it, because gRPC would log a stack trace for each malformed message.
             return FrameBatch.malformed(String.valueOf(e.getMessage()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -66,6 +67,7 @@ public final class FrameBatchMarshaller implements MethodDescriptor.Marshaller<F
         return frame;
     }
 
+    /** Reads a varint: 7 bits per byte, lowest first, with the top bit set in all bytes but the last. */
     private static int readLength(InputStream in) throws IOException {
         int length = 0;
         for (int shift = 0; shift < Integer.SIZE; shift += 7) {
@@ -81,14 +83,15 @@ public final class FrameBatchMarshaller implements MethodDescriptor.Marshaller<F
         throw malformed("a length of more than 32 bits");
     }
 
-    private static IOException malformed(String what) {
-        return new ProtocolException("malformed batch: " + what);
+    private static IOException malformed(String reason) {
+        return new ProtocolException("malformed batch: " + reason);
     }
 
     /** Writes a batch directly into gRPC's output buffer. */
     private static final class Encoded extends InputStream implements Drainable, KnownLength {
         private final FrameBatch batch;
-        private @Nullable InputStream plain;
+        /** A copy of the encoded batch, created only if gRPC reads this stream instead of draining it. */
+        private @Nullable InputStream bufferedCopy;
 
         Encoded(FrameBatch batch) {
             this.batch = batch;
@@ -96,7 +99,7 @@ public final class FrameBatchMarshaller implements MethodDescriptor.Marshaller<F
 
         @Override
         public int drainTo(OutputStream out) throws IOException {
-            // gRPC does as much work for one byte as for many.
+            // Write the header in one call, because each write to gRPC's stream has a fixed cost.
             byte[] header = new byte[FrameBatch.HEADER_BYTES_MAX];
             header[0] = TAG;
             for (Frame frame : batch.frames) {
@@ -114,26 +117,26 @@ public final class FrameBatchMarshaller implements MethodDescriptor.Marshaller<F
 
         @Override
         public int available() throws IOException {
-            return plain == null ? batch.encodedBytes() : plain.available();
+            return bufferedCopy == null ? batch.encodedBytes() : bufferedCopy.available();
         }
 
         @Override
         public int read() throws IOException {
-            return plain().read();
+            return bufferedCopy().read();
         }
 
         @Override
         public int read(byte[] to, int offset, int length) throws IOException {
-            return plain().read(to, offset, length);
+            return bufferedCopy().read(to, offset, length);
         }
 
-        private InputStream plain() throws IOException {
-            InputStream open = plain;
+        private InputStream bufferedCopy() throws IOException {
+            InputStream open = bufferedCopy;
             if (open == null) {
                 ByteArrayOutputStream out = new ByteArrayOutputStream(batch.encodedBytes());
                 drainTo(out);
                 open = new ByteArrayInputStream(out.toByteArray());
-                plain = open;
+                bufferedCopy = open;
             }
             return open;
         }

@@ -10,7 +10,7 @@ import io.dynamo.client.proto.PutRequest;
 import io.dynamo.client.service.CallsService;
 import io.dynamo.internal.admin.Inspection;
 import io.dynamo.spi.ClientService;
-import io.dynamo.transport.grpc.Rights.Right;
+import io.dynamo.transport.grpc.Permissions.Permission;
 import io.grpc.Attributes;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Grpc;
@@ -31,31 +31,31 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks each request of each service against the {@link Rights} of the caller's certificate (ADR 0053). Members may do
- * everything, and so may all callers without TLS. Thread: event loops.
+ * Checks each gRPC request against the {@link Permissions} granted to the names in the caller's certificate. Members of
+ * the cluster may do everything, and so may all callers if TLS is off (ADR 0053). Runs on the event loops.
  */
 final class AccessControl extends ServerTransportFilter implements ServerInterceptor, CallsService.Guard {
 
-    /** What a method needs. The rights to read and write concern the field {@code store} of its request. */
+    /** The permissions that a method requires. Read and write apply to the store that its request names. */
     enum Rule {
-        /** Any trusted certificate, as a node that joins is not a member yet. The core ignores what others send. */
+        /** Any trusted certificate, as a joining node is not a member yet. The node itself filters its messages. */
         NODE,
-        /** A name that the settings know. */
+        /** Any client that is listed under {@code transport.grpc.access}, whatever its permissions. */
         CLIENT,
         READ,
         WRITE,
         READ_OR_WRITE,
         READ_AND_WRITE,
-        /** The right admin, and the right to write if the request names a store. */
+        /** The admin permission, and the permission to write if the request names a store. */
         ADMIN_AND_WRITE,
-        /** The right admin, and the right to read the store whose contents the response would show. */
+        /** The admin permission, and the permission to read the store whose contents the response would show. */
         ADMIN_AND_READ
     }
 
     /** The rules by method. A method without one is for members only. */
     static final Map<String, Rule> RULES = Map.ofEntries(
             Map.entry("dynamo.internal.v1.Pipe/Frames", Rule.NODE),
-            // Each call in this stream is also checked by its own rule.
+            // This stream carries many calls, and each of them is also checked by its own rule.
             Map.entry("dynamo.internal.v1.Calls/Multiplex", Rule.CLIENT),
             Map.entry("dynamo.internal.v1.Batches/Read", Rule.READ),
             Map.entry("dynamo.internal.v1.Batches/Write", Rule.WRITE),
@@ -79,16 +79,16 @@ final class AccessControl extends ServerTransportFilter implements ServerInterce
 
     private static final Attributes.Key<List<String>> NAMES = Attributes.Key.create("names in the certificate");
 
-    private final Rights rights;
+    private final Permissions permissions;
     private final Supplier<ClientService> node;
 
-    /** {@code node} throws an {@link IllegalStateException} until the node is open. */
-    AccessControl(Rights rights, Supplier<ClientService> node) {
-        this.rights = rights;
+    /** Creates the interceptor. {@code node} throws an {@link IllegalStateException} until the node is open. */
+    AccessControl(Permissions permissions, Supplier<ClientService> node) {
+        this.permissions = permissions;
         this.node = node;
     }
 
-    /** Reads the certificate once for each connection. */
+    /** Stores the certificate's names in the connection's {@link #NAMES} attribute, which stays null without TLS. */
     @Override
     public Attributes transportReady(Attributes connection) {
         SSLSession session = connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
@@ -152,45 +152,50 @@ final class AccessControl extends ServerTransportFilter implements ServerInterce
     /**
      * Checks one request, whether it is a call of its own or a part of a stream.
      *
-     * @return the request to serve
-     * @throws SecurityException if the caller lacks a right
+     * @return the request to serve; its {@code mode} field is cleared if it would create a store without permission
+     * @throws SecurityException if the caller lacks a permission
      */
     Message check(List<String> names, String method, Message request) {
-        FieldDescriptor field = request.getDescriptorForType().findFieldByName("store");
+        // A request without a store field needs the permission for all stores. An empty name means no store.
+        FieldDescriptor storeField = request.getDescriptorForType().findFieldByName("store");
         String store = request instanceof InspectRequest inspect
-                ? Inspection.reveals(inspect.getRequest())
-                : field == null ? Rights.ALL : (String) request.getField(field);
-        boolean mayWrite = rights.allow(names, Right.WRITE, store);
+                ? Inspection.revealedStore(inspect.getRequest())
+                : storeField == null ? Permissions.ALL : (String) request.getField(storeField);
+        boolean mayWrite = permissions.allows(names, Permission.WRITE, store);
         Rule rule = isTracedWrite(request) ? Rule.READ_AND_WRITE : RULES.get(method);
-        String missing = missing(names, rule, store, mayWrite);
+        String missing = missingPermission(names, rule, store, mayWrite);
         if (missing != null && !isMember(names)) {
             throw new SecurityException("the certificate of " + String.join(", ", names) + " lacks " + missing
                     + ": see transport.grpc.access on the nodes");
         }
-        // A request with a mode permanently defines a new store, so only callers with write access may do that.
+        // The mode says how a store handles concurrent writes. The first request that names one fixes it forever, so
+        // the mode is removed if the store has none yet (UNDECIDED) and the caller is a client that may not write.
         FieldDescriptor mode = request.getDescriptorForType().findFieldByName("mode");
         return mode == null || mayWrite || node.get().mode(store) != StoreMode.UNDECIDED || isMember(names)
                 ? request
                 : request.toBuilder().clearField(mode).build();
     }
 
-    /** The trace of a write lists all versions of its key. */
+    /** Returns whether a write asks for a trace, which lists the key's versions and so needs the read permission. */
     private static boolean isTracedWrite(Message request) {
         return (request instanceof PutRequest put && put.getOptions().getTrace())
                 || (request instanceof DeleteRequest delete
                         && delete.getOptions().getTrace());
     }
 
-    private @Nullable String missing(List<String> names, @Nullable Rule rule, String store, boolean mayWrite) {
+    /** Returns the missing permission as text, or null if none is missing. A null rule admits only members. */
+    private @Nullable String missingPermission(
+            List<String> names, @Nullable Rule rule, String store, boolean mayWrite) {
         if (rule == null) {
             return "the permissions of a member";
         }
-        String read = rights.allow(names, Right.READ, store) ? null : "permission to read store " + store;
+        // Each of these three is null if the permission is granted.
+        String read = permissions.allows(names, Permission.READ, store) ? null : "permission to read store " + store;
         String write = mayWrite ? null : "permission to write store " + store;
-        String admin = rights.allow(names, Right.ADMIN, Rights.ALL) ? null : "the admin permission";
+        String admin = permissions.allows(names, Permission.ADMIN, Permissions.ALL) ? null : "the admin permission";
         return switch (rule) {
             case NODE -> null;
-            case CLIENT -> rights.knows(names) ? null : "all rights";
+            case CLIENT -> permissions.isKnownClient(names) ? null : "all permissions";
             case READ -> read;
             case WRITE -> write;
             case READ_OR_WRITE -> read == null || mayWrite ? null : "permission to read or write store " + store;
@@ -200,7 +205,10 @@ final class AccessControl extends ServerTransportFilter implements ServerInterce
         };
     }
 
-    /** A node that is only expected does not count: an admin could otherwise add its own name, and read all stores. */
+    /**
+     * Returns whether one of the names is a member with a known address. A node that was added but has not connected
+     * yet does not count: an admin could otherwise add its own name, and read all stores.
+     */
     private boolean isMember(List<String> names) {
         return node.get().admin().members().members().stream()
                 .anyMatch(member ->

@@ -12,17 +12,17 @@ import java.util.concurrent.ConcurrentHashMap;
 final class CallLimits {
 
     /**
-     * More than the calls of one connection that may run and wait. Further ones would queue up at the client, oldest
-     * first, and arrive too late.
+     * Higher than the number of calls that the node's overload protection runs or queues for one connection. With a
+     * lower limit, the excess calls would wait in the client's gRPC queue, and reach the node close to their deadlines.
      */
     static final int CALLS_PER_CONNECTION_MAX = 2_048;
 
-    /** A stream carries at least half its window in each round trip: 20 MB/s at 200 ms. */
+    /** The flow-control window of a member. At least half of it is sent per round trip: 20 MB/s at 200 ms. */
     private static final int MEMBER_WINDOW_BYTES = 8 << 20;
 
-    private final Map<Object, Channel> connections = new ConcurrentHashMap<>();
+    private final Map<Object, Channel> connections = new ConcurrentHashMap<>(); // by remote address
 
-    /** Keeps an accepted connection until it closes. */
+    /** Tracks an accepted connection until it closes. */
     void add(Channel connection) {
         Object caller = connection.remoteAddress();
         if (caller != null) {
@@ -33,15 +33,18 @@ final class CallLimits {
 
     /** Blocks or unblocks new calls on the connection from an address. Open calls continue. */
     void setPaused(Object caller, boolean isPaused) {
-        announce(caller, new Http2Settings().maxConcurrentStreams(isPaused ? 0 : CALLS_PER_CONNECTION_MAX));
+        sendSettings(caller, new Http2Settings().maxConcurrentStreams(isPaused ? 0 : CALLS_PER_CONNECTION_MAX));
     }
 
-    /** Widens the flow-control window of a member, which may be far away. That of a client bounds its unread calls. */
-    void widen(Object member) {
-        announce(member, new Http2Settings().initialWindowSize(MEMBER_WINDOW_BYTES));
+    /**
+     * Widens the flow-control window for a member, which may be far away. Clients keep the small window, because it
+     * limits the memory of their unread calls.
+     */
+    void widenWindow(Object member) {
+        sendSettings(member, new Http2Settings().initialWindowSize(MEMBER_WINDOW_BYTES));
     }
 
-    private void announce(Object caller, Http2Settings settings) {
+    private void sendSettings(Object caller, Http2Settings settings) {
         Channel connection = connections.get(caller);
         if (connection != null) {
             connection.eventLoop().execute(() -> write(connection, settings));
@@ -59,7 +62,7 @@ final class CallLimits {
                 try {
                     flow.incrementWindowSize(whole, settings.initialWindowSize() - flow.initialWindowSize(whole));
                 } catch (Http2Exception e) {
-                    http.onError(context, true, e);
+                    http.onError(context, /* outbound= */ true, e);
                 }
             }
             connection.flush();

@@ -15,9 +15,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Separates member connections from client connections before gRPC sees them: a connection cannot change its event loop
- * later. A member sends one byte first, with which neither TLS nor HTTP/2 begins. That byte only selects the event
- * loop, and proves nothing about the caller.
+ * Tells connections of cluster members from those of clients, so that each kind gets its own event loops. This must
+ * happen before gRPC sees a connection, because it cannot change its event loop afterwards.
+ *
+ * <p>A member first sends a marker byte that cannot start a TLS or HTTP/2 connection. Each accepted connection is
+ * registered on the listener's loop until its first byte arrives. It is then deregistered and passed to gRPC, which
+ * registers it on its final loop. The marker only selects the event loop, and proves nothing about the caller.
  *
  * <p>Thread: the event loop of the listening socket, in whose pipeline this handler precedes gRPC's.
  */
@@ -27,7 +30,7 @@ final class ConnectionSorter extends ChannelInboundHandlerAdapter {
     private static final AttributeKey<Boolean> MEMBER = AttributeKey.valueOf(ConnectionSorter.class, "member");
 
     /** Returns a handler that marks an outgoing connection as that of a member. */
-    static ChannelHandler memberMark() {
+    static ChannelHandler newMemberMarker() {
         return new ChannelInboundHandlerAdapter() {
             @Override
             public void channelActive(ChannelHandlerContext context) {
@@ -45,7 +48,7 @@ final class ConnectionSorter extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext listener, Object accepted) {
-        Channel connection = (Channel) accepted;
+        Channel connection = (Channel) accepted; // a listening socket "reads" new connections
         connection.pipeline().addLast(new FirstByte(listener));
         var unused = listener.channel().eventLoop().register(connection);
     }
@@ -63,7 +66,7 @@ final class ConnectionSorter extends ChannelInboundHandlerAdapter {
 
         @Override
         public void channelRegistered(ChannelHandlerContext context) {
-            if (!isSorted) {
+            if (!isSorted) { // The first registration: close the connection if no byte arrives in time.
                 timeout = context.executor()
                         .schedule(
                                 () -> {
@@ -73,7 +76,8 @@ final class ConnectionSorter extends ChannelInboundHandlerAdapter {
                                 TimeUnit.SECONDS);
                 return;
             }
-            // This installs gRPC's handlers, which repeats the event. A decoder that is removed passes its bytes on.
+            // The second registration, on the final event loop. Passing the event on installs gRPC's handlers, and may
+            // call this method again. Removing this decoder then passes its buffered bytes to those handlers.
             context.fireChannelRegistered();
             if (!context.isRemoved()) {
                 context.pipeline().remove(this);

@@ -25,7 +25,8 @@ import org.slf4j.event.Level;
 
 /**
  * Provides the TLS credentials of connections: none for plaintext, or certificates for mutual TLS. The files are read
- * again at intervals. New connections use their latest content, and open ones end if it no longer trusts them.
+ * again at intervals. New connections use their latest content, and open ones are closed if the peer is no longer
+ * trusted.
  */
 final class Credentials {
 
@@ -33,10 +34,10 @@ final class Credentials {
     private static final String SECTION = "transport.grpc.tls";
 
     private final GrpcSettings.Tls files;
-    private final @Nullable AdvancedTlsX509KeyManager key;
-    private final @Nullable TrustFile trust;
+    private final @Nullable AdvancedTlsX509KeyManager key; // null without TLS
+    private final @Nullable TrustFile trust; // null without TLS
     private final LogOnce log;
-    private final LogOnce callers;
+    private final LogOnce callers; // logs refused callers, with a rate limit of its own
 
     /**
      * Reads the files.
@@ -80,7 +81,7 @@ final class Credentials {
             @Override
             public Attributes transportReady(Attributes connection) {
                 SSLSession session = connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
-                if (trust != null && !trust.trusts(Objects.requireNonNull(session), true)) {
+                if (trust != null && !trust.trusts(Objects.requireNonNull(session), /* isCaller= */ true)) {
                     // gRPC closes the connection.
                     throw new SecurityException("the certificate of a resumed session is no longer trusted");
                 }
@@ -89,7 +90,7 @@ final class Credentials {
         };
     }
 
-    /** Returns the connection, which ends when the certificate at its other end is no longer trusted. */
+    /** Registers a connection to be closed once its peer's certificate is no longer trusted, and returns it. */
     Channel watch(Channel connection) {
         if (trust == null) {
             return connection;
@@ -98,12 +99,12 @@ final class Credentials {
         return trust.watch(connection);
     }
 
-    /** Logs the callers that the trust file never sees, with at most one line a minute for each reason. */
+    /** Logs a caller that was refused for sending no certificate, a case that {@link TrustFile} never sees. */
     private void logMissingCertificate(Channel connection) {
         SslHandler tls = connection.pipeline().get(SslHandler.class);
         if (tls != null && !tls.engine().getUseClientMode()) {
             ConnectionErrors.missingCertificate(tls.handshakeFuture().cause())
-                    .ifPresent(why -> callers.once(
+                    .ifPresent(why -> callers.log(
                             Level.WARN, why, "refused the caller at " + connection.remoteAddress() + ": " + why));
         }
     }
@@ -126,20 +127,18 @@ final class Credentials {
         try {
             trust.reload();
             PemFiles.loadKey(key, SECTION, files.cert(), files.key());
-            log.recovered("tls");
+            log.reset("tls");
         } catch (GeneralSecurityException | RuntimeException e) {
-            log.once(
+            log.log(
                     Level.WARN,
                     "tls",
                     "cannot reload the certificates, the previous ones stay in use: " + e.getMessage());
         }
     }
 
-    /**
-     * Logs at most one line a minute for all refused certificates, because untrusted callers choose the names in them.
-     */
+    /** Logs all refused certificates under one rate limit, because untrusted callers can vary the names in them. */
     private static void logRefusal(LogOnce callers, String subject, String why) {
-        callers.once(
+        callers.log(
                 Level.WARN,
                 "certificates",
                 "refused the certificate of " + FrameStreamService.sanitize(subject) + ": "

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
 /**
- * Sends frames to one node, through a bounded queue and at most one stream. The first frame opens the stream. When the
- * stream breaks, the queued frames are lost, and new ones are refused for a pause that doubles with each failure. The
- * next frame after the pause opens a new stream.
+ * Sends frames (encoded messages) to one peer node, through a bounded queue and at most one gRPC stream. The first
+ * frame opens the stream. When the stream breaks, the queued frames are lost, and new ones are refused for a pause that
+ * doubles with each failure. The next frame after the pause opens a new stream.
  *
  * <p>Thread: {@link #offer} is called by many threads. Everything else runs on the event loop of the peer's connection.
  */
@@ -36,30 +36,33 @@ final class Destination {
     private final Dialer dialer;
     private final FrameStreamService frameStreamService;
     private final LogOnce log;
-    /** Each destination has its own thread for lookups, so that a name that hangs delays no other. */
+    /** Runs DNS lookups. Each destination has its own thread, so that a lookup that hangs delays no other peer. */
     private final Executor lookups;
 
     private final ConcurrentLinkedQueue<Queued> queue = new ConcurrentLinkedQueue<>();
     private final AtomicInteger queuedFrames = new AtomicInteger();
     private final AtomicLong queuedBytes = new AtomicLong();
-    private final AtomicBoolean scheduled = new AtomicBoolean();
+    private final AtomicBoolean isDrainScheduled = new AtomicBoolean();
     private final Runnable drain = this::drain;
     private volatile String problem = "";
-    /** Where the peer was reached. A renewal connects there without DNS; after a failure, the name is looked up. */
+    /** The peer's resolved address, which the next stream reuses; null if its host name must be looked up. */
     private volatile @Nullable InetSocketAddress remote;
 
     private volatile boolean isRefused;
-    private volatile boolean down;
-    private volatile boolean closed;
-    private @Nullable PeerStream stream;
-    private int failures;
+    /** True during the pause after a failure, in which frames are refused. */
+    private volatile boolean isBackingOff;
 
+    private volatile boolean closed;
+    private @Nullable PeerStream stream; // null until a frame opens one
+    private int failures; // since the last stable stream
+
+    /** {@code receiver} is the id of the node that the frame is meant for; empty for any node at this address. */
     private record Queued(Frame frame, String receiver) {}
 
     Destination(Address address, EventLoops loops, Dialer dialer, FrameStreamService frameStreamService, LogOnce log) {
         this.address = address;
         this.loops = loops;
-        this.loop = loops.next();
+        this.loop = loops.nextMemberLoop();
         this.dialer = dialer;
         this.frameStreamService = frameStreamService;
         this.log = log;
@@ -68,13 +71,12 @@ final class Destination {
 
     /** Queues a frame. Returns false if it will certainly not be sent. */
     boolean offer(Frame frame, String receiver) {
-        if (down || closed || !reserve(frame.size())) {
+        if (isBackingOff || closed || !tryReserve(frame.size())) {
             return false;
         }
         queue.add(new Queued(frame, receiver));
-        // Only the thread that sets the flag wakes the event loop. Frames queued until it runs leave with the same
-        // drain.
-        return scheduled.get() || !scheduled.compareAndSet(false, true) || execute(drain);
+        // If a drain is already scheduled, it sends this frame. If not, the thread that sets the flag schedules one.
+        return isDrainScheduled.get() || !isDrainScheduled.compareAndSet(false, true) || tryExecute(drain);
     }
 
     /** Returns why the last attempt to connect failed; empty if there is a connection, or was no attempt. */
@@ -96,17 +98,17 @@ final class Destination {
 
     void close() {
         closed = true;
-        execute(() -> {
+        tryExecute(() -> {
             PeerStream open = stream;
             stream = null;
-            discard();
+            discardQueue();
             if (open != null) {
                 open.abort();
             }
         });
     }
 
-    private boolean reserve(int bytes) {
+    private boolean tryReserve(int bytes) {
         GrpcSettings limits = dialer.settings();
         if (queuedFrames.incrementAndGet() > limits.queueFramesMax()) {
             queuedFrames.decrementAndGet();
@@ -124,7 +126,7 @@ final class Destination {
         queuedBytes.addAndGet(-bytes);
     }
 
-    private boolean execute(Runnable task) {
+    private boolean tryExecute(Runnable task) {
         try {
             loops.execute(loop, task);
             return true;
@@ -136,9 +138,9 @@ final class Destination {
     // ---- the methods below run on the event loop
 
     private void drain() {
-        scheduled.set(false);
-        if (down || closed) {
-            discard();
+        isDrainScheduled.set(false);
+        if (isBackingOff || closed) {
+            discardQueue();
         } else if (stream != null) {
             flush(stream);
         } else if (!queue.isEmpty()) {
@@ -156,7 +158,7 @@ final class Destination {
                     Status.INVALID_ARGUMENT
                             .withDescription("not a valid host and port")
                             .withCause(e),
-                    "");
+                    /* advice= */ "");
             return;
         }
         stream = opened;
@@ -174,6 +176,7 @@ final class Destination {
         }
     }
 
+    /** Removes one batch of frames from the queue, for the node that is connected. Returns null if there are none. */
     private @Nullable FrameBatch nextBatch(String node) {
         FrameBatch batch = null;
         for (Queued next = queue.peek(); next != null; next = queue.peek()) {
@@ -186,44 +189,44 @@ final class Destination {
                 batch = batch == null ? new FrameBatch() : batch;
                 batch.add(next.frame());
             } else {
-                // A stale DNS record may have led to another node. Renewals must not keep that address.
+                // The frame is for another node, so drop it. The IP address may be stale: look it up again next time.
                 remote = null;
             }
         }
         return batch;
     }
 
-    /** Sends the queued frames when the stream can take more. */
-    void ready(PeerStream from) {
+    /** Sends queued frames when the stream can take more. Like the callbacks below, it ignores a replaced stream. */
+    void onReady(PeerStream from) {
         if (from == stream && !closed) {
             flush(from);
         }
     }
 
     /**
-     * Records that the peer has accepted the stream. The failures are forgotten when the stream has lasted for a while:
-     * a node that is not a member is accepted first, and refused after its first frames.
+     * Records that the peer has accepted the stream. The failure count is reset only after the stream has stayed open
+     * for a while: a peer accepts it even if this node is not a member, but may refuse it after a few frames.
      */
-    void accepted(PeerStream from) {
+    void onAccepted(PeerStream from) {
         if (from == stream && !closed) {
             isRefused = false;
             problem = "";
             remote = from.remote();
             long millis = dialer.settings().reconnectMax().toMillis();
-            var unused = loop.schedule(() -> lasted(from), millis, TimeUnit.MILLISECONDS);
+            var unused = loop.schedule(() -> onStable(from), millis, TimeUnit.MILLISECONDS);
         }
     }
 
-    private void lasted(PeerStream from) {
+    private void onStable(PeerStream from) {
         if (from == stream) {
             failures = 0;
-            log.recovered(address.toString());
+            log.reset(address.toString());
         }
     }
 
     /**
-     * Replaces a stream that has reached its maximum age. Frames already passed to it are still sent; later ones use a
-     * new stream with the current certificates.
+     * Replaces a stream that has reached {@code tls.max-age}. Frames already passed to it are still sent; later ones
+     * use a new stream with the current certificates.
      */
     void retire(PeerStream from) {
         if (from == stream) {
@@ -234,7 +237,7 @@ final class Destination {
     }
 
     /** Handles the end of a stream, or a stream that could not be opened. */
-    void broken(PeerStream from, Status status) {
+    void onBroken(PeerStream from, Status status) {
         if (from == stream) {
             stream = null;
             boolean usesTls = dialer.settings().tls().enabled();
@@ -244,19 +247,19 @@ final class Destination {
     }
 
     private void fail(Status status, String advice) {
-        down = true;
+        isBackingOff = true;
         remote = null;
-        discard();
+        discardQueue();
         if (closed) {
             return;
         }
         String reason = FrameStreamService.sanitize(ConnectionErrors.text(status), REASON_CHARS_MAX) + advice;
         problem = "no connection to " + address + ": " + reason;
-        log.once(
+        log.log(
                 ConnectionErrors.isOutage(status) ? Level.INFO : Level.WARN,
                 address.toString(),
                 "node " + dialer.identity().node() + " has no stream to " + address + ": " + reason);
-        var unused = loop.schedule(() -> down = false, pauseMillis(), TimeUnit.MILLISECONDS);
+        var unused = loop.schedule(() -> isBackingOff = false, pauseMillis(), TimeUnit.MILLISECONDS);
         failures++;
     }
 
@@ -265,7 +268,7 @@ final class Destination {
         return Math.min(longest, dialer.settings().reconnectMin().toMillis() << Math.min(failures, 20));
     }
 
-    private void discard() {
+    private void discardQueue() {
         for (Queued next = queue.poll(); next != null; next = queue.poll()) {
             release(next.frame().size());
         }

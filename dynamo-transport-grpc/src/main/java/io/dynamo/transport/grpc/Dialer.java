@@ -23,14 +23,11 @@ final class Dialer {
 
     /**
      * The flow-control window of each stream: how many bytes may be sent before the receiver has read them. It is
-     * fixed, because gRPC's automatic window costs a ping for each read. {@link CallLimits} widens it for members.
+     * fixed, because gRPC's automatic sizing costs a ping per read. {@link CallLimits} widens it for cluster members.
      */
     static final int WINDOW_BYTES = 1 << 20;
 
-    /**
-     * The maximum number of bytes that gRPC may buffer for a stream. Above it, frames wait in the bounded queue of
-     * {@link Destination}.
-     */
+    /** The most bytes that gRPC may buffer for a stream. Further frames wait in the queue of {@link Destination}. */
     private static final int UNWRITTEN_BYTES_MAX = 256 << 10;
 
     private final GrpcSettings settings;
@@ -51,12 +48,12 @@ final class Dialer {
     /**
      * Creates a channel with a single connection. When that breaks, the channel is discarded.
      *
-     * @param known where to connect; if null, the host name is looked up. TLS verifies the host name in both cases.
+     * @param resolved where to connect; if null, the host name is looked up. TLS verifies the host name in both cases.
      */
-    ManagedChannel dial(Address to, @Nullable InetSocketAddress known, EventLoop loop, Executor lookups) {
-        NettyChannelBuilder builder = builder(to, known)
+    ManagedChannel dial(Address to, @Nullable InetSocketAddress resolved, EventLoop loop, Executor lookups) {
+        NettyChannelBuilder builder = newChannelBuilder(to, resolved)
                 .eventLoopGroup(loop)
-                .channelFactory(loops::memberConnection, InetSocketAddress.class)
+                .channelFactory(loops::newMemberConnection, InetSocketAddress.class)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int)
                         settings.connectTimeout().toMillis())
                 .flowControlWindow(WINDOW_BYTES)
@@ -65,11 +62,11 @@ final class Dialer {
                 .maxInboundMetadataSize(GrpcTransport.METADATA_BYTES_MAX);
         return builder.directExecutor()
                 .offloadExecutor(lookups)
-                // With retries, gRPC would keep every frame in memory until the call ends, and this call never ends.
+                // With retries, gRPC would keep every frame in memory until the call ends, and the stream stays open.
                 .disableRetry()
                 .disableServiceConfigLookUp()
                 .maxTraceEvents(0)
-                .proxyDetector(address -> null)
+                .proxyDetector(address -> null) // never use a proxy
                 .build();
     }
 
@@ -77,8 +74,8 @@ final class Dialer {
         return CallOptions.DEFAULT.withOnReadyThreshold(UNWRITTEN_BYTES_MAX);
     }
 
-    Metadata introduction() {
-        return FrameStreamService.introduce(identity, protocol);
+    Metadata identityHeaders() {
+        return FrameStreamService.identityHeaders(identity, protocol);
     }
 
     /** Returns why the node that answered must not get frames, or null if it is the member that it claims to be. */
@@ -96,16 +93,16 @@ final class Dialer {
         return settings;
     }
 
-    private NettyChannelBuilder builder(Address to, @Nullable InetSocketAddress known) {
-        byte[] literal = NetUtil.createByteArrayFromIpAddressString(to.host());
-        if (literal == null) {
-            return known == null
+    private NettyChannelBuilder newChannelBuilder(Address to, @Nullable InetSocketAddress resolved) {
+        byte[] ipLiteral = NetUtil.createByteArrayFromIpAddressString(to.host());
+        if (ipLiteral == null) { // the host is a name, not an IP address
+            return resolved == null
                     ? NettyChannelBuilder.forAddress(to.host(), to.port(), credentials.client())
-                    : NettyChannelBuilder.forAddress(known, credentials.client())
+                    : NettyChannelBuilder.forAddress(resolved, credentials.client())
                             .overrideAuthority(to.toString());
         }
         try {
-            InetAddress ip = InetAddress.getByAddress(literal);
+            InetAddress ip = InetAddress.getByAddress(ipLiteral);
             return NettyChannelBuilder.forAddress(new InetSocketAddress(ip, to.port()), credentials.client());
         } catch (UnknownHostException e) {
             throw new IllegalArgumentException("not an IP address: " + to.host(), e);

@@ -28,8 +28,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Owns the threads on which a node sends and receives everything. Members and clients have separate ones, so that the
- * traffic of members never waits behind that of clients. A thread starts with its first connection.
+ * Owns the Netty event loops (threads) on which a node sends and receives. Cluster members and clients have separate
+ * ones, so that member traffic never waits behind client traffic. A thread starts with its first connection.
  */
 final class EventLoops {
 
@@ -42,26 +42,27 @@ final class EventLoops {
     private final UnaryOperator<Channel> watch;
     private final CallLimits callLimits = new CallLimits();
 
-    /** {@code watch} sees each connection, accepted or outgoing, and returns it. */
+    /** {@code watch} is called with each new connection, accepted or outgoing, and must return it. */
     EventLoops(String node, int threads, UnaryOperator<Channel> watch) {
         this.watch = watch;
-        members = group("dynamo-grpc-" + node, threads);
-        clients = group("dynamo-grpc-" + node + "-clients", threads);
+        members = newGroup("dynamo-grpc-" + node, threads);
+        clients = newGroup("dynamo-grpc-" + node + "-clients", threads);
         members.forEach(all::add);
         clients.forEach(all::add);
     }
 
-    @SuppressWarnings("deprecation") // Their replacement is missing from the Netty 4.1 in gRPC 1.80.
-    private EventLoopGroup group(String name, int threads) {
+    @SuppressWarnings("deprecation") // gRPC 1.80 ships Netty 4.1, which lacks the successor of these groups.
+    private EventLoopGroup newGroup(String name, int threads) {
         // Netty's own factory, because its threads have faster access to their buffer caches.
-        ThreadFactory factory = Threads.withoutInheritance(new DefaultThreadFactory(name, true));
+        ThreadFactory factory = Threads.withoutInheritance(new DefaultThreadFactory(name, /* daemon= */ true));
         return epoll ? new EpollEventLoopGroup(threads, factory) : new NioEventLoopGroup(threads, factory);
     }
 
     /** Makes a server listen on these threads. */
     @SuppressWarnings("deprecation") // as above
-    NettyServerBuilder carry(NettyServerBuilder server) {
-        // This group only passes connections on, so its own thread never starts.
+    NettyServerBuilder configure(NettyServerBuilder server) {
+        // gRPC registers accepted connections with this group, which forwards each to the loops of members or of
+        // clients. Its own thread never starts.
         EventLoopGroup router = new DefaultEventLoopGroup(1) {
             @Override
             public ChannelFuture register(Channel connection) {
@@ -77,18 +78,17 @@ final class EventLoops {
     }
 
     /** Returns an event loop for the traffic of members. */
-    EventLoop next() {
+    EventLoop nextMemberLoop() {
         return members.next();
     }
 
-    /** Returns the event loops for work on behalf of clients. */
     ScheduledExecutorService clients() {
         return clients;
     }
 
     /**
-     * Runs a task on an event loop. If the caller is another loop, it wakes this one only at the end of its own turn.
-     * Otherwise the calls of one incoming message would be passed on one by one.
+     * Runs a task on an event loop. If the caller runs on another loop, the task is queued without waking the target,
+     * and the wake-up follows after the caller's pending tasks. So many tasks submitted in a row share one wake-up.
      */
     void execute(EventLoop loop, Runnable task) {
         EventExecutor current = current();
@@ -96,12 +96,12 @@ final class EventLoops {
             loop.execute(task);
         } else {
             ((AbstractEventExecutor) loop).lazyExecute(task);
-            current.execute(() -> loop.execute(() -> {}));
+            current.execute(() -> loop.execute(() -> {})); // the empty task wakes the target
         }
     }
 
     /** Runs a task on a client event loop, as {@link #execute} does. */
-    void answer(Runnable task) {
+    void executeForClient(Runnable task) {
         execute(clients.next(), task);
     }
 
@@ -110,9 +110,9 @@ final class EventLoops {
     }
 
     /** Creates the socket of a connection to another member. */
-    Channel memberConnection() {
+    Channel newMemberConnection() {
         Channel connection = epoll ? new EpollSocketChannel() : new NioSocketChannel();
-        connection.pipeline().addLast(ConnectionSorter.memberMark());
+        connection.pipeline().addLast(ConnectionSorter.newMemberMarker());
         return watch.apply(connection);
     }
 

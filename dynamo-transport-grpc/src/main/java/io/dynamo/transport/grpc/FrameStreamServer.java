@@ -14,12 +14,12 @@ import java.util.Objects;
 import org.slf4j.event.Level;
 
 /**
- * Accepts streams from nodes of the same cluster and passes their frames to the receiver, on the event loop that read
- * them. While the receiver is busy nothing more is read, so a slow receiver slows down its senders instead of filling
- * memory.
+ * Accepts streams from nodes of the same cluster and passes their frames (encoded messages) to the receiver, on the
+ * event loop that read them. While the receiver is busy nothing more is read, so a slow receiver slows down its senders
+ * instead of filling memory.
  *
- * <p>A stream belongs to one member: the node id in its headers, which the caller's certificate must name. Frames that
- * name another sender are dropped, so no client and no other member can speak for it.
+ * <p>A stream belongs to one member: the node id in its headers, which the caller's certificate must name. The receiver
+ * drops frames that name another sender, so no client and no other member can impersonate that member.
  */
 final class FrameStreamServer implements ServerCallHandler<FrameBatch, Accepted> {
 
@@ -46,8 +46,8 @@ final class FrameStreamServer implements ServerCallHandler<FrameBatch, Accepted>
             refuse(call, FrameStreamService.nodeId(headers), refusal);
             return new ServerCall.Listener<>() {};
         }
-        limits.widen(Objects.requireNonNull(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)));
-        call.sendHeaders(FrameStreamService.introduce(identity, FrameStreamService.PROTOCOL));
+        limits.widenWindow(Objects.requireNonNull(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)));
+        call.sendHeaders(FrameStreamService.identityHeaders(identity, FrameStreamService.PROTOCOL));
         // No limit on the number of messages: the flow-control window limits the sender by bytes.
         call.request(Integer.MAX_VALUE);
         return new Incoming(call, FrameStreamService.nodeId(headers));
@@ -60,11 +60,11 @@ final class FrameStreamServer implements ServerCallHandler<FrameBatch, Accepted>
     private void refuse(ServerCall<FrameBatch, Accepted> call, String node, String refusal) {
         String text = "node " + identity.node() + " refuses node " + FrameStreamService.sanitize(node) + ": " + refusal;
         String host = hostOf(call);
-        log.once(Level.WARN, host, text + " (" + host + ")");
+        log.log(Level.WARN, host, text + " (" + host + ")");
         call.close(Status.FAILED_PRECONDITION.withDescription(text), new Metadata());
     }
 
-    /** Returns the caller's host. It cannot choose that freely, unlike its name and port. */
+    /** Returns the caller's host, by which logging is rate-limited: a caller could freely vary its node id and port. */
     private static String hostOf(ServerCall<?, ?> call) {
         String remote = String.valueOf(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
         int port = remote.lastIndexOf(':');
@@ -74,20 +74,20 @@ final class FrameStreamServer implements ServerCallHandler<FrameBatch, Accepted>
     private final class Incoming extends ServerCall.Listener<FrameBatch> {
         private final ServerCall<FrameBatch, Accepted> call;
         private final String node;
-        private final Receiver frames;
+        private final Receiver nodeReceiver;
         private boolean ended;
 
         Incoming(ServerCall<FrameBatch, Accepted> call, String node) {
             this.call = call;
             this.node = node;
-            this.frames = receiver.from(node);
+            this.nodeReceiver = receiver.from(node);
         }
 
         @Override
         public void onMessage(FrameBatch batch) {
             if (batch.problem() != null && !ended) {
                 ended = true;
-                log.once(
+                log.log(
                         Level.WARN,
                         hostOf(call),
                         "node " + identity.node() + " closes the stream of node " + FrameStreamService.sanitize(node)
@@ -98,7 +98,7 @@ final class FrameStreamServer implements ServerCallHandler<FrameBatch, Accepted>
                 if (closed || ended) {
                     return;
                 }
-                frames.receive(Frame.of(frame));
+                nodeReceiver.receive(Frame.of(frame));
             }
         }
 

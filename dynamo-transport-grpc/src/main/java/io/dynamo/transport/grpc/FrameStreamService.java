@@ -16,7 +16,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Defines the private gRPC service between nodes, and the headers with which a node identifies itself.
+ * Defines the internal gRPC service that streams frames (encoded messages) between nodes, and the headers with which a
+ * node identifies itself.
  *
  * @param frames the service's only method
  * @param service the service, with its schema for reflection
@@ -38,7 +39,7 @@ record FrameStreamService(MethodDescriptor<FrameBatch, Accepted> frames, Service
     private static final int SHOWN_CHARS_MAX = 64;
     private static final Pattern INVISIBLE = Pattern.compile("[\\p{C}\\p{Zl}\\p{Zp}]");
 
-    static FrameStreamService carrying(int maxFrameBytes) {
+    static FrameStreamService withMaxFrameBytes(int maxFrameBytes) {
         MethodDescriptor<FrameBatch, Accepted> frames = PipeGrpc.getFramesMethod().toBuilder(
                         new FrameBatchMarshaller(maxFrameBytes), ProtoUtils.marshaller(Accepted.getDefaultInstance()))
                 .build();
@@ -49,8 +50,7 @@ record FrameStreamService(MethodDescriptor<FrameBatch, Accepted> frames, Service
         return new FrameStreamService(frames, service);
     }
 
-    /** Returns the headers with which a node identifies itself. */
-    static Metadata introduce(Identity identity, int protocol) {
+    static Metadata identityHeaders(Identity identity, int protocol) {
         Metadata headers = new Metadata();
         headers.put(CLUSTER, identity.cluster().getBytes(StandardCharsets.UTF_8));
         headers.put(NODE, identity.node().getBytes(StandardCharsets.UTF_8));

@@ -12,14 +12,14 @@ import java.time.Duration;
  * @param bind the address to listen on; {@code host} if not set
  * @param port the port to listen on; 0 lets the system choose
  * @param clients whether clients outside the cluster are served
- * @param ioThreads the number of event loops for members, and of those for clients
- * @param queueFramesMax the number of frames that may be queued for one peer
+ * @param ioThreads the number of network threads for cluster members; clients get as many of their own
+ * @param queueFramesMax the number of frames (encoded messages) that may be queued for one peer
  * @param queueBytesMax the number of bytes that may be queued for one peer, and so the largest frame
  * @param keepalive the time without traffic after which a connection is tested with a ping
  * @param keepaliveTimeout the time to wait for the answer to that ping
  * @param connectTimeout the time limit for a TCP connection to a peer, and then for its first answer
- * @param reconnectMin the pause after the first failure; it doubles with each further one
- * @param reconnectMax the longest pause
+ * @param reconnectMin the pause before reconnecting after the first failure; it doubles with each further one
+ * @param reconnectMax the longest pause before reconnecting
  */
 record GrpcSettings(
         String host,
@@ -35,7 +35,7 @@ record GrpcSettings(
         Duration reconnectMin,
         Duration reconnectMax,
         Tls tls,
-        Rights rights) {
+        Permissions permissions) {
 
     /**
      * The settings under {@code transport.grpc.tls}. If no file is set, connections use plaintext.
@@ -52,6 +52,7 @@ record GrpcSettings(
         }
     }
 
+    /** Reads the settings. Each {@code config.refuse} reports an invalid value, and says what was expected instead. */
     static GrpcSettings read(PluginConfig config) {
         config.declareBuiltIn("transport.grpc");
         String host = config.text("host");
@@ -62,8 +63,8 @@ record GrpcSettings(
                             + " transport.grpc.bind = " + host);
         }
         String bind = config.given("bind").orElse(host);
-        Rights rights = Rights.read(config);
-        Tls tls = readTls(config, rights);
+        Permissions permissions = Permissions.read(config);
+        Tls tls = readTls(config, permissions);
         boolean isRiskAccepted = config.flag("insecure");
         refuseIfExposed(config, bind, isRiskAccepted || tls.enabled());
         return new GrpcSettings(
@@ -80,7 +81,7 @@ record GrpcSettings(
                 config.duration("advanced.reconnect-min"),
                 reconnectMax(config),
                 tls,
-                rights);
+                permissions);
     }
 
     /** Refuses an address that other machines can reach, unless connections are encrypted or the risk is accepted. */
@@ -110,15 +111,15 @@ record GrpcSettings(
         return max;
     }
 
-    private static Tls readTls(PluginConfig config, Rights rights) {
+    private static Tls readTls(PluginConfig config, Permissions permissions) {
         Tls tls = new Tls(
                 config.text("tls.cert"),
                 config.text("tls.key"),
                 config.text("tls.trust"),
                 config.duration("tls.reload"),
                 config.duration("tls.max-age"));
-        boolean none = tls.cert.isEmpty() && tls.key.isEmpty() && tls.trust.isEmpty() && !rights.enabled();
-        if (!none) {
+        boolean isPlain = tls.cert.isEmpty() && tls.key.isEmpty() && tls.trust.isEmpty() && !permissions.enabled();
+        if (!isPlain) {
             refuseIfEmpty(config, "tls.cert", tls.cert);
             refuseIfEmpty(config, "tls.key", tls.key);
             refuseIfEmpty(config, "tls.trust", tls.trust);

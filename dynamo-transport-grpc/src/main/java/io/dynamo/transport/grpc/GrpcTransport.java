@@ -10,9 +10,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries frames between nodes over gRPC. Each node opens one stream to each address that it sends to, and frames flow
- * only from the node that opened it. So two nodes never have to agree on whose connection to keep, and a link that
- * works in one direction only is noticed.
+ * Carries frames (encoded messages) between nodes over gRPC. Each node opens one stream to each address that it sends
+ * to, and frames flow only from the node that opened it. So two nodes never have to agree on whose connection to keep,
+ * and a link that works in one direction only is noticed.
  *
  * <p>Thread: {@link #send} is called by many threads; the receiver is called on the node's event loops.
  */
@@ -31,7 +31,7 @@ final class GrpcTransport implements Transport {
     private final Identity identity;
     private final int protocol;
     private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.NEW);
-    private volatile @Nullable GrpcEndpoint endpoint;
+    private volatile @Nullable GrpcEndpoint endpoint; // null before start and after close
 
     GrpcTransport(GrpcSettings settings, Identity identity) {
         this(settings, identity, FrameStreamService.PROTOCOL);
@@ -60,7 +60,7 @@ final class GrpcTransport implements Transport {
         Address bound = opened.listen();
         endpoint = opened;
         if (phase.get() == Phase.CLOSED) {
-            opened.close();
+            opened.close(); // close() ran meanwhile, and may not have seen the endpoint
         }
         return bound;
     }

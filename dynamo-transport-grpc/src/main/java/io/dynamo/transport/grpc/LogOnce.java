@@ -8,10 +8,10 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Logs at most one problem of each peer per minute. Strangers can cause such problems as often as they like, and must
- * not fill the disk.
+ * Logs at most one problem of each peer per minute. Untrusted callers can cause such problems as often as they like,
+ * and must not fill the disk.
  *
- * <p>Thread: safe for use by many threads.
+ * <p>Suppressed lines are logged at DEBUG. Thread-safe.
  */
 final class LogOnce {
 
@@ -25,9 +25,9 @@ final class LogOnce {
     /** When the last line of each peer was logged. */
     private final Map<String, Long> logged = new LinkedHashMap<>();
 
-    void once(Level level, String peer, String text) {
-        // SLF4J 1.7, which Kafka brings, has no atLevel.
-        switch (isDue(peer, System.nanoTime()) ? level : Level.DEBUG) {
+    void log(Level level, String peer, String text) {
+        // A switch, because SLF4J 1.7, which applications with Kafka may use, lacks Logger.atLevel.
+        switch (tryAcquire(peer, System.nanoTime()) ? level : Level.DEBUG) {
             case ERROR -> LOG.error(text);
             case WARN -> LOG.warn(text);
             case INFO -> LOG.info(text);
@@ -35,12 +35,12 @@ final class LogOnce {
         }
     }
 
-    /** Marks a peer as recovered, so that its next problem is logged at once. Only for peers that this node chose. */
-    synchronized void recovered(String peer) {
+    /** Lets the next problem of a peer be logged at once. Use it only for peers that this node connects to. */
+    synchronized void reset(String peer) {
         logged.remove(peer);
     }
 
-    private synchronized boolean isDue(String peer, long now) {
+    private synchronized boolean tryAcquire(String peer, long now) {
         logged.values().removeIf(last -> now - last >= PAUSE_NANOS);
         return logged.size() < PEERS_MAX && logged.putIfAbsent(peer, now) == null;
     }

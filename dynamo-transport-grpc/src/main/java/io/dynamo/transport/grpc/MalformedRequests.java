@@ -18,15 +18,14 @@ import java.util.Objects;
 
 /**
  * Answers requests that are not valid protobuf with INVALID_ARGUMENT. gRPC alone would log each of them as SEVERE, with
- * its stack trace, so that strangers could fill the disk. It also refuses requests that would exhaust the heap when they
- * are parsed, which happens before permissions are checked.
+ * its stack trace, so that untrusted callers could fill the disk. It also refuses requests that would exhaust the heap
+ * when they are parsed, which happens before permissions are checked.
  */
 final class MalformedRequests implements ServerInterceptor {
 
     private MalformedRequests() {}
 
-    /** Returns the service with this check. */
-    static ServerServiceDefinition refusedBy(ServerServiceDefinition service) {
+    static ServerServiceDefinition wrap(ServerServiceDefinition service) {
         // Requests reach the interceptor as bytes, so that it can catch parse errors.
         return ServerInterceptors.intercept(
                 ServerInterceptors.useInputStreamMessages(service), new MalformedRequests());

@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that a certificate names the node id that its owner claims. So no node can impersonate another, and no client
- * can speak as a node.
+ * can pose as a node.
  */
 final class PeerCertificate {
 
-    private static final int DNS_NAME = 2;
+    private static final int DNS_NAME = 2; // X.509's type code of a subject alternative name that is a DNS name
     private static final int NAMES_CHARS_MAX = 200;
 
     private PeerCertificate() {}

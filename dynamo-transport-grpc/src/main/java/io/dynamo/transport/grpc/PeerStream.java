@@ -15,13 +15,17 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wraps one connection to a peer and the single gRPC call on it.
+ * Wraps one connection to a peer node, and the single gRPC call on it, which streams frames (encoded messages). Both
+ * sides first identify themselves in headers. The stream is <em>accepted</em> once the peer's headers are verified.
  *
- * <p>Thread: the peer's event loop. gRPC's callbacks also run there, except when a host name could not be resolved.
+ * <p>Thread: the event loop of the {@link Destination}. gRPC's callbacks also run there, unless a DNS lookup failed.
  */
 final class PeerStream extends ClientCall.Listener<Accepted> {
 
-    /** The delay that tells GOAWAY from a broken connection, whose call has ended by then. */
+    /**
+     * How long to wait before replacing a stream whose connection is no longer ready. After a GOAWAY (HTTP/2's notice
+     * of a graceful close) the stream is then replaced. A broken connection ends the call sooner, as a failure.
+     */
     private static final long GOAWAY_MILLIS = 1_000;
 
     private final Destination peer;
@@ -30,7 +34,7 @@ final class PeerStream extends ClientCall.Listener<Accepted> {
     private final ManagedChannel channel;
     private final ClientCall<FrameBatch, Accepted> call;
     private boolean isAccepted;
-    private String node = "";
+    private String node = ""; // empty until the stream is accepted
 
     PeerStream(
             Destination peer,
@@ -46,9 +50,9 @@ final class PeerStream extends ClientCall.Listener<Accepted> {
     }
 
     void start() {
-        call.start(this, dialer.introduction());
-        // Once to connect, and once to answer. Keepalive does not cover this time: its pings begin with the first bytes
-        // of the peer, and a peer that dies earlier would be waited for without limit.
+        call.start(this, dialer.identityHeaders());
+        // Allow one connect timeout for connecting and another for the answer. Keepalive pings cannot replace this
+        // timer: they begin only with the peer's first bytes, so they miss a peer that dies before sending any.
         long limitMillis = 2 * dialer.settings().connectTimeout().toMillis();
         var unused = loop.schedule(
                 () -> {
@@ -64,7 +68,7 @@ final class PeerStream extends ClientCall.Listener<Accepted> {
         return isAccepted;
     }
 
-    /** Returns whether frames can be sent. Before the peer has shown that it is a member, it gets none. */
+    /** Returns whether frames can be sent. The peer receives none until its headers have been verified. */
     boolean isReady() {
         return isAccepted && call.isReady();
     }
@@ -102,19 +106,20 @@ final class PeerStream extends ClientCall.Listener<Accepted> {
             call.cancel("it is not a node of this cluster: " + refusal, null);
             return;
         }
-        onLoop(() -> {
+        runOnLoop(() -> {
             node = FrameStreamService.nodeId(headers);
             isAccepted = true;
-            peer.accepted(this);
-            peer.ready(this);
+            peer.onAccepted(this);
+            peer.onReady(this);
         });
+        // With TLS, streams are replaced regularly so that they use renewed certificates. An age of 0 means never.
         long ageMillis = dialer.settings().tls().enabled()
                 ? dialer.settings().tls().maxAge().toMillis()
                 : 0;
         if (ageMillis > 0) {
             retireAfter(ageMillis);
-            // A peer with a lower tls.max-age sends GOAWAY, and cuts the connection a minute later.
-            channel.notifyWhenStateChanged(ConnectivityState.READY, () -> onLoop(() -> retireAfter(GOAWAY_MILLIS)));
+            // A peer with a lower tls.max-age sends GOAWAY, and closes the connection a minute later.
+            channel.notifyWhenStateChanged(ConnectivityState.READY, () -> runOnLoop(() -> retireAfter(GOAWAY_MILLIS)));
         }
     }
 
@@ -124,16 +129,16 @@ final class PeerStream extends ClientCall.Listener<Accepted> {
 
     @Override
     public void onReady() {
-        onLoop(() -> peer.ready(this));
+        runOnLoop(() -> peer.onReady(this));
     }
 
     @Override
     public void onClose(Status status, Metadata trailers) {
         channel.shutdownNow();
-        onLoop(() -> peer.broken(this, status));
+        runOnLoop(() -> peer.onBroken(this, status));
     }
 
-    private void onLoop(Runnable task) {
+    private void runOnLoop(Runnable task) {
         if (loop.inEventLoop()) {
             task.run();
             return;

@@ -11,7 +11,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
-/** Resolves the host names of seeds in the background, and remembers their addresses. Thread-safe. */
+/**
+ * Resolves the host names of seeds in the background, and caches their addresses. A name with several IP addresses
+ * stands for several seeds. Thread-safe.
+ */
 final class SeedNames {
 
     /** Looks a name up; may block. */
@@ -29,7 +32,7 @@ final class SeedNames {
         this.resolver = resolver;
     }
 
-    /** Returns the last known addresses, and looks the name up again. The JVM's cache keeps that cheap. */
+    /** Returns the cached addresses, or else the seed itself, and starts a new lookup, which the JVM usually caches. */
     List<Address> resolve(Address seed) {
         if (resolving.add(seed)) {
             try {
@@ -44,7 +47,7 @@ final class SeedNames {
     private void lookUp(Address seed) {
         try {
             InetAddress[] all = resolver.resolve(seed.host());
-            // The IPv4 and IPv6 addresses of one machine are not two seeds.
+            // Keep one address family, because the IPv4 and IPv6 addresses of one machine are not two seeds.
             List<Address> nodes = Arrays.stream(all)
                     .filter(ip -> ip.getClass() == all[0].getClass())
                     .map(ip -> new Address(ip.getHostAddress(), seed.port()))

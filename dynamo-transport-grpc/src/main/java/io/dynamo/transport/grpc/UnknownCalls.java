@@ -9,7 +9,7 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
-/** Refuses a call that this node lacks, and names the node's version. A newer client may make such a call. */
+/** Refuses calls to unknown methods, as a newer client may make them, with an error that names the node's version. */
 final class UnknownCalls extends HandlerRegistry {
     @Override
     public ServerMethodDefinition<?, ?> lookupMethod(String name, @Nullable String authority) {

@@ -30,7 +30,7 @@ class ErrorMapperTest {
         StatusRuntimeException status = ErrorMapper.ofRead(thrown);
         Failure said = ErrorMapper.failureOf(status);
         assertThat(said).isNotNull();
-        return ErrorMapper.exception(said, status, ID);
+        return ErrorMapper.toException(said, status, ID);
     }
 
     @Test

@@ -14,7 +14,7 @@ class TraceMapperTest {
 
     @Test
     void trace_withEveryKindOfMessage_survivesTheWire() {
-        List<Trace.Message> messages = Arrays.stream(Trace.What.values())
+        List<Trace.Message> messages = Arrays.stream(Trace.Kind.values())
                 .map(what -> new Trace.Message(
                         Duration.ofNanos(1),
                         Duration.ofNanos(2),

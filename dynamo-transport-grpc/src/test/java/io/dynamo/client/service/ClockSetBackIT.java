@@ -53,7 +53,7 @@ class ClockSetBackIT {
 
             assertThat(ApiMapper.writeId(node.put(put.build()).getId())).isEqualTo(ahead);
 
-            put.setName(ApiMapper.name(ahead, false));
+            put.setName(ApiMapper.identity(ahead, false));
             assertThatThrownBy(() -> node.put(put.build())).hasMessageContaining("clock.skew-max");
         } finally {
             channel.shutdownNow();

@@ -76,11 +76,11 @@ class AccessControlTest {
             throws IOException {
         String[] parts = formatAndText.split(" ", 2);
         DynamoConfig config = DynamoConfig.load(Files.writeString(directory.resolve("dynamo." + parts[0]), parts[1]));
-        Rights rights = Rights.read(PluginConfig.select("transport.grpc", config.settings(), ""));
+        Permissions permissions = Permissions.read(PluginConfig.select("transport.grpc", config.settings(), ""));
 
-        assertThat(Rights.Right.values())
-                .noneMatch(right -> rights.allow(List.of("shop", "shop.example.com"), right, "carts"));
-        assertThat(rights.knows(List.of("stranger"))).isFalse();
+        assertThat(Permissions.Permission.values())
+                .noneMatch(right -> permissions.allows(List.of("shop", "shop.example.com"), right, "carts"));
+        assertThat(permissions.isKnownClient(List.of("stranger"))).isFalse();
         assertThat(catchThrowable(() ->
                         DynamoNode.open(config.with("transport.type", "grpc")).close()))
                 .hasMessageContaining("access needs them")
@@ -144,7 +144,7 @@ class AccessControlTest {
         "Admin/Inspect,   carts, a",
         "Admin/Forgotten, '',    a"
     })
-    void request_isAllowed_toMembersAndTheClientsWithItsRights(String method, String store, String allowed) {
+    void request_isAllowed_toMembersAndTheClientsWithItsPermissions(String method, String store, String allowed) {
         Stream<String> callers =
                 Stream.of("a", "expected", "reader", "writer", "shop.example.com", "ops", "retired", "stranger");
 
@@ -170,7 +170,7 @@ class AccessControlTest {
         Function<String, Throwable> drop = store -> catchThrowable(() -> control.check(
                 List.of("ops"),
                 "dynamo.v1.Admin/Change",
-                MembershipMapper.message(StoreDrop.of(store).forced(), false)));
+                MembershipMapper.toProto(StoreDrop.of(store).forced(), false)));
 
         assertThat(drop.apply("copy")).isNull();
         assertThat(drop.apply("carts")).hasMessageContaining("lacks permission to write store carts");
@@ -229,6 +229,6 @@ class AccessControlTest {
                     case "members" -> membership;
                     default -> StoreMode.SIBLINGS;
                 });
-        return new AccessControl(Rights.read(GrpcTransports.config(settings)), () -> (ClientService) node);
+        return new AccessControl(Permissions.read(GrpcTransports.config(settings)), () -> (ClientService) node);
     }
 }

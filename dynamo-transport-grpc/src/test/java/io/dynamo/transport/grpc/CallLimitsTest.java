@@ -23,7 +23,7 @@ class CallLimitsTest {
     void setPaused_allowsTheClientNoCalls_andThenAllAgain() throws IOException {
         InetAddress loopback = InetAddress.getLoopbackAddress();
         EventLoops loops = new EventLoops("a", 1, connection -> connection);
-        Server server = loops.carry(NettyServerBuilder.forAddress(new InetSocketAddress(loopback, 0)))
+        Server server = loops.configure(NettyServerBuilder.forAddress(new InetSocketAddress(loopback, 0)))
                 .maxConcurrentCallsPerConnection(7)
                 .build()
                 .start();

@@ -13,7 +13,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The log warns of whatever blocks a change of members, and of nothing else. */
+/** The log warns of whatever blocks a membership change, and of nothing else. */
 class ChangeLogIT {
 
     @Test
@@ -75,7 +75,7 @@ class ChangeLogIT {
             cluster.remove("c");
             cluster.kill("b");
 
-            // This node fell silent later than c.
+            // This node became unresponsive later than c.
             await().atMost(Duration.ofSeconds(30))
                     .untilAsserted(() -> assertThat(log.warnings())
                             .anyMatch(line -> line.contains("not connected to b: no answer")));

@@ -160,7 +160,7 @@ public enum Decoder {
                     .put(body)
                     .put(mac.doFinal(body), 0, 12)
                     .array();
-            TOKENS.open(Context.ofBytes(token), "s", new byte[0]);
+            TOKENS.verify(Context.ofBytes(token), "s", new byte[0]);
         } catch (GeneralSecurityException e) {
             throw new AssertionError(e);
         }
@@ -175,10 +175,10 @@ public enum Decoder {
                     OptionMapper.options(
                             RequestOptions.Verb.GET,
                             GetRequest.parser().parseFrom(in).getOptions());
-                case 1 -> MembershipMapper.change(ChangeRequest.parser().parseFrom(in));
+                case 1 -> MembershipMapper.toChange(ChangeRequest.parser().parseFrom(in));
                 default -> {
                     PutRequest put = PutRequest.parser().parseFrom(in);
-                    RequestOptions.Id name = ApiMapper.named(put.getName(), () -> new WriteId(1, 1));
+                    RequestOptions.Id name = ApiMapper.idOrNew(put.getName(), () -> new WriteId(1, 1));
                     OptionMapper.options(RequestOptions.Verb.PUT, put.getOptions(), name);
                     ApiMapper.context(put.getSeen());
                 }

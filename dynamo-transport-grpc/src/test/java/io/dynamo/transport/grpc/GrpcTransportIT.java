@@ -295,7 +295,7 @@ class GrpcTransportIT {
                         ended.complete(status);
                     }
                 },
-                FrameStreamService.introduce(new Identity("red", "x"), FrameStreamService.PROTOCOL));
+                FrameStreamService.identityHeaders(new Identity("red", "x"), FrameStreamService.PROTOCOL));
         call.sendMessage(message);
         return ended.get(10, TimeUnit.SECONDS);
     }

@@ -143,9 +143,9 @@ class HostileConnectionsIT {
         besiege(withTls(authority.cert()), client, List.of(new byte[0], Arrays.copyOf(HELLO, 16_000)));
     }
 
-    /** Connections that fall silent after their greeting end only with the first keepalive ping. */
+    /** Connections that become unresponsive after their greeting end only with the first keepalive ping. */
     @Test
-    void plaintextConnections_slowOrSilent_areCut_whileAClientIsServed() throws Exception {
+    void plaintextConnections_slowOrUnresponsive_areCut_whileAClientIsServed() throws Exception {
         besiege(plaintext(), DynamoConfig.empty(), List.of(new byte[0], Arrays.copyOf(GREETING, 10), GREETING));
     }
 

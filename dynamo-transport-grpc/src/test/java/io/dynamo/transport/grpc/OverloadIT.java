@@ -199,7 +199,7 @@ class OverloadIT {
         return PutRequest.newBuilder()
                 .setKey("k")
                 .setSeen(Seen.newBuilder().setBlind(true))
-                .setName(ApiMapper.name(new WriteId(1, 1), isRetry))
+                .setName(ApiMapper.identity(new WriteId(1, 1), isRetry))
                 .setOptions(WriteOptions.newBuilder().setTimeoutMillis(20))
                 .build();
     }

@@ -180,7 +180,7 @@ class StrangersIT {
         String name = "x\nERROR the disk is on fire\u2028\u0085" + "y".repeat(2_000);
         for (int i = 0; i < 40; i++) {
             Metadata headers =
-                    FrameStreamService.introduce(new Identity("market", i + name), FrameStreamService.PROTOCOL);
+                    FrameStreamService.identityHeaders(new Identity("market", i + name), FrameStreamService.PROTOCOL);
             Status status = call(PipeGrpc.getFramesMethod(), new byte[0], headers, CallOptions.DEFAULT);
             assertThat(status.getCode()).isEqualTo(Status.Code.FAILED_PRECONDITION);
             assertThat(status.getDescription()).contains("it belongs to cluster \"market\"");

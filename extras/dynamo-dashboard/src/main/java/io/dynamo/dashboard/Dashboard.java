@@ -190,7 +190,7 @@ public final class Dashboard implements AutoCloseable {
          *
          * @param port 0 for any free port
          * @return the running dashboard
-         * @throws IllegalArgumentException if the address is unknown, or is not a loopback address and there is no token
+         * @throws IllegalArgumentException if the address is unknown, or is not loopback and there is no token
          * @throws java.io.UncheckedIOException if the port is taken
          */
         public Dashboard start(int port) {
@@ -218,7 +218,7 @@ public final class Dashboard implements AutoCloseable {
             call.status(302);
             call.send("text/plain", new byte[0]);
         } else if (!StorePage.FILES.send(call, store.group(2), "index.html")) {
-            // Even a read makes the nodes work.
+            // Even read-only requests put load on the nodes, so other sites must not trigger them.
             OriginCheck.requireSameOrigin(call::header);
             pages.serve(call, store.group(1), store.group(2));
         }
@@ -226,11 +226,11 @@ public final class Dashboard implements AutoCloseable {
 
     private static void requireToken(HttpCall call, String secret) {
         String header = Objects.requireNonNullElse(call.header("Authorization"), "");
-        String login = header.startsWith("Basic ")
+        String credentials = header.startsWith("Basic ")
                 ? new String(
                         Base64.getMimeDecoder().decode(header.substring("Basic ".length())), StandardCharsets.UTF_8)
                 : "";
-        byte[] password = login.substring(login.indexOf(':') + 1).getBytes(StandardCharsets.UTF_8);
+        byte[] password = credentials.substring(credentials.indexOf(':') + 1).getBytes(StandardCharsets.UTF_8);
         // A constant-time comparison: its duration depends only on the length of the first argument.
         if (!MessageDigest.isEqual(password, secret.getBytes(StandardCharsets.UTF_8))) {
             call.header(

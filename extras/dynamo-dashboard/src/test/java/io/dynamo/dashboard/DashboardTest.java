@@ -211,7 +211,8 @@ class DashboardTest {
                 new Class<?>[] {ClusterAdmin.class, Inspection.class},
                 (proxy, method, arguments) -> {
                     if (method.getName().equals("ask")
-                            && !Inspection.reveals((AdminRequest) arguments[1]).isEmpty()) {
+                            && !Inspection.revealedStore((AdminRequest) arguments[1])
+                                    .isEmpty()) {
                         deniedFeeds.addAndGet(((AdminRequest) arguments[1]).hasEvents() ? 1 : 0);
                         return CompletableFuture.failedFuture(new SecurityException("lacks permission to read"));
                     }

@@ -54,7 +54,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Backup {
     private final Dynamo dynamo;
-    private final Set<String> only = new TreeSet<>();
+    private final Set<String> selectedStores = new TreeSet<>();
     private boolean mayDegrade;
     private boolean isFullSpeed;
     private Duration maxWait = Duration.ofSeconds(30);
@@ -80,7 +80,7 @@ public final class Backup {
 
     /** Restricts the backup to the given store. Call this method again to include more stores. */
     public Backup store(String name) {
-        only.add(name);
+        selectedStores.add(name);
         return this;
     }
 
@@ -101,7 +101,7 @@ public final class Backup {
 
     /** Sets how long to wait for a member that is down, as during a restart; by default 30 s. */
     public Backup maxWait(Duration limit) {
-        maxWait = Pace.checked(limit);
+        maxWait = Pace.checkMaxWait(limit);
         return this;
     }
 
@@ -146,7 +146,7 @@ public final class Backup {
     /**
      * Writes the backup to a stream, and leaves it open. The output of a failed backup cannot be restored.
      *
-     * @throws UnavailableException if a member stays down or recovering for longer than the {@linkplain #maxWait maximum wait}
+     * @throws UnavailableException if a member stays down or recovering for longer than {@link #maxWait}
      * @throws IllegalArgumentException if the cluster lacks a store that was named
      * @throws IllegalStateException if a store is dropped before it is saved
      */
@@ -154,11 +154,12 @@ public final class Backup {
         return new Run().write(Objects.requireNonNull(out, "out"));
     }
 
+    /** Executes one backup: waits for hinted handoff, and then scans each store into the file. */
     private final class Run {
         private final Pace pace = new Pace(dynamo, maxWait);
         private Optional<Instant> completeBefore = Optional.empty();
-        private long keys;
-        private long total;
+        private long savedKeys;
+        private long total; // the estimated number of keys; 0 (unknown) if only some stores are saved
 
         Summary write(OutputStream out) throws IOException {
             ClusterStatus status = awaitHints();
@@ -166,50 +167,53 @@ public final class Backup {
             List<DropCheck> checks = new ArrayList<>();
             stores.forEach((name, mode) -> checks.add(new DropCheck(name, SavedKey.open(dynamo, name, mode))));
             BackupWriter writer = new BackupWriter(out, stores);
-            if (only.isEmpty()) {
+            if (selectedStores.isEmpty()) {
                 long copies = status.getNodesList().stream()
                         .mapToLong(node -> node.getKeys())
                         .sum();
                 total = copies / copiesPerKey(status);
             }
             for (DropCheck check : checks) {
-                // A scan would define a dropped store again.
+                // Check before the scan as well, because scanning a dropped store would create it again.
                 check.verify("backup");
                 save(check.name(), Objects.requireNonNull(stores.get(check.name())), status, writer);
                 check.verify("backup");
             }
-            Summary summary = new Summary(List.copyOf(stores.keySet()), keys, completeBefore);
+            Summary summary = new Summary(List.copyOf(stores.keySet()), savedKeys, completeBefore);
             writer.finish(summary);
             return summary;
         }
 
         /**
-         * Finds the time before which every write is on an owner of its key, where a scan of all owners finds it
-         * (ADR 0049). That is the start of the backup, unless older hints outlast the maximum wait.
+         * Waits until the hints from before the backup are delivered, because a scan reads only primaries and would
+         * miss those writes (ADR 0049). Sets {@code completeBefore} to the start of the backup, or to the time of the
+         * oldest hint if the maximum wait ends first. It stays empty if the hints of some member are unknown.
          */
         private ClusterStatus awaitHints() throws IOException {
             Instant start = Instant.now();
             while (true) {
-                Instant asked = Instant.now();
+                Instant requestedAt = Instant.now();
                 ClusterStatus status = pace.status();
-                List<String> unknown = new ArrayList<>(status.getSilentList());
+                // The members whose hints are unknown: they do not respond, or are still counting the hints on disk.
+                List<String> unknown = new ArrayList<>(status.getUnresponsiveList());
                 status.getNodesList().stream()
                         .filter(NodeStatus::getCountingHints)
                         .forEach(node -> unknown.add(node.getId()));
-                Instant time = status.getNodesList().stream()
+                Instant oldest = status.getNodesList().stream()
                         .flatMap(node -> node.getHintsList().stream())
-                        .map(hints -> asked.minusMillis(hints.getOldestMillis()))
+                        .map(hints -> requestedAt.minusMillis(hints.getOldestMillis()))
                         .reduce(start, BinaryOperator.minBy(Comparator.naturalOrder()));
-                if (mayDegrade && !status.getSilentList().isEmpty()) {
+                if (mayDegrade && !status.getUnresponsiveList().isEmpty()) {
                     return status;
                 }
-                if ((unknown.isEmpty() && time.equals(start)) || !await(waitingFor(unknown))) {
+                // Stop if no hint is older than the backup, or if the maximum wait is over.
+                if ((unknown.isEmpty() && oldest.equals(start)) || !awaitRetry(waitingFor(unknown))) {
                     if (!unknown.isEmpty() && !mayDegrade) {
-                        throw failed("no answer from " + String.join(", ", unknown), null);
+                        throw failedException("no answer from " + String.join(", ", unknown), /* cause= */ null);
                     }
                     completeBefore =
-                            unknown.isEmpty() ? Optional.of(time.truncatedTo(ChronoUnit.MILLIS)) : Optional.empty();
-                    pace.advance();
+                            unknown.isEmpty() ? Optional.of(oldest.truncatedTo(ChronoUnit.MILLIS)) : Optional.empty();
+                    pace.recordSuccess();
                     return status;
                 }
             }
@@ -223,48 +227,50 @@ public final class Backup {
             Map<String, StoreMode> stores = new TreeMap<>();
             status.getNodesList().stream()
                     .flatMap(node -> node.getStoresList().stream())
-                    .map(MembershipMapper::store)
+                    .map(MembershipMapper::toStoreView)
                     .filter(store -> store.mode() != StoreMode.UNDECIDED)
                     .forEach(store -> stores.putIfAbsent(store.name(), store.mode()));
-            if (!stores.keySet().containsAll(only)) {
-                throw new IllegalArgumentException("stores = " + only + "; the cluster has: " + stores.keySet());
+            if (!stores.keySet().containsAll(selectedStores)) {
+                throw new IllegalArgumentException(
+                        "stores = " + selectedStores + "; the cluster has: " + stores.keySet());
             }
-            stores.keySet().removeIf(name -> !only.isEmpty() && !only.contains(name));
+            stores.keySet().removeIf(name -> !selectedStores.isEmpty() && !selectedStores.contains(name));
             return stores;
         }
 
-        /** Scans all owners of each key. After a failure it resumes with the page that has failed. */
+        /** Scans all primaries of each key. After a failure it resumes with the page that has failed. */
         private void save(String name, StoreMode mode, ClusterStatus status, BackupWriter writer) throws IOException {
             RestoreLimits limits = MembershipMapper.restoreLimits(status);
-            // Each page is read by N nodes.
-            int slices = Math.max(1, Pace.width(status, isFullSpeed) / copiesPerKey(status));
+            // Slices are ranges of the ring that are scanned in parallel. Each keeps N nodes busy, hence the division.
+            int slices = Math.max(1, Pace.concurrency(status, isFullSpeed) / copiesPerKey(status));
             ParallelScan scan = new ParallelScan(SavedKey.open(dynamo, name, mode), slices);
-            int excused = 0;
-            int replicas = 0;
+            // A degraded backup lowers the read quorum by one after each quorum failure.
+            int skippedReplicas = 0;
+            int replicas = 0; // the read quorum; 0 means that it must be computed
             while (scan.hasNext()) {
                 List<Entry<byte[]>> page = List.of();
                 try {
                     if (replicas == 0) {
-                        replicas = Math.max(1, owners(name) - excused);
+                        replicas = Math.max(1, primaryCount(name) - skippedReplicas);
                     }
                     page = scan.next(Option.r(replicas));
-                    pace.advance();
+                    pace.recordSuccess();
                 } catch (DynamoException e) {
                     if (mayDegrade && replicas > 1 && e instanceof QuorumException) {
-                        excused++;
+                        skippedReplicas++;
                         completeBefore = Optional.empty();
                     } else if (!Pace.isRetryable(e)) {
                         throw e;
-                    } else if (!await("the cluster: " + e.getMessage())) {
-                        throw failed(String.valueOf(e.getMessage()), e);
+                    } else if (!awaitRetry("the cluster: " + e.getMessage())) {
+                        throw failedException(String.valueOf(e.getMessage()), e);
                     }
-                    // The members may have changed.
+                    // The membership may have changed, so compute the quorum again.
                     replicas = 0;
                 }
                 for (Entry<byte[]> entry : page) {
                     writer.write(SavedKey.of(name, entry, limits));
-                    listener.accept(new Progress("saving " + name, ++keys, total));
-                    pace.advance();
+                    listener.accept(new Progress("saving " + name, ++savedKeys, total));
+                    pace.recordSuccess();
                 }
             }
         }
@@ -275,10 +281,10 @@ public final class Backup {
         }
 
         /**
-         * Returns how many owners serve the reads of a key: N, or fewer in a small cluster. A joining node counts only
-         * after reads have switched to it.
+         * Returns how many primary replicas serve the reads of a key: N, or fewer in a small cluster. While a
+         * membership change is still copying data, reads go to the old replicas, and afterwards to the new ones.
          */
-        private int owners(String store) {
+        private int primaryCount(String store) {
             ClusterAdmin.Membership now = dynamo.admin().members();
             long nodes = now.moves().isEmpty()
                     ? now.members().size()
@@ -290,21 +296,21 @@ public final class Backup {
             return (int) Math.min(now.quorum(store).n(), nodes);
         }
 
-        private boolean await(String what) throws InterruptedIOException {
-            listener.accept(new Progress("waiting for " + what, keys, total));
+        private boolean awaitRetry(String awaited) throws InterruptedIOException {
+            listener.accept(new Progress("waiting for " + awaited, savedKeys, total));
             return pace.awaitRetry();
         }
 
-        private UnavailableException failed(String why, @Nullable DynamoException cause) {
+        private UnavailableException failedException(String reason, @Nullable DynamoException cause) {
             boolean areAllUp = cause != null && pace.areAllUp();
             return new UnavailableException(
-                    "the backup has failed: " + why
+                    "the backup has failed: " + reason
                             + (areAllUp
                                     ? ". All members answer now: see their logs"
                                     : ". Start the members that are down")
                             + (mayDegrade ? "" : ", or ask for a degraded backup, which may lack recent writes"),
                     Outcome.NOT_APPLIED,
-                    null,
+                    /* writeId= */ null,
                     cause);
         }
     }

@@ -22,7 +22,7 @@ import tools.jackson.databind.node.ObjectNode;
 final class BackupWriter {
     static final String FORMAT = "dynamo-backup";
     static final int VERSION = 1;
-    // The reader bounds the length of a line. The tokens suffice for the most siblings that any settings allow.
+    // Also used by BackupReader, which limits lines rather than strings. The token limit fits any key's siblings.
     static final JsonMapper JSON = new JsonMapper(JsonFactory.builder()
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxStringLength(Integer.MAX_VALUE)
@@ -58,7 +58,7 @@ final class BackupWriter {
         write(line);
     }
 
-    /** Bytes that are not UTF-8 were decoded as the replacement character. */
+    /** Returns false for most control characters, and for U+FFFD, which replaces bytes that are not valid UTF-8. */
     private static boolean isText(int c) {
         return c != 0xFFFD && (c >= ' ' || c == '\n' || c == '\r' || c == '\t');
     }

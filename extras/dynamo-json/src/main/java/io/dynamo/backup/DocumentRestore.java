@@ -9,12 +9,13 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Changes a document to match the content of a saved one. The saved bytes themselves would lose the merge with a
- * concurrent update, which writes all the newer fields again (ADR 0049).
+ * Restores a {@link Document} (a CRDT) by changing the current one until it has the saved content. Putting the saved
+ * bytes would not be safe: their timestamps are old, so they would lose the merge with any concurrent update.
  */
 final class DocumentRestore {
-    private final Map<String, Optional<String>> written = new HashMap<>();
-    private final Map<String, Long> added = new HashMap<>();
+    // The values (empty for a removal) and the sums that the latest change has written, by path.
+    private final Map<String, Optional<String>> writtenValues = new HashMap<>();
+    private final Map<String, Long> addedSums = new HashMap<>();
 
     /** Returns the merged siblings; empty unless all are documents. */
     static Optional<Document> merge(List<SavedKey.Value> values) {
@@ -29,9 +30,9 @@ final class DocumentRestore {
 
     /** Changes only the paths that differ, so that concurrent changes of the others survive. */
     Document change(Document current, Document saved) {
-        written.clear();
-        added.clear();
-        // A saved document may consist of only its root.
+        writtenValues.clear();
+        addedSums.clear();
+        // Create the root (path "") explicitly, because a saved document may have no other path that would create it.
         return change(current.exists() ? current : current.renew(""), current, saved, "");
     }
 
@@ -42,14 +43,15 @@ final class DocumentRestore {
             String path = Document.path(parent, name);
             Optional<String> value = saved.get(path);
             if (!value.equals(current.get(path))) {
-                written.put(path, value);
+                writtenValues.put(path, value);
             }
-            boolean differs = written.containsKey(path) || saved.sum(path) != current.sum(path);
+            boolean differs = writtenValues.containsKey(path) || saved.sum(path) != current.sum(path);
             if (differs) {
                 draft = value.isPresent() ? draft.set(path, value.get()) : draft.remove(path);
                 draft = draft.add(path, saved.sum(path));
-                added.put(path, saved.sum(path));
+                addedSums.put(path, saved.sum(path));
             }
+            // set() and remove() have cleared everything below the path, so compare its children with nothing.
             draft = change(draft, differs ? Document.EMPTY : current, saved, path);
         }
         return draft;
@@ -59,9 +61,10 @@ final class DocumentRestore {
      * Returns whether a document still has the values that the change wrote. Sums may have changed since, but one that
      * has exactly doubled suggests that another restore has added it too.
      */
-    boolean holdsIn(Document later) {
-        return written.entrySet().stream().allMatch(path -> path.getValue().equals(later.get(path.getKey())))
-                && added.entrySet().stream()
+    boolean isPreservedIn(Document later) {
+        return writtenValues.entrySet().stream()
+                        .allMatch(path -> path.getValue().equals(later.get(path.getKey())))
+                && addedSums.entrySet().stream()
                         .noneMatch(sum -> sum.getValue() != 0 && later.sum(sum.getKey()) == 2 * sum.getValue());
     }
 }

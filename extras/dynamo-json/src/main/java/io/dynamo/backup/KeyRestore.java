@@ -30,8 +30,16 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one key and, if need be, writes it. After a failure, the next attempt resumes where it stopped. Thread: one at
- * a time.
+ * Restores one key from a backup. After a failure, the next attempt resumes where the previous one stopped. Not
+ * thread-safe. A <em>document</em> is a CRDT value, whose siblings merge by the timestamps inside them. The steps are:
+ *
+ * <ol>
+ *   <li>If the key has one saved value, try to create it in a batch. This works if the key has no value or tombstone.
+ *   <li>Otherwise read the key, compare it with the saved values, and decide on the {@link Effect}.
+ *   <li>Put each saved sibling, or delete the key. If the saved bytes of a document would not merge correctly, write it
+ *       as an update instead ({@link DocumentRestore}).
+ *   <li>If {@link #recordSuccess} asks for it, one more attempt checks that no concurrent write has undone the restore.
+ * </ol>
  */
 final class KeyRestore {
     private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
@@ -42,22 +50,26 @@ final class KeyRestore {
     private final boolean mayOverwrite;
     private final boolean isDryRun;
     private final Deque<SavedKey.Value> unwritten = new ArrayDeque<>();
-    private @Nullable Context seen;
-    private @Nullable WriteId unknown;
-    private Effect effect = Effect.EQUAL;
-    private @Nullable DocumentRestore change;
-    // The saved bytes would claim to have seen changes that this cluster has yet to make (ADR 0049).
+    // The context to write with; null while the key has yet to be read.
+    private @Nullable Context readContext;
+    // The id of a write whose outcome is unknown, which the next write retries; null if there is none.
+    private @Nullable WriteId uncertainWriteId;
+    private Effect effect = Effect.EQUAL; // until a difference is found
+    // Non-null if the key is restored by a document update, rather than by putting the saved bytes.
+    private @Nullable DocumentRestore documentRestore;
+    // Whether the saved document has timestamps in this cluster's future. Put as bytes, it could hide later changes.
     private boolean isAhead;
-    // A concurrent update repeats the delete that it has read, which would remove the saved bytes again.
+    // Whether the key holds the tombstone of a document. A concurrent update carries that document's removals along,
+    // and would remove the saved content again if it were put as bytes.
     private boolean isDeletedDocument;
     private boolean isWritten;
     private boolean hasTriedBatch;
-    private long foundBytes;
+    private long foundBytes; // the size of the current document, whose paths documentRestore may retain
 
     /**
-     * The store that a key goes into.
+     * The store that a key is restored into.
      *
-     * @param store null in a dry run if the cluster lacks it, since opening would define it
+     * @param store null in a dry run if the store does not exist, since opening would define it
      * @param documents the same store; also null if it does not merge siblings
      * @param batches writes to the same store; null in a dry run
      */
@@ -68,14 +80,14 @@ final class KeyRestore {
             RestoreLimits limits) {}
 
     /**
-     * A store as documents.
+     * A view of the target store that reads and writes documents.
      *
-     * @param majority more than half of the primary replicas of a key. A change adds the saved sums, so two restores that do
-     *     not see each other, as on both sides of a network partition, would double them
+     * @param majority the number of primary replicas that an update must reach. An update increments counters by their
+     *     saved totals, so two restores on opposite sides of a network partition would otherwise double them
      */
     record Documents(AsyncStore<Document> store, int majority) {}
 
-    /** Without values, the key is deleted. */
+    /** Prepares the restore of a key. If {@code wanted} has no values, the key is deleted. */
     KeyRestore(Target target, SavedKey wanted, boolean mayOverwrite, boolean isDryRun) {
         this.target = target;
         this.wanted = wanted;
@@ -85,12 +97,12 @@ final class KeyRestore {
 
     /** Restores the key. An attempt after a successful one reads it again, to see whether the write has survived. */
     CompletableFuture<Effect> attempt() {
-        return DONE.thenCompose(start -> next()).thenApply(ignored -> effect).toCompletableFuture();
+        return DONE.thenCompose(start -> resume()).thenApply(ignored -> effect).toCompletableFuture();
     }
 
-    private CompletionStage<Void> next() {
-        if (target.store == null) {
-            return decide(List.of(), Context.none());
+    private CompletionStage<Void> resume() {
+        if (target.store == null) { // a dry run, and the store does not exist
+            return compareAndWrite(List.of(), Context.none());
         }
         if (isWritten) {
             return store().get(wanted.key()).thenAccept(read -> verify(SavedKey.values(read)));
@@ -99,8 +111,8 @@ final class KeyRestore {
             hasTriedBatch = true;
             return createInBatch(target.batches);
         }
-        return seen != null
-                ? write(seen)
+        return readContext != null
+                ? write(readContext)
                 : store().get(wanted.key(), RequestOptions.needingPrimary()).thenCompose(read -> {
                     isAhead = target.documents != null
                             && DocumentRestore.merge(wanted.values())
@@ -108,43 +120,43 @@ final class KeyRestore {
                                     .isPresent();
                     isDeletedDocument = read.siblings().isEmpty() && read.context() instanceof DocumentContext;
                     if (isDeletedDocument && target.documents != null) {
-                        change = DocumentRestore.merge(wanted.values())
+                        documentRestore = DocumentRestore.merge(wanted.values())
                                 .map(saved -> new DocumentRestore())
                                 .orElse(null);
                     }
-                    return decide(SavedKey.values(read), read.context());
+                    return compareAndWrite(SavedKey.values(read), read.context());
                 });
     }
 
-    /** Writes the key in a batch if it has no record, and continues with single requests otherwise (ADR 0060). */
+    /** Writes the key in a batch if it has no value or tombstone. Otherwise continues with single requests. */
     private CompletionStage<Void> createInBatch(BatchWriter<byte[]> batches) {
         SavedKey.Value value = wanted.values().get(0);
-        Expiry expiry =
-                RequestOptions.of(Verb.PUT, SavedKey.expiry(wanted.values())).expiry();
+        Expiry expiry = RequestOptions.of(Verb.PUT, SavedKey.expiryOption(wanted.values()))
+                .expiry();
         Optional<CompletableFuture<Boolean>> batched =
                 batches.put(wanted.key(), value.bytes().array(), expiry, head -> {
-                    seen = head.context();
+                    readContext = head.context();
                     return !head.hasRecord()
                             && DocumentRestore.merge(wanted.values())
                                     .filter(saved -> batches.isAhead(saved, head))
                                     .isEmpty();
                 });
-        if (batched.isEmpty()) {
-            return next();
+        if (batched.isEmpty()) { // the batch cannot take this key, for example because the value is too large
+            return resume();
         }
         return batched.get()
                 .handle((isStored, failure) -> {
-                    if (failure == null && !isStored) {
-                        seen = null;
-                        return next();
+                    if (failure == null && !isStored) { // the batch has skipped the key, so read it
+                        readContext = null;
+                        return resume();
                     }
                     effect = Effect.CREATED;
                     if (failure == null) {
                         return DONE;
                     }
-                    failed((DynamoException) failure);
+                    recordFailure((DynamoException) failure);
                     unwritten.add(value);
-                    return next();
+                    return resume();
                 })
                 .thenCompose(rest -> rest);
     }
@@ -153,15 +165,15 @@ final class KeyRestore {
         return Objects.requireNonNull(target.store);
     }
 
-    /** Notes a successful attempt, and returns whether another attempt has to verify that no other write undid it. */
-    boolean succeeded() {
+    /** Records a successful attempt. Returns whether another attempt must verify that no other write undid it. */
+    boolean recordSuccess() {
         boolean isFirst = !isWritten;
         isWritten = true;
         boolean isRecreated = effect == Effect.CREATED && isDeletedDocument;
         return isFirst && !isDryRun && (effect == Effect.REPLACED || effect == Effect.DELETED || isRecreated);
     }
 
-    /** Returns about how much memory this object holds. */
+    /** Returns an estimate of the memory that this object holds. */
     long bytes() {
         return OVERHEAD_BYTES + SavedKey.bytes(wanted.values()) + foundBytes;
     }
@@ -171,61 +183,65 @@ final class KeyRestore {
         return failure instanceof LimitExceededException || failure instanceof IllegalArgumentException;
     }
 
-    /** Notes a failed attempt, so that a write that may have been applied does not become its own sibling. */
-    void failed(DynamoException failure) {
+    /** Records a failed attempt, so that the retry of a write with an unknown outcome creates no second sibling. */
+    void recordFailure(DynamoException failure) {
         if (failure.outcome() == Outcome.UNKNOWN) {
-            unknown = failure.writeId().orElse(unknown);
+            uncertainWriteId = failure.writeId().orElse(uncertainWriteId);
         }
     }
 
-    private CompletionStage<Void> decide(List<SavedKey.Value> found, Context context) {
-        // An interrupted restore may leave a key with only some of its siblings.
-        boolean isPart = wanted.values().containsAll(found);
-        if (isPart && found.size() == wanted.values().size()) {
+    /** Compares the values found in the cluster with the saved ones, sets the effect, and writes if necessary. */
+    private CompletionStage<Void> compareAndWrite(List<SavedKey.Value> found, Context context) {
+        // An interrupted restore may leave only some of the siblings. Completing them does not count as overwriting.
+        boolean isSubset = wanted.values().containsAll(found);
+        if (isSubset && found.size() == wanted.values().size()) {
             return DONE;
         }
-        Document saved = isPart || target.documents == null
+        Document saved = isSubset || target.documents == null
                 ? null
                 : DocumentRestore.merge(wanted.values()).orElse(null);
         Document current = saved == null ? null : DocumentRestore.merge(found).orElse(null);
+        // Two documents may differ in their bytes and still have the same content.
         if (saved != null && current != null) {
-            change = new DocumentRestore();
+            documentRestore = new DocumentRestore();
             foundBytes = SavedKey.bytes(found);
-            if (!change.change(current, saved).hasPendingChanges()
-                    && Objects.equals(SavedKey.end(found), SavedKey.end(wanted.values()))) {
+            if (!documentRestore.change(current, saved).hasPendingChanges()
+                    && Objects.equals(SavedKey.latestExpiry(found), SavedKey.latestExpiry(wanted.values()))) {
                 return DONE;
             }
         }
-        if (!isPart && !mayOverwrite) {
+        if (!isSubset && !mayOverwrite) {
             effect = Effect.KEPT;
             return DONE;
         }
-        wanted.check(target.limits);
+        wanted.checkLimits(target.limits);
         if (isAhead) {
-            change = new DocumentRestore();
+            documentRestore = new DocumentRestore();
         }
         effect = found.isEmpty() ? Effect.CREATED : wanted.values().isEmpty() ? Effect.DELETED : Effect.REPLACED;
-        seen = context;
+        readContext = context;
         unwritten.addAll(wanted.values());
         return isDryRun ? DONE : write(context);
     }
 
     private void verify(List<SavedKey.Value> found) {
-        boolean holds = change == null
-                ? Set.copyOf(found).equals(Set.copyOf(wanted.at(Instant.now()).values()))
-                : DocumentRestore.merge(found).filter(change::holdsIn).isPresent();
-        effect = holds ? effect : Effect.UNSURE;
+        boolean hasSurvived = documentRestore == null
+                ? Set.copyOf(found).equals(Set.copyOf(wanted.asOf(Instant.now()).values()))
+                : DocumentRestore.merge(found)
+                        .filter(documentRestore::isPreservedIn)
+                        .isPresent();
+        effect = hasSurvived ? effect : Effect.UNSURE;
     }
 
-    /** Writes the saved bytes instead if the changed document is too large, or the key has ceased to be a document. */
-    private CompletionStage<Void> update(DocumentRestore restore, Context context, Option... options) {
+    /** Updates the document. Puts the saved bytes instead if it is too large, or the value is no longer a document. */
+    private CompletionStage<Void> updateDocument(DocumentRestore restore, Context context, Option... options) {
         Document saved = DocumentRestore.merge(wanted.values()).orElseThrow();
         return Objects.requireNonNull(target.documents)
                 .store
                 .update(wanted.key(), old -> Optional.of(changeUnlessKept(restore, old, saved)), options)
                 .thenCompose(updated -> DONE)
                 .exceptionallyCompose(failure -> {
-                    if (effect == Effect.KEPT) {
+                    if (effect == Effect.KEPT) { // changeUnlessKept has aborted the update
                         return DONE;
                     }
                     if (!isRefusal(failure.getCause()) && !(failure.getCause() instanceof ValueException)) {
@@ -236,13 +252,13 @@ final class KeyRestore {
                                 "its document is ahead of this cluster's time, and cannot be written as a change: "
                                         + failure.getCause());
                     }
-                    change = null;
-                    unknown = null;
+                    documentRestore = null;
+                    uncertainWriteId = null;
                     return write(context);
                 });
     }
 
-    /** Aborts the update if the application has created the key since it was read, unless the restore may overwrite it. */
+    /** Applies the change, but aborts if the key was created since it was read and must not be overwritten. */
     private Document changeUnlessKept(DocumentRestore restore, Optional<Document> current, Document saved) {
         Document changed = restore.change(current.orElse(Document.EMPTY), saved);
         if (effect == Effect.CREATED && !mayOverwrite && current.isPresent() && changed.hasPendingChanges()) {
@@ -255,23 +271,23 @@ final class KeyRestore {
     /** Writes each value with the same context, so that they replace what was read, but not each other. */
     private CompletionStage<Void> write(Context context) {
         List<Option> options = new ArrayList<>();
-        if (unknown != null) {
-            options.add(Option.retryOf(unknown));
+        if (uncertainWriteId != null) {
+            options.add(Option.retryOf(uncertainWriteId));
         }
         if (wanted.values().isEmpty()) {
             return store().delete(wanted.key(), context, options.toArray(Option[]::new))
                     .thenCompose(deleted -> DONE);
         }
-        if (change != null) {
+        if (documentRestore != null) {
             int majority = Objects.requireNonNull(target.documents).majority;
-            options.addAll(List.of(SavedKey.expiry(wanted.values()), Option.pr(majority), Option.pw(majority)));
-            return update(change, context, options.toArray(Option[]::new));
+            options.addAll(List.of(SavedKey.expiryOption(wanted.values()), Option.pr(majority), Option.pw(majority)));
+            return updateDocument(documentRestore, context, options.toArray(Option[]::new));
         }
         SavedKey.Value value = unwritten.element();
-        options.addAll(List.of(SavedKey.expiry(List.of(value)), Option.restored()));
+        options.addAll(List.of(SavedKey.expiryOption(List.of(value)), Option.restored()));
         return store().put(wanted.key(), value.bytes().array(), context, options.toArray(Option[]::new))
                 .thenCompose(written -> {
-                    unknown = null;
+                    uncertainWriteId = null;
                     unwritten.remove();
                     return unwritten.isEmpty() ? DONE : write(context);
                 });

@@ -12,16 +12,17 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** Sizes the window of a backup or restore, and waits while the cluster is unavailable. Not thread-safe. */
+/** Sizes the concurrency of a backup or restore, and times its retries after failures. Not thread-safe. */
 final class Pace {
     private static final int FULL_SPEED_FACTOR = 4;
-    private static final int WIDTH_MAX = 128;
-    private static final int HEAP_BYTES_PER_WIDTH = 8 << 20;
+    private static final int CONCURRENCY_MAX = 128;
+    private static final int HEAP_BYTES_PER_UNIT = 8 << 20; // per unit of concurrency
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final Dynamo dynamo;
     private final Duration maxWait;
-    private long failedNanos;
+    // When the current series of failures began; valid only while isFailing.
+    private long failingSinceNanos;
     private boolean isFailing;
 
     Pace(Dynamo dynamo, Duration maxWait) {
@@ -29,16 +30,16 @@ final class Pace {
         this.maxWait = maxWait;
     }
 
-    static Duration checked(Duration maxWait) {
+    static Duration checkMaxWait(Duration maxWait) {
         if (maxWait.isNegative()) {
             throw new IllegalArgumentException("maxWait = " + maxWait + "; must not be negative");
         }
         return maxWait;
     }
 
-    /** Returns the factor for the work in flight: the number of nodes, or a multiple at full speed, if the heap allows. */
-    static int width(ClusterStatus status, boolean isFullSpeed) {
-        long max = Math.min(WIDTH_MAX, Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_WIDTH);
+    /** Returns the concurrency factor: the number of nodes, or four times that at full speed, capped by heap size. */
+    static int concurrency(ClusterStatus status, boolean isFullSpeed) {
+        long max = Math.min(CONCURRENCY_MAX, Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_UNIT);
         int wanted = status.getNodesCount() * (isFullSpeed ? FULL_SPEED_FACTOR : 1);
         return (int) Math.max(1, Math.min(max, wanted));
     }
@@ -59,23 +60,23 @@ final class Pace {
 
     boolean areAllUp() {
         try {
-            return status().getSilentList().isEmpty();
+            return status().getUnresponsiveList().isEmpty();
         } catch (DynamoException e) {
             return false;
         }
     }
 
-    /** Records a success. */
-    void advance() throws InterruptedIOException {
+    /** Ends the current series of failures, and throws if the thread is interrupted. */
+    void recordSuccess() throws InterruptedIOException {
         stopIfInterrupted();
         isFailing = false;
     }
 
     /** Pauses before another attempt. Returns false instead if attempts have failed for too long. */
     boolean awaitRetry() throws InterruptedIOException {
-        failedNanos = isFailing ? failedNanos : System.nanoTime();
+        failingSinceNanos = isFailing ? failingSinceNanos : System.nanoTime();
         isFailing = true;
-        if (Duration.ofNanos(System.nanoTime() - failedNanos).compareTo(maxWait) >= 0) {
+        if (Duration.ofNanos(System.nanoTime() - failingSinceNanos).compareTo(maxWait) >= 0) {
             return false;
         }
         sleep(RETRY_NANOS);

@@ -16,12 +16,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 
 /**
- * Scans several slices of the ring at once, with one page in flight for each. The slices take turns, so a restore that
- * follows this order also spreads over the nodes. Not thread-safe.
+ * Scans a store in several slices (ranges of the ring) at once, with one page request in flight for each. It returns
+ * pages from the slices in turn, so restoring the keys in this order spreads the load over the nodes. Not thread-safe.
  */
 final class ParallelScan {
     private final TypedStore<byte[]> store;
-    // The position of each unfinished slice, in the order of their turns, and the requests for the first of them.
+    // The next position of each unfinished slice, in round-robin order. Request i reads the page at position i.
     private final List<byte[]> positions = new ArrayList<>();
     private final Deque<Future<Page<Entry<byte[]>>>> requests = new ArrayDeque<>();
 

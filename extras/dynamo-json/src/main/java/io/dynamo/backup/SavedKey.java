@@ -23,41 +23,38 @@ import org.jspecify.annotations.Nullable;
 /** One key with its siblings: a line of a backup. */
 record SavedKey(String store, String key, List<Value> values) {
 
-    /**
-     * One sibling.
-     *
-     * @param expires null for never
-     */
+    /** One sibling. {@code expires} is null if it never expires. */
     record Value(ByteBuffer bytes, @Nullable Instant expires) {}
 
-    /** Returns the key as a read at a time would find it: its values expire together, with the last of them. */
-    SavedKey at(Instant now) {
-        Instant end = values.isEmpty() ? null : end(values);
-        List<Value> live = end == null || end.isAfter(now) ? values : List.of();
+    /** Returns the key as a read at {@code now} would find it. All siblings expire when the last one does. */
+    SavedKey asOf(Instant now) {
+        Instant expiresAt = values.isEmpty() ? null : latestExpiry(values);
+        List<Value> live = expiresAt == null || expiresAt.isAfter(now) ? values : List.of();
         return new SavedKey(
-                store, key, values(live.stream().map(value -> value.bytes().array()), end));
+                store, key, values(live.stream().map(value -> value.bytes().array()), expiresAt));
     }
 
     /**
-     * Merges sibling documents, since one may still hold what another has removed. Leaves them unmerged if the result
-     * is too large to restore.
+     * Converts a scanned entry. Sibling documents are merged, because one may still hold what another has removed. They
+     * stay unmerged if the result would be too large to restore.
      */
     static SavedKey of(String store, Entry<byte[]> entry, RestoreLimits limits) {
         List<Value> values = values(entry.read());
-        Instant end = entry.read().expiresAt().orElse(null);
+        Instant expiresAt = entry.read().expiresAt().orElse(null);
         if (values.size() > 1) {
             values = DocumentRestore.merge(values)
-                    .map(merged -> List.of(new Value(ByteBuffer.wrap(Document.CODEC.encode(merged)), end)))
+                    .map(merged -> List.of(new Value(ByteBuffer.wrap(Document.CODEC.encode(merged)), expiresAt)))
                     .orElse(values);
         }
         if (values.stream().anyMatch(value -> value.bytes.capacity() > limits.valueBytes())) {
-            values = values(TombstoneMetadata.asSiblings(entry.read()), end);
+            // Too large: save the unmerged siblings, and the documents that tombstones keep as a record of removals.
+            values = values(TombstoneMetadata.asSiblings(entry.read()), expiresAt);
         }
         return new SavedKey(store, entry.key(), values);
     }
 
-    /** Throws what the cluster would throw at one of the writes, so that a key is restored whole or not at all. */
-    void check(RestoreLimits limits) {
+    /** Checks the cluster's limits before the first write, so that a key is restored completely or not at all. */
+    void checkLimits(RestoreLimits limits) {
         checkSize("key", key.getBytes(StandardCharsets.UTF_8).length, limits.keyBytes());
         values.forEach(value -> checkSize("value", value.bytes.capacity(), limits.valueBytes()));
         limits.exceededBy(values.size(), bytes(values)).ifPresent(message -> {
@@ -65,10 +62,10 @@ record SavedKey(String store, String key, List<Value> values) {
         });
     }
 
-    private static void checkSize(String what, int bytes, int max) {
+    private static void checkSize(String limitName, int bytes, int max) {
         if (bytes > max) {
             throw new LimitExceededException(
-                    "a " + what + " of " + bytes + " bytes; limits." + what + " is " + max + " bytes");
+                    "a " + limitName + " of " + bytes + " bytes; limits." + limitName + " is " + max + " bytes");
         }
     }
 
@@ -76,13 +73,14 @@ record SavedKey(String store, String key, List<Value> values) {
         return values.stream().mapToLong(value -> value.bytes.capacity()).sum();
     }
 
-    /** Returns when the last of some values expires. */
-    static Option expiry(List<Value> values) {
-        Instant last = end(values);
+    /** Returns the option that makes a write expire with the last of the values. */
+    static Option expiryOption(List<Value> values) {
+        Instant last = latestExpiry(values);
         return last == null ? Option.neverExpires() : Option.expiresAt(last);
     }
 
-    static @Nullable Instant end(List<Value> values) {
+    /** Returns the latest expiry time of the values; null if one of them never expires. */
+    static @Nullable Instant latestExpiry(List<Value> values) {
         Instant last = Collections.max(values.stream()
                 .map(value -> value.expires == null ? Instant.MAX : value.expires)
                 .toList());
@@ -93,13 +91,13 @@ record SavedKey(String store, String key, List<Value> values) {
         return values(read.siblings().stream(), read.expiresAt().orElse(null));
     }
 
-    private static List<Value> values(Stream<byte[]> siblings, @Nullable Instant end) {
-        return siblings.map(bytes -> new Value(ByteBuffer.wrap(bytes), end))
+    private static List<Value> values(Stream<byte[]> siblings, @Nullable Instant expiresAt) {
+        return siblings.map(bytes -> new Value(ByteBuffer.wrap(bytes), expiresAt))
                 .distinct()
                 .toList();
     }
 
-    /** Opens a store as bytes, whatever its application stores there. */
+    /** Opens a store for raw bytes, regardless of the type that the application stores in it. */
     static TypedStore<byte[]> open(Dynamo dynamo, String store, StoreMode mode) {
         return TypedStore.of(dynamo.store(
                 store, Codec.bytes(), mode == StoreMode.LWW ? Reconciler.lastWriteWins() : Reconciler.siblings()));

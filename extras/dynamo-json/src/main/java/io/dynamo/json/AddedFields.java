@@ -9,7 +9,7 @@ import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.deser.ValueInstantiator;
 import tools.jackson.databind.deser.bean.PropertyValueBuffer;
 
-/** Reads a collection, map or array that a stored record lacks as empty, at any depth. A stored null stays null. */
+/** Supplies an empty collection, map or array for a field that a stored record lacks. A stored null stays null. */
 @SuppressWarnings("serial") // never serialized
 final class AddedFields extends ValueDeserializerModifier {
     @Override

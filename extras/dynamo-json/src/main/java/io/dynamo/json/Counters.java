@@ -25,8 +25,8 @@ import java.util.function.UnaryOperator;
 public final class Counters {
     record Counter(@Sum long count) {}
 
-    private static final int SAMPLE = 16;
-    // Ensures that a node or client reads from a store only the first time it opens it.
+    private static final int SAMPLE_KEYS = 16;
+    // The stores that open() has found to hold no other records, so that each store is sampled only once.
     private static final Set<Store<Document>> CHECKED =
             Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
@@ -38,7 +38,7 @@ public final class Counters {
 
     /**
      * Opens a store of counters. If the cluster is reachable, the first call samples a few keys to verify that they
-     * hold counters. The first request of that check that fails or times out ends it, and the store opens anyway.
+     * hold counters. If a request fails or times out, the check is skipped and the store opens anyway.
      *
      * @throws IllegalArgumentException if the store holds other records, or has the mode {@code lww}
      */
@@ -46,7 +46,7 @@ public final class Counters {
         Counters counters = new Counters(Records.open(dynamo, name, new Counter(0)));
         Store<Document> store = dynamo.store(name, Document.CODEC, Document.RECONCILER);
         if (!CHECKED.contains(store)) {
-            List<String> fields = otherFields(store);
+            List<String> fields = sampleOtherFields(store);
             if (!fields.isEmpty()) {
                 throw new IllegalArgumentException("store " + name + " holds records with the fields " + fields
                         + ", not counters: give the counters a store of their own");
@@ -56,13 +56,13 @@ public final class Counters {
         return counters;
     }
 
-    /** Returns the fields of the store's records; none if there is a counter among the first of them. */
-    private static List<String> otherFields(Store<Document> store) {
+    /** Returns the field names of a sampled record; empty if the sample contains a counter or cannot be read. */
+    private static List<String> sampleOtherFields(Store<Document> store) {
         List<String> fields = List.of();
         try {
-            // The nearest owner is enough. A quorum may cost a trip to another region for each partition.
+            // Ask only one replica: a quorum could cost a round trip to another region for each partition.
             for (var sample = store.scan("", Option.r(1), Option.pr(0))
-                            .limit(SAMPLE)
+                            .limit(SAMPLE_KEYS)
                             .iterator();
                     sample.hasNext(); ) {
                 fields = sample.next().read().value().orElseThrow().children("");
@@ -72,7 +72,7 @@ public final class Counters {
             }
             return fields;
         } catch (RuntimeException e) {
-            // Opening must not require a quorum, or a thread that may block. Each operation still checks its own key.
+            // The cluster may be down, or this thread may not block. Open anyway: each call checks its own key.
             return List.of();
         }
     }

@@ -11,17 +11,24 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 
-/** Collects the changes that one put or update makes to the document of a record. */
+/**
+ * Collects the changes that one put or update makes to the {@link Document} (a CRDT tree of paths) that stores a
+ * record. In its methods, {@code stored} is the node at a path, and {@code before} and {@code after} are the old and
+ * the new JSON for that path. A missing node as {@code before} means that the path is new.
+ *
+ * <p>Some values are written as <em>defaults</em> ({@link Document#setDefault}), which lose against any concurrent
+ * change. A <em>whole</em> value is stored as one JSON text, rather than with a path for each member.
+ */
 final class Edit {
-    /** Leaves 46 bits, which take nine characters. */
+    /** Shortens a random long to 46 bits, which take nine characters in base 36. */
     private static final int TAG_SHIFT = 18;
 
     final long millis;
     Document changed;
-    /** Whether the old record was not constructed. Its whole values then still have their undeclared fields. */
+    /** Whether {@code before} is the raw stored JSON, which may have unknown fields, rather than a record's JSON. */
     boolean isRepair;
 
-    /** Whether a constructor has made the changes. They are stored as defaults, so any concurrent change wins. */
+    /** Whether this edit only stores fields as the record's constructor has normalized them. It writes defaults. */
     private boolean isCorrection;
 
     private final Document original;
@@ -29,7 +36,7 @@ final class Edit {
     private @Nullable String tag;
     private @Nullable Node root;
     private final Map<String, String> defaults = new LinkedHashMap<>();
-    /** Whether the new record was made without looking at the old one. */
+    /** Whether this is a put, whose record does not depend on the stored one, rather than an update. */
     final boolean isPut;
 
     Edit(Document stored, boolean isPut, long millis, LongSupplier random) {
@@ -40,19 +47,19 @@ final class Edit {
         this.changed = stored;
     }
 
-    /** Returns an edit that stores what the constructors have made of the original. Equal ones count once. */
-    Edit correction() {
-        Edit correction = new Edit(original, true, millis, random);
+    /** Returns a new edit for storing normalized fields. It acts as a put, so equal concurrent ones count once. */
+    Edit newCorrection() {
+        Edit correction = new Edit(original, /* isPut= */ true, millis, random);
         correction.isRepair = true;
         correction.isCorrection = true;
         return correction;
     }
 
-    /** Returns an edit of the same kind that has no changes yet. */
+    /** Returns an edit with the same settings and no changes, which starts from the given document. */
     Edit restartOn(Document corrected) {
-        Edit again = new Edit(corrected, isPut, millis, random);
-        again.isRepair = isRepair;
-        return again;
+        Edit restarted = new Edit(corrected, isPut, millis, random);
+        restarted.isRepair = isRepair;
+        return restarted;
     }
 
     /** Returns the content before the changes. */
@@ -64,12 +71,12 @@ final class Edit {
     }
 
     /**
-     * Stores a formerly whole value member by member. The members are defaults and not sums, so a concurrent
-     * conversion neither overwrites a change nor doubles a number.
+     * Converts a whole value to one path per member. Each member is written as a default, and a number as a value
+     * rather than an increment. So if two writers convert at once, neither overwrites a change or doubles a number.
      */
-    void split(String path, JsonNode value, Function<JsonNode, String> text) {
+    void splitIntoMembers(String path, JsonNode value, Function<JsonNode, String> text) {
         setDefault(path, value.isObject() ? Document.BRANCH : text.apply(value));
-        value.forEachEntry((name, member) -> split(Document.path(path, name), member, text));
+        value.forEachEntry((name, member) -> splitIntoMembers(Document.path(path, name), member, text));
     }
 
     void set(Node stored, String value) {
@@ -88,15 +95,15 @@ final class Edit {
         changed = changed.remove(stored.path());
     }
 
-    /** Makes a collection survive its concurrent removal, if something was added to it. */
-    boolean keepAdditions(Node collection, boolean hasAdded) {
+    /** If {@code hasAdded}, rewrites the collection so that it survives a concurrent removal. Returns that flag. */
+    boolean renewIfAdded(Node collection, boolean hasAdded) {
         if (hasAdded && collection.value() != null) {
             changed = changed.renew(collection.path());
         }
         return hasAdded;
     }
 
-    /** Returns a text that no other update uses, so that equal inserts all count. For a put it is empty. */
+    /** Returns a random tag that makes the list inserts of this update unique. For a put, the tag is empty. */
     String tag() {
         if (tag == null) {
             tag = isPut ? "" : Long.toString(random.getAsLong() >>> TAG_SHIFT, Character.MAX_RADIX) + ".";
@@ -104,21 +111,19 @@ final class Edit {
         return tag;
     }
 
-    /**
-     * Stores an unchanged value that is not stored yet, so that a different initial record cannot change it later.
-     */
-    void keep(Node stored, String value) {
+    /** If an unchanged value is not stored yet, queues it as a default, so that reads need no initial value for it. */
+    void keepAsDefault(Node stored, String value) {
         if (stored.value() == null && stored.sum() == 0) {
             defaults.put(stored.path(), value);
         }
     }
 
-    /** Replaces a part by a value. Returns whether that changes it. */
+    /** Sets a node to a JSON text, unless that equals {@code before}. Returns whether the value has changed. */
     boolean replace(Node stored, JsonNode before, String value) {
         if (!before.isMissingNode() && value.equals(Jackson.text(before))) {
-            keep(stored, value);
+            keepAsDefault(stored, value);
             if (before.isNull()) {
-                // A concurrent change inside the part lies hidden below the null.
+                // The null may hide the children that a concurrent change has written, so remove them.
                 stored.children().forEach(this::remove);
             }
             return false;
@@ -128,34 +133,35 @@ final class Edit {
     }
 
     /**
-     * Creates an object or replaces it by null, as needed.
+     * Writes a record or a map: creates the object or replaces it by null as needed, and then writes its members.
      *
-     * @param members gets the state that the members are compared with, and returns whether it has added any
+     * @param members writes the members, given the object's node and old state, and returns whether it has added any
      * @return whether the object or one of its members is new
      */
-    boolean enter(Node stored, JsonNode before, JsonNode after, BiPredicate<Node, JsonNode> members) {
+    boolean writeObject(Node stored, JsonNode before, JsonNode after, BiPredicate<Node, JsonNode> members) {
         if (after.isNull()) {
             return replace(stored, before, "null");
         }
+        // The usual case: the root, or an existing object that is not stored whole.
         if (stored.path().isEmpty() || (before.isObject() && (stored.value() == null || StoredForm.isObject(stored)))) {
-            keep(stored, Document.BRANCH);
+            keepAsDefault(stored, Document.BRANCH);
             return members.test(stored, before);
         }
         if (before.isObject() && Jackson.text(before).equals(Jackson.text(after))) {
             return false;
         }
-        // The object is new, or another class has stored it whole.
+        // The object is new, or another version of the record class has stored it whole.
         set(stored, Document.BRANCH);
         String whole = stored.value();
         if (before.isObject() && whole != null && whole.startsWith("{")) {
-            split(stored.path(), StoredForm.parse(whole), Jackson::text);
+            splitIntoMembers(stored.path(), StoredForm.parse(whole), Jackson::text);
             return members.test(changed.node(stored.path()), before);
         }
         var unused = members.test(stored, MissingNode.getInstance());
         return true;
     }
 
-    /** Defaults come last, so that the parent of a real change is not a default. */
+    /** Returns the changed document. Defaults come last, or they would make the parent of a real change a default. */
     Document finish() {
         defaults.forEach(this::setDefault);
         return changed;

@@ -12,7 +12,7 @@ import tools.jackson.databind.node.MissingNode;
 
 /** Converts values and documents to JSON. */
 public final class Json {
-    /** A class of its own, so that Jackson is initialized only after its version has been checked. */
+    /** Caches a codec per class. It is nested, so that Jackson is initialized only after its version was checked. */
     private static final class Codecs extends ClassValue<Codec<?>> {
         static final Codecs ALL = new Codecs();
         private static final JsonMapper ANNOTATED =
@@ -23,6 +23,7 @@ public final class Json {
             return Codec.<Object>of(value -> encode(type, value), bytes -> ANNOTATED.readValue(bytes, type));
         }
 
+        /** Encodes a value, and throws if decoding the result would not give the same value back. */
         private static byte[] encode(Class<?> type, Object value) {
             ObjectWriter writer = type.isSealed() ? ANNOTATED.writerFor(type) : ANNOTATED.writer();
             try {

@@ -9,16 +9,17 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the longest common subsequence of two lists (Hunt and Szymanski, 1977). */
 final class ListDiff {
-    /** How many equal elements on either side are tried. Without a limit, a list of booleans takes quadratic time. */
+    /** The nth copy of a value is compared only with copies n ± BAND, so duplicates do not take quadratic time. */
     private static final int BAND = 16;
 
+    /** A pair of equal elements, by old and new index, linked to the previous pair of its subsequence. */
     private record Match(int from, int to, @Nullable Match previous) {}
 
     private ListDiff() {}
 
     /**
-     * Returns the old index of each wanted element; -1 if it is new or has moved. Of equal elements, it matches the
-     * last old ones with the first wanted ones, as a queue does.
+     * Returns the old index of each wanted element; -1 if it is new or has moved. Among equal elements, the last old
+     * ones are matched with the first wanted ones, as if the list were a queue that drops its head.
      */
     static int[] match(List<String> old, List<String> wanted) {
         boolean isAppend = old.equals(wanted.subList(0, Math.min(old.size(), wanted.size())));
@@ -30,25 +31,29 @@ final class ListDiff {
         return sources;
     }
 
+    /** Returns the last match of the longest common subsequence; null if the lists have nothing in common. */
     private static @Nullable Match longest(List<String> old, List<String> wanted) {
-        Map<String, List<Integer>> places = new HashMap<>();
+        Map<String, List<Integer>> wantedIndexes = new HashMap<>();
         for (int to = 0; to < wanted.size(); to++) {
-            places.computeIfAbsent(wanted.get(to), same -> new ArrayList<>(1)).add(to);
+            wantedIndexes
+                    .computeIfAbsent(wanted.get(to), same -> new ArrayList<>(1))
+                    .add(to);
         }
         Map<String, Integer> counts = new HashMap<>();
-        // The best subsequence of length n is chains[n], and ends at the wanted index ends[n - 1].
+        // Of the common subsequences of length n found so far, chains[n] is the one that ends at the lowest wanted
+        // index, and ends[n - 1] is that index. Each new match extends the longest chain that ends before it.
         Match[] chains = new Match[wanted.size() + 1];
         int[] ends = new int[wanted.size()];
         int length = 0;
         for (int from = 0; from < old.size(); from++) {
-            List<Integer> equal = places.getOrDefault(old.get(from), List.of());
-            int nth = Math.min(equal.size(), counts.merge(old.get(from), 1, Integer::sum));
-            for (int i = Math.min(equal.size(), nth + BAND) - 1; i >= Math.max(0, nth - BAND); i--) {
-                int found = Arrays.binarySearch(ends, 0, length, equal.get(i));
-                int at = found < 0 ? -found - 1 : found;
-                ends[at] = equal.get(i);
-                chains[at + 1] = new Match(from, ends[at], chains[at]);
-                length = Math.max(length, at + 1);
+            List<Integer> candidates = wantedIndexes.getOrDefault(old.get(from), List.of());
+            int nth = Math.min(candidates.size(), counts.merge(old.get(from), 1, Integer::sum));
+            for (int i = Math.min(candidates.size(), nth + BAND) - 1; i >= Math.max(0, nth - BAND); i--) {
+                int found = Arrays.binarySearch(ends, 0, length, candidates.get(i));
+                int prefixLength = found < 0 ? -found - 1 : found;
+                ends[prefixLength] = candidates.get(i);
+                chains[prefixLength + 1] = new Match(from, ends[prefixLength], chains[prefixLength]);
+                length = Math.max(length, prefixLength + 1);
             }
         }
         return chains[length];

@@ -22,33 +22,43 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Changes a stored list. A list that has elements keeps its form, because rewriting them in another one would discard
- * their concurrent changes (ADR 0068).
+ * Writes the changes of a list to its document, a CRDT tree of paths. Each element is a child node that stores a
+ * position (sort key). The child with the empty name is the <em>marker</em>, which records the list's form; see
+ * {@link StoredList}. The <em>identity</em> of an element is its id, or else its JSON text. The steps are:
  *
- * @param id the field that identifies an element; null if its value does
+ * <ol>
+ *   <li>Match the new elements with the stored ones ({@link ListDiff}). Matched elements keep their positions.
+ *   <li>Treat each other new element as moved if an unmatched stored one has its identity, and otherwise as inserted.
+ *   <li>Give those elements new {@link Position}s, and remove the stored elements that are left over.
+ * </ol>
+ *
+ * <p>The <em>form</em> of a list is whether its elements are named by value or by an id. A non-empty list keeps its
+ * form, because rewriting the elements would discard their concurrent changes (ADR 0068).
+ *
+ * @param id the field that identifies an element; null if elements are identified by their value
  */
 record ListEdit(Edit edit, Node stored, @Nullable String id, List<Item> items) {
     private static final String WHOLE = "one value (@Whole, or an array)";
 
-    /** Begins a change. Converts a set or a whole array, and refuses a list that has another form. */
+    /** Begins a change. Converts a set or a whole array (one JSON text), and refuses a list of the other form. */
     static ListEdit open(Edit edit, Node stored, @Nullable String id) {
         StoredList list = StoredList.of(stored);
         if (list.items().isEmpty()) {
             return clear(edit, stored, id);
         }
         if (!Objects.equals(id, list.id()) && (StoredList.isList(stored) || list.id() != null)) {
-            throw refusal(stored, describe(list.id()), describe(id));
+            throw wrongFormException(stored, describe(list.id()), describe(id));
         }
-        // Every change sets the marker, so that the list keeps its form if an insert survives its removal.
+        // Always rewrite the marker: if an insert survives a concurrent removal of the list, the marker must too.
         edit.set(stored.child(""), StoredList.marker(id));
         ListEdit opened = new ListEdit(edit, stored, id, list.items());
-        boolean isUniform = list.items().size()
+        boolean isConverted = list.items().size()
                         == stored.children().stream()
                                 .filter(child -> !child.name().isEmpty())
                                 .count()
                 && StoredList.wholeArray(stored).isEmpty()
                 && list.items().stream().allMatch(item -> Objects.equals(id, item.id()));
-        return isUniform ? opened : opened.convert();
+        return isConverted ? opened : opened.convert();
     }
 
     /** Replaces whatever is stored by an empty list. */
@@ -57,35 +67,36 @@ record ListEdit(Edit edit, Node stored, @Nullable String id, List<Item> items) {
         if (edit.changed.get(path).filter(Document.BRANCH::equals).isPresent()) {
             stored.children().forEach(edit::remove);
         } else {
-            // The set creates the parents. The list's own value is a default, so that it hides no concurrent array.
+            // The first set() only creates the ancestors. The node itself gets a default, which is a value that loses
+            // to any concurrent write, so that it does not hide a concurrently stored array.
             edit.changed = edit.changed.set(path, Document.BRANCH).remove(path).setDefault(path, Document.BRANCH);
         }
         edit.set(stored.child(""), StoredList.marker(id));
         return new ListEdit(edit, edit.changed.node(path), id, List.of());
     }
 
-    /** Refuses to replace a part by one value if a list in it has elements. */
+    /** Throws if the node is or contains a non-empty list, which must not be overwritten by a single value. */
     static void checkReplaceable(Node stored) {
         if (StoredForm.isObject(stored)) {
             stored.children().forEach(ListEdit::checkReplaceable);
         } else if (StoredList.isList(stored) && !StoredList.of(stored).items().isEmpty()) {
-            throw refusal(stored, describe(StoredList.of(stored).id()), WHOLE);
+            throw wrongFormException(stored, describe(StoredList.of(stored).id()), WHOLE);
         }
     }
 
-    /** Refuses to convert the elements that were declared as one value or as a set. */
+    /** Throws if elements that were stored as a whole array, or as a set, cannot be converted to this list. */
     static void checkConvertible(Node stored, @Nullable String id) {
         if (id != null && StoredForm.isSet(stored) && !stored.children().isEmpty()) {
-            throw refusal(stored, "a set", describe(id));
+            throw wrongFormException(stored, "a set", describe(id));
         }
         if (!StoredList.isList(stored)
                 && !StoredForm.isUndeclared(stored)
                 && !StoredList.wholeArray(stored).isEmpty()) {
-            throw refusal(stored, WHOLE, describe(id));
+            throw wrongFormException(stored, WHOLE, describe(id));
         }
     }
 
-    private static IllegalStateException refusal(Node stored, String form, String declared) {
+    private static IllegalStateException wrongFormException(Node stored, String form, String declared) {
         return new IllegalStateException(stored.path() + " is stored as " + form
                 + ", and cannot be changed as " + declared
                 + ": declare it as it is stored, or move its elements to a new field");
@@ -95,15 +106,15 @@ record ListEdit(Edit edit, Node stored, @Nullable String id, List<Item> items) {
         return id == null ? "a list without @Id" : "a list with @Id on '" + id + "'";
     }
 
-    /** Stores each element in the form of the list, except those that lack a distinct id. */
+    /** Rewrites the elements in the form of this list. Those that lack a distinct id keep their current form. */
     private ListEdit convert() {
         boolean isWhole = !StoredList.wholeArray(stored).isEmpty();
         if (isWhole) {
             clear(edit, stored, id);
         }
-        Set<String> shown = new HashSet<>(items.stream().map(Item::name).toList());
+        Set<String> itemNames = new HashSet<>(items.stream().map(Item::name).toList());
         stored.children().stream()
-                .filter(child -> !child.name().isEmpty() && !shown.contains(child.name()))
+                .filter(child -> !child.name().isEmpty() && !itemNames.contains(child.name()))
                 .forEach(edit::remove);
         List<JsonNode> values = items.stream().map(Item::json).toList();
         Map<Integer, String> names = distinctIds(values);
@@ -114,10 +125,10 @@ record ListEdit(Edit edit, Node stored, @Nullable String id, List<Item> items) {
                 edit.remove(stored.child(item.name()));
                 String field = names.containsKey(i) ? id : item.id();
                 if (field != null) {
-                    edit.split(
+                    edit.splitIntoMembers(
                             target.path(),
                             ((ObjectNode) values.get(i)).without(List.of(field, "")),
-                            StoredForm::undeclared);
+                            StoredForm::undeclaredText);
                 }
                 String path = field != null ? target.child("").path() : target.path();
                 edit.setDefault(path, item.position().toString());
@@ -127,16 +138,16 @@ record ListEdit(Edit edit, Node stored, @Nullable String id, List<Item> items) {
         return new ListEdit(edit, converted, id, StoredList.of(converted).items());
     }
 
-    /** Returns the names of the elements that have an id of their own, by index. */
+    /** Returns the names of the elements whose id is present and unique, by index. */
     private Map<Integer, String> distinctIds(List<JsonNode> values) {
         Map<Integer, String> names = new HashMap<>();
-        Map<String, Integer> firsts = new HashMap<>();
+        Map<String, Integer> firstIndexes = new HashMap<>();
         for (int i = 0; id != null && i < values.size(); i++) {
             String name = StoredList.name(id, values.get(i));
-            if (name != null && firsts.putIfAbsent(name, i) == null) {
+            if (name != null && firstIndexes.putIfAbsent(name, i) == null) {
                 names.put(i, name);
             } else {
-                names.remove(firsts.get(name));
+                names.remove(firstIndexes.get(name));
             }
         }
         return names;
@@ -146,8 +157,8 @@ record ListEdit(Edit edit, Node stored, @Nullable String id, List<Item> items) {
      * Inserts, moves and removes elements until the list equals {@code after}. Call it at most once.
      *
      * @param reader returns a stored element as the caller would write it
-     * @param writer gets each element with an id, to write its other fields, and each new element without one. The node
-     *     of a new element has no value
+     * @param writer is called for each element with an id, to write its other fields, and for each new element without
+     *     one. The node of a new element has no value
      * @return whether it has inserted an element
      */
     boolean write(JsonNode after, Function<Node, JsonNode> reader, BiConsumer<Node, JsonNode> writer) {
@@ -159,15 +170,16 @@ record ListEdit(Edit edit, Node stored, @Nullable String id, List<Item> items) {
         Set<String> known = new HashSet<>(wanted);
         List<String> old =
                 items.stream().map(item -> identity(item, known, reader)).toList();
-        int[] sources = ListDiff.match(old, wanted);
-        Map<String, Queue<Item>> unmatched = unmatched(old, sources);
+        int[] oldIndexes = ListDiff.match(old, wanted); // by new index; -1 if inserted or moved
+        Map<String, Queue<Item>> unmatched = unmatched(old, oldIndexes);
         Map<String, Integer> counts = new HashMap<>();
-        List<@Nullable Item> found = new ArrayList<>();
+        // By new index: the stored element (null if inserted), and its position (null if inserted or moved).
+        List<@Nullable Item> storedItems = new ArrayList<>();
         List<@Nullable Position> kept = new ArrayList<>();
         List<String> names = new ArrayList<>();
-        for (int i = 0; i < sources.length; i++) {
-            Item item = sources[i] >= 0
-                    ? items.get(sources[i])
+        for (int i = 0; i < oldIndexes.length; i++) {
+            Item item = oldIndexes[i] >= 0
+                    ? items.get(oldIndexes[i])
                     : unmatched.getOrDefault(wanted.get(i), new ArrayDeque<>(0)).poll();
             if (item == null && id != null && !ids.containsKey(i)) {
                 String name = StoredList.name(id, after.get(i));
@@ -175,15 +187,16 @@ record ListEdit(Edit edit, Node stored, @Nullable String id, List<Item> items) {
                         + (name == null ? "no '" + id + "' at index " + i : "more than one element with " + name)
                         + "; allowed: a distinct @Id for each element");
             }
-            found.add(item);
-            kept.add(sources[i] >= 0 ? items.get(sources[i]).position() : null);
+            storedItems.add(item);
+            kept.add(oldIndexes[i] >= 0 ? items.get(oldIndexes[i]).position() : null);
             names.add(name(item, wanted.get(i), counts));
         }
         Position[] positions = Position.assign(kept, names, edit.millis);
-        for (int i = 0; i < sources.length; i++) {
-            Item item = found.get(i);
+        for (int i = 0; i < oldIndexes.length; i++) {
+            Item item = storedItems.get(i);
             boolean isRenamed = item != null && !item.name().equals(names.get(i));
             Node node = item == null || isRenamed ? stored.child(names.get(i)) : item.content();
+            // An element with an id stores its first position in the child "", and a later one in its id field.
             if (item == null) {
                 edit.set(id != null ? node.child("") : node, positions[i].toString());
             } else if (isRenamed || item.position().compareTo(positions[i]) != 0) {
@@ -195,10 +208,10 @@ record ListEdit(Edit edit, Node stored, @Nullable String id, List<Item> items) {
         }
         Set<String> remaining = new HashSet<>(names);
         items.stream().filter(item -> !remaining.contains(item.name())).forEach(item -> edit.remove(item.content()));
-        return found.contains(null);
+        return storedItems.contains(null);
     }
 
-    /** Another class may have written the element with other fields, or 1 for 1.0. */
+    /** Returns a stored element's identity. If that is not wanted, recomputes it with the current record class. */
     private String identity(Item item, Set<String> wanted, Function<Node, JsonNode> reader) {
         if (wanted.contains(item.identity())) {
             return item.identity();
@@ -209,9 +222,9 @@ record ListEdit(Edit edit, Node stored, @Nullable String id, List<Item> items) {
     }
 
     /** Returns the elements that have moved or were removed, by identity. */
-    private Map<String, Queue<Item>> unmatched(List<String> old, int[] sources) {
+    private Map<String, Queue<Item>> unmatched(List<String> old, int[] oldIndexes) {
         BitSet matched = new BitSet();
-        Arrays.stream(sources).filter(source -> source >= 0).forEach(matched::set);
+        Arrays.stream(oldIndexes).filter(index -> index >= 0).forEach(matched::set);
         Map<String, Queue<Item>> unmatched = new LinkedHashMap<>();
         for (int i = matched.nextClearBit(0); i < old.size(); i = matched.nextClearBit(i + 1)) {
             unmatched.computeIfAbsent(old.get(i), same -> new ArrayDeque<>(1)).add(items.get(i));
@@ -219,12 +232,14 @@ record ListEdit(Edit edit, Node stored, @Nullable String id, List<Item> items) {
         return unmatched;
     }
 
-    /** A put numbers the duplicates of a value again, so that equal puts agree even if they read different lists. */
+    /** Returns an element's node name. A put renumbers duplicates, so that equal puts give equal names. */
     private String name(@Nullable Item item, String identity, Map<String, Integer> counts) {
         if (item == null) {
-            return id != null ? identity : StoredList.nextName(identity, edit.tag(), counts);
+            return id != null ? identity : StoredList.claimNextName(identity, edit.tag(), counts);
         }
-        boolean isTagged = item.name().indexOf('.', item.identity().length()) >= 0;
-        return edit.isPut && id == null && !isTagged ? StoredList.nextName(item.identity(), "", counts) : item.name();
+        boolean isTagged = item.name().indexOf('.', item.identity().length()) >= 0; // inserted by an update
+        return edit.isPut && id == null && !isTagged
+                ? StoredList.claimNextName(item.identity(), "", counts)
+                : item.name();
     }
 }

@@ -49,31 +49,31 @@ import java.util.stream.Stream;
  * <p>A constructor may normalize its fields. Without a concurrent writer, a read after {@link #put} or {@link #update}
  * returns the record that the caller gave, as its constructor normalizes it, or the call throws and changes nothing.
  *
- * <p>Stored fields that the class does not declare are preserved. A top-level field that is not stored yet takes its
- * value from the initial record. A field that is missing from a stored nested record is empty, zero or null.
+ * <p>Stored fields that the class does not declare are preserved. A missing top-level field takes its value from the
+ * initial record given to {@link #open}. A field that is missing from a stored nested record is empty, zero or null.
  *
  * <p>This class is thread-safe, and has the same limits and exceptions as {@link Store}. In addition, a read throws
  * {@link ValueException} if the stored value cannot be mapped to the record class, or if a record's constructor rejects
  * it. {@link ValueException#values()} then holds the stored fields as JSON. A {@link #put} repairs a record that a
  * constructor rejects. To replace any other unreadable record, delete it first.
  *
- * <p>An update or put throws {@link IllegalStateException} if it changes a list whose elements were stored with
- * another {@link Id}, or without {@link Whole}.
+ * <p>An update or put throws {@link IllegalStateException} if it changes a list that was stored under another
+ * declaration, that is, before an {@link Id} or {@link Whole} annotation was added, moved or removed.
  */
 public final class Records<R extends Record> {
     private static final Codec<Document> LENIENT = Codec.of(
             Document.CODEC::encode, bytes -> Document.isEncoded(bytes) ? Document.CODEC.decode(bytes) : Document.EMPTY);
 
     private final TypedStore<Document> store;
-    // Reads bytes that are not a document as an empty one, so that a put replaces them.
+    // The same store, but it reads bytes that are not a document as an empty one, so that a put can replace them.
     private final TypedStore<Document> lenient;
     private final RecordMapper<R> mapper;
 
     private Records(Dynamo dynamo, String name, R initial) {
-        // The mapper comes first, so that a class which it refuses defines no store.
+        // Create the mapper first: if it rejects the record class, the store must not be created in the cluster.
         this.mapper = new RecordMapper<>(name, initial, () -> store().clusterMillis(), () -> store().random());
         this.store = TypedStore.of(dynamo.store(name, Document.CODEC, Document.RECONCILER));
-        this.lenient = store.with(LENIENT);
+        this.lenient = store.withCodec(LENIENT);
     }
 
     private TypedStore<Document> store() {
@@ -87,7 +87,7 @@ public final class Records<R extends Record> {
      * @param initial the record that the first update of a key receives. Its values are stored with that update, but
      *     any concurrent change overrides them. Its sums must be 0, and its lists, sets and maps must be empty
      * @throws IllegalArgumentException if a field cannot be merged or would lose its order, the initial record has
-     *     entries or sums, the store has the mode {@code lww}, or {@code dynamo} wraps the stores of the node or client
+     *     entries or sums, the store is last-write-wins, or {@code dynamo} is a wrapper that returns its own stores
      */
     public static <R extends Record> Records<R> open(Dynamo dynamo, String name, R initial) {
         Objects.requireNonNull(dynamo, "dynamo");
@@ -195,8 +195,8 @@ public final class Records<R extends Record> {
     }
 
     /**
-     * Deletes a record. The delete wins over a concurrent update or put, unless that call has found no record and created
-     * one. To empty a record but keep what others add meanwhile, clear its collections in an {@link #update}.
+     * Deletes a record. The delete wins over a concurrent update or put, unless that call has found no record and
+     * created one. To empty a record but keep concurrent additions, clear its collections in an {@link #update}.
      *
      * @throws QuorumException if too few replicas respond in time, or no primary replica responds; see
      *     {@link Store#delete(String, Option...)}
@@ -211,7 +211,7 @@ public final class Records<R extends Record> {
 
     /**
      * Reads the records whose keys begin with a prefix; see {@link Store#scan}. The records are sorted by key if the
-     * prefix begins with a key group.
+     * prefix begins with a key group, which is a name in braces such as <code>{room-7}</code>.
      *
      * @return keys and records, read lazily. If a record cannot be mapped to the record class, only its
      *     {@code getValue()} throws

@@ -6,7 +6,7 @@ import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.deser.DeserializationProblemHandler;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Skips the records that their constructors reject, so that a read finds any other problem that follows them. */
+/** Makes Jackson skip records that their constructors reject, so that a read can detect any other problem. */
 final class Rejections extends DeserializationProblemHandler {
     static final JsonMapper SKIPPING = Jackson.MAPPER
             .rebuild()

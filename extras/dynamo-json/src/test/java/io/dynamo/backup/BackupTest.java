@@ -200,7 +200,7 @@ class BackupTest {
 
     @Test
     @Tag("deep")
-    void writesThatOnlyOneOwnerHas_areSaved() throws IOException {
+    void writesThatOnlyOnePrimaryHas_areSaved() throws IOException {
         try (LocalCluster cluster = cluster(3, "hints.rate", "128KiB", "anti-entropy.interval", "off")) {
             Store<byte[]> store = store(cluster.node("a"), "files");
             cluster.kill("b");

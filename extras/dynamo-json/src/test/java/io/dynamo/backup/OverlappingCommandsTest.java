@@ -79,7 +79,7 @@ class OverlappingCommandsTest {
             return old.map(damaged -> slower.change(damaged, saved));
         });
 
-        assertThat(slower.holdsIn(views.get("k").value().orElseThrow())).isFalse();
+        assertThat(slower.isPreservedIn(views.get("k").value().orElseThrow())).isFalse();
         assertThat(restore.into(node).problems()).isEmpty();
         assertThat(views.get("k").value().orElseThrow().sum("/count")).isEqualTo(10);
     }
@@ -87,7 +87,7 @@ class OverlappingCommandsTest {
     private Consumer<Progress> dropOnce(String store, String doing) {
         AtomicBoolean isDropped = new AtomicBoolean();
         return progress -> {
-            if (progress.doing().equals(doing) && !isDropped.getAndSet(true)) {
+            if (progress.step().equals(doing) && !isDropped.getAndSet(true)) {
                 node.admin()
                         .change(StoreDrop.of(store).forced())
                         .toCompletableFuture()

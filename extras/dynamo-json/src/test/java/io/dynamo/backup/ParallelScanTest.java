@@ -48,10 +48,10 @@ class ParallelScanTest {
 
     @Test
     void width_growsWithTheNodes_upToALimit() {
-        assertThat(Pace.width(cluster(3), false)).isEqualTo(3);
-        assertThat(Pace.width(cluster(12), false)).isEqualTo(12);
-        assertThat(Pace.width(cluster(3), true)).isEqualTo(12);
-        assertThat(Pace.width(cluster(1_000), true)).isBetween(12, 128);
+        assertThat(Pace.concurrency(cluster(3), false)).isEqualTo(3);
+        assertThat(Pace.concurrency(cluster(12), false)).isEqualTo(12);
+        assertThat(Pace.concurrency(cluster(3), true)).isEqualTo(12);
+        assertThat(Pace.concurrency(cluster(1_000), true)).isBetween(12, 128);
     }
 
     private static ClusterStatus cluster(int nodes) {

@@ -212,7 +212,8 @@ class RestoreTest {
                 .isThrownBy(() -> Restore.from(file).into(node))
                 .withMessageEndingWith("line 6: the file was changed: its checksum is wrong");
         assertNothingWasWritten();
-        assertThat(Restore.from(file).handMade().into(node).completeBefore()).isEmpty();
+        assertThat(Restore.from(file).withoutVerification().into(node).completeBefore())
+                .isEmpty();
         assertThat(Contents.of(node, "carts")).containsKey("renamed");
     }
 
@@ -237,7 +238,7 @@ class RestoreTest {
                 """);
 
         assertThat(Restore.from(file)
-                        .handMade()
+                        .withoutVerification()
                         .store("notes")
                         .overwrite()
                         .into(node)
@@ -259,7 +260,7 @@ class RestoreTest {
         Files.writeString(file, "{\"store\":\"carts\",\"key\":\"good\",\"values\":[{\"text\":\"1\"}]}\n" + line);
 
         assertThatIOException()
-                .isThrownBy(() -> Restore.from(file).handMade().into(node))
+                .isThrownBy(() -> Restore.from(file).withoutVerification().into(node))
                 .withMessageContainingAll("line 2", problem);
         assertNothingWasWritten();
     }
@@ -298,13 +299,13 @@ class RestoreTest {
 
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Restore.from(file)
-                        .handMade()
+                        .withoutVerification()
                         .store("lww-other")
                         .as("new")
                         .into(node))
                 .withMessageContaining("\"stores\":{\"lww-other\":");
         assertNothingWasWritten();
-        Restore.from(file).handMade().into(node);
+        Restore.from(file).withoutVerification().into(node);
         assertThat(Contents.of(node, "lww-other")).containsOnlyKeys("key");
     }
 
@@ -324,7 +325,7 @@ class RestoreTest {
         Restore restore = Restore.from(file).store("carts").as("monday");
 
         assertThatThrownBy(() -> restore.onProgress(progress -> {
-                            if (progress.doing().equals("restoring")) {
+                            if (progress.step().equals("restoring")) {
                                 Thread.currentThread().interrupt();
                             }
                         })
@@ -358,7 +359,7 @@ class RestoreTest {
                 false,
                 false);
 
-        key.failed((DynamoException) catchThrowable(key.attempt()::join).getCause());
+        key.recordFailure((DynamoException) catchThrowable(key.attempt()::join).getCause());
         key.attempt().join();
 
         assertThat(ids).hasSize(3).startsWith(ids.get(0), ids.get(0));

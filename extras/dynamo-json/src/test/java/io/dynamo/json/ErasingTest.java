@@ -149,15 +149,15 @@ class ErasingTest {
     @Test
     @Tag("deep")
     void updateBeyondALongCut_thatNobodyReadsForLong_losesToTheDelete() {
-        String owner = NodeInspector.of(cluster.open("a"))
+        String primary = NodeInspector.of(cluster.open("a"))
                 .place("profiles", "k")
                 .preferenceList()
                 .get(0);
-        cluster.isolate(owner);
+        cluster.isolate(primary);
         cluster.run(Duration.ofSeconds(10));
-        profiles(owner.equals("a") ? "b" : "a").delete("k");
+        profiles(primary.equals("a") ? "b" : "a").delete("k");
         cluster.run(Duration.ofHours(1));
-        profiles(owner).update("k", ErasingTest::change, Option.r(1), Option.w(1));
+        profiles(primary).update("k", ErasingTest::change, Option.r(1), Option.w(1));
         cluster.reconnectAll();
         cluster.run(Duration.ofHours(1));
 

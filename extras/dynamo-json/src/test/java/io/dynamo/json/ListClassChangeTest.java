@@ -116,7 +116,7 @@ class ListClassChangeTest {
     /** An array is undeclared if it was a field of an element that has been converted to another form. */
     @Test
     void conversions_ofAnUndeclaredArray_keepEveryInsert_andDoubleNoSum() {
-        String array = StoredForm.undeclared(Jackson.MAPPER.valueToTree(List.of(plain("a"), plain("b"))));
+        String array = StoredForm.undeclaredText(Jackson.MAPPER.valueToTree(List.of(plain("a"), plain("b"))));
         Document stored = writers.stamp(Document.EMPTY.set("/all", array));
         for (Record list : LISTS) {
             Document merged = merge(add(stored, WHOLE, "x"), merge(add(stored, list, "y"), add(stored, list, "z")));

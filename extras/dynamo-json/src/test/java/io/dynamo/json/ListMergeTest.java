@@ -1,6 +1,5 @@
 package io.dynamo.json;
 
-import java.util.Optional;
 import static io.dynamo.json.Writers.merge;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -15,6 +14,7 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -331,7 +331,11 @@ class ListMergeTest {
     @Test
     void recordWithAnId_mayAlsoBeUsedWhereNoElementsMerge() {
         record Entry(@Id int id, Wish wish) {}
-        record Uses(List<Entry> wrapped, Task one, Map<String, Task> byName, @Whole Set<Book> whole) {}
+        record Uses(
+                List<Entry> wrapped,
+                Task one,
+                Map<String, Task> byName,
+                @Whole Set<Book> whole) {}
 
         assertThat(Writers.mapperOf(new Uses(null, null, null, null))).isNotNull();
     }

@@ -92,20 +92,20 @@ class RecordRulesSimTest {
 
     @Test
     void append_withUnknownOutcome_insertsOnceWhenRetried() {
-        String owner = NodeInspector.of(cluster.open("a"))
+        String primary = NodeInspector.of(cluster.open("a"))
                 .place("orders", "k")
                 .preferenceList()
                 .get(0);
         UnaryOperator<Order> append = inPlace(order -> order.stars.add(5));
         a.put("k", FULL, Option.w(3));
-        cluster.isolate(owner);
-        DynamoException failure =
-                catchThrowableOfType(DynamoException.class, () -> orders(owner).update("k", append, Option.r(1)));
+        cluster.isolate(primary);
+        DynamoException failure = catchThrowableOfType(
+                DynamoException.class, () -> orders(primary).update("k", append, Option.r(1)));
         assertThat(failure.outcome()).isEqualTo(Outcome.UNKNOWN);
         cluster.reconnectAll();
         assertThat(cluster.settle()).isTrue();
 
-        orders(owner).update("k", append, Option.retryOf(failure.writeId().orElseThrow()));
+        orders(primary).update("k", append, Option.retryOf(failure.writeId().orElseThrow()));
 
         Optional<Order> stored = b.get("k", Option.r(3));
         assertThat(stored.map(Order::stars)).contains(List.of(5, 5, 4, 5));

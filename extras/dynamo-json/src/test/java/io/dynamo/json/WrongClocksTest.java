@@ -116,10 +116,10 @@ class WrongClocksTest {
     }
 
     private void cutOffFallbacks() {
-        for (String owner : order.subList(0, 3)) {
+        for (String primary : order.subList(0, 3)) {
             for (String fallback : fallbacks) {
-                cluster.disconnect(owner, fallback);
-                cluster.disconnect(fallback, owner);
+                cluster.disconnect(primary, fallback);
+                cluster.disconnect(fallback, primary);
             }
         }
         cluster.run(Duration.ofSeconds(10));

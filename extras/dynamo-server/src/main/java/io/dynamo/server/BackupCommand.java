@@ -82,11 +82,12 @@ final class BackupCommand implements Callable<Integer> {
                 "Saved %,d keys of %s. %s%n",
                 saved.keys(),
                 saved.stores(),
-                promise(saved.completeBefore()));
+                describeCompleteness(saved.completeBefore()));
         return ExitCode.OK;
     }
 
-    static String promise(Optional<Instant> completeBefore) {
+    /** Describes a backup, given the time before which it has all acknowledged writes; empty if there is none. */
+    static String describeCompleteness(Optional<Instant> completeBefore) {
         return completeBefore
                 .map(time -> "The file has every write that was acknowledged before " + time + ".")
                 .orElse("The file is degraded or hand-made: it may lack acknowledged writes.");

@@ -1,7 +1,7 @@
 package io.dynamo.server;
 
 import io.dynamo.api.admin.ClusterChange;
-import io.dynamo.api.admin.MemberChange;
+import io.dynamo.api.admin.MembershipChange;
 import io.dynamo.api.admin.StoreDrop;
 import io.dynamo.api.admin.StoreQuorum;
 import java.util.concurrent.ExecutionException;
@@ -9,10 +9,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Parses the commands that change a cluster. {@code dynamo} makes the change; {@code dynamo plan} only shows it. */
+/**
+ * Declares the subcommands that change a cluster. Each builds a change and passes it to {@link #run}, which applies it
+ * in {@link DynamoCommand} and only previews it in {@link PlanCommand}.
+ */
 abstract class ChangeCommands {
 
-    private static final String FORCE = "Proceeds despite the risks that dynamo plan reports.";
+    private static final String FORCE_DESCRIPTION = "Proceeds despite the risks that dynamo plan reports.";
 
     abstract void run(ClusterChange change) throws ExecutionException, InterruptedException;
 
@@ -26,7 +29,7 @@ abstract class ChangeCommands {
             @Option(names = "--zone", paramLabel = "ZONE", defaultValue = "", description = "Its node.zone.")
                     String zone)
             throws ExecutionException, InterruptedException {
-        run(MemberChange.join(id, weight, zone));
+        run(MembershipChange.join(id, weight, zone));
     }
 
     @Command(
@@ -34,9 +37,9 @@ abstract class ChangeCommands {
             footer = {"%nExamples:", "  ${COMMAND-FULL-NAME} d"})
     void leave(
             @Parameters(paramLabel = "ID", description = "The id of the member.") String id,
-            @Option(names = "--force", description = FORCE) boolean isForced)
+            @Option(names = "--force", description = FORCE_DESCRIPTION) boolean isForced)
             throws ExecutionException, InterruptedException {
-        MemberChange leave = MemberChange.leave(id);
+        MembershipChange leave = MembershipChange.leave(id);
         run(isForced ? leave.forced() : leave);
     }
 
@@ -47,7 +50,7 @@ abstract class ChangeCommands {
             @Parameters(paramLabel = "ID", description = "The id of the member.") String id,
             @Parameters(paramLabel = "NEW", description = "The id of the new node.") String successor)
             throws ExecutionException, InterruptedException {
-        run(MemberChange.replace(id, successor));
+        run(MembershipChange.replace(id, successor));
     }
 
     @Command(
@@ -59,9 +62,9 @@ abstract class ChangeCommands {
                             arity = "1..*",
                             description = "The ids of the members. If no majority is up, list all that are down.")
                     String[] ids,
-            @Option(names = "--force", description = FORCE) boolean isForced)
+            @Option(names = "--force", description = FORCE_DESCRIPTION) boolean isForced)
             throws ExecutionException, InterruptedException {
-        MemberChange remove = MemberChange.remove(ids);
+        MembershipChange remove = MembershipChange.remove(ids);
         run(isForced ? remove.forced() : remove);
     }
 
@@ -69,7 +72,7 @@ abstract class ChangeCommands {
             description = "Aborts the current membership change.",
             footer = {"%nExamples:", "  ${COMMAND-FULL-NAME}"})
     void abort() throws ExecutionException, InterruptedException {
-        run(MemberChange.abort());
+        run(MembershipChange.abort());
     }
 
     @Command(
@@ -94,7 +97,7 @@ abstract class ChangeCommands {
             footer = {"%nExamples:", "  ${COMMAND-FULL-NAME} carts-monday --force"})
     void drop(
             @Parameters(paramLabel = "STORE", description = "The name of the store.") String store,
-            @Option(names = "--force", description = FORCE) boolean isForced)
+            @Option(names = "--force", description = FORCE_DESCRIPTION) boolean isForced)
             throws ExecutionException, InterruptedException {
         run(new StoreDrop(store, isForced));
     }

@@ -36,10 +36,10 @@ abstract class DataCommand implements Callable<Integer> {
 
     abstract void run(Store<byte[]> store) throws IOException;
 
-    /** Called before opening a store that does not exist, as opening creates it. */
-    void beforeCreating(List<String> others) {
+    /** Called if the store does not exist. Opening it would create it, so by default the command fails here. */
+    void onMissingStore(List<String> existingStores) {
         throw new NoSuchElementException("store " + name + " does not exist; the cluster has "
-                + (others.isEmpty() ? "none" : String.join(", ", others)));
+                + (existingStores.isEmpty() ? "none" : String.join(", ", existingStores)));
     }
 
     @Override
@@ -48,9 +48,10 @@ abstract class DataCommand implements Callable<Integer> {
         try (DynamoClient client = dynamo.connect()) {
             Map<String, StoreMode> modes = new TreeMap<>();
             client.admin().stores().forEach(store -> modes.put(store.name(), store.mode()));
+            // A store gets its mode when it is first opened, so one without a mode counts as not existing.
             modes.values().removeIf(StoreMode.UNDECIDED::equals);
             if (!modes.containsKey(name)) {
-                beforeCreating(List.copyOf(modes.keySet()));
+                onMissingStore(List.copyOf(modes.keySet()));
             }
             run(client.store(
                     name,
@@ -60,8 +61,7 @@ abstract class DataCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    /** Reads a key that must have a value. */
-    final ReadResult<byte[]> find(Store<byte[]> store, String key, Option... options) {
+    final ReadResult<byte[]> getExisting(Store<byte[]> store, String key, Option... options) {
         ReadResult<byte[]> read = store.get(key, options);
         if (read.siblings().isEmpty()) {
             throw new NoSuchElementException(name + "/" + key + " not found");
@@ -69,8 +69,8 @@ abstract class DataCommand implements Callable<Integer> {
         return read;
     }
 
-    /** Returns the merged siblings as JSON; empty unless all of them are records. */
-    static Optional<String> asRecord(ReadResult<byte[]> read) {
+    /** Returns the merged siblings as JSON; empty unless each is a {@link Document}, the CRDT of a Java record. */
+    static Optional<String> recordAsJson(ReadResult<byte[]> read) {
         try {
             return read.siblings().stream()
                     .map(Document.CODEC::decode)
@@ -82,14 +82,14 @@ abstract class DataCommand implements Callable<Integer> {
     }
 
     /** Returns a record as one line of JSON, or else a line for each sibling. */
-    static List<String> lines(ReadResult<byte[]> read) {
-        return asRecord(read)
+    static List<String> displayLines(ReadResult<byte[]> read) {
+        return recordAsJson(read)
                 .map(List::of)
                 .orElseGet(
                         () -> read.siblings().stream().map(DataCommand::escaped).toList());
     }
 
-    /** Returns bytes as one line of text, with the escapes that {@code printf %b} undoes. */
+    /** Returns bytes as one line, with the escapes of {@code printf %b}. Non-ASCII bytes are escaped unless UTF-8. */
     static String escaped(byte[] bytes) {
         String text = new String(bytes, StandardCharsets.UTF_8);
         boolean isText = Arrays.equals(text.getBytes(StandardCharsets.UTF_8), bytes);

@@ -5,7 +5,7 @@ import io.dynamo.api.Store;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Deletes one key. */
+/** Deletes one key. It reads from a primary replica first, because a fallback node may not know the key. */
 @Command(
         name = "delete",
         description = "Deletes a value and its siblings.",
@@ -18,6 +18,7 @@ final class DeleteCommand extends DataCommand {
 
     @Override
     void run(Store<byte[]> store) {
-        store.delete(key, find(store, key, RequestOptions.needingPrimary()).context());
+        store.delete(
+                key, getExisting(store, key, RequestOptions.needingPrimary()).context());
     }
 }

@@ -7,7 +7,7 @@ import io.dynamo.api.admin.ClusterAdmin.Member;
 import io.dynamo.api.admin.ClusterAdmin.Membership;
 import io.dynamo.api.admin.ClusterAdmin.Phase;
 import io.dynamo.api.admin.ClusterChange;
-import io.dynamo.api.admin.MemberChange;
+import io.dynamo.api.admin.MembershipChange;
 import io.dynamo.api.admin.StoreDrop;
 import io.dynamo.api.admin.StoreMode;
 import io.dynamo.api.admin.StoreQuorum;
@@ -30,7 +30,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
-/** Shows and changes a cluster through one of its members. Results go to standard output, progress to standard error. */
+/** The top-level command. It holds the common options and streams, and runs the subcommands that change a cluster. */
 @Command(
         name = "dynamo",
         description = "Runs a node, reads and writes keys, and shows and changes a cluster.",
@@ -126,11 +126,11 @@ final class DynamoCommand extends ChangeCommands {
     @Override
     void run(ClusterChange change) throws ExecutionException, InterruptedException {
         try (DynamoClient client = connect()) {
-            if (change instanceof MemberChange join && join.kind() == MemberChange.Kind.JOIN) {
-                printSettings(join, client.admin().members());
+            if (change instanceof MembershipChange join && join.kind() == MembershipChange.Kind.JOIN) {
+                printJoinSettings(join, client.admin().members());
             }
             Membership after = changeWithProgress(client.admin(), change);
-            if (change instanceof MemberChange) {
+            if (change instanceof MembershipChange) {
                 MembershipText.print(after, out());
             } else if (change instanceof StoreDrop drop) {
                 out().println("Dropped store " + drop.store() + ". Any further use of the name creates an empty one.");
@@ -142,32 +142,33 @@ final class DynamoCommand extends ChangeCommands {
 
     private Membership changeWithProgress(ClusterAdmin admin, ClusterChange change)
             throws ExecutionException, InterruptedException {
-        CompletableFuture<Membership> end = admin.change(change).toCompletableFuture();
+        CompletableFuture<Membership> result = admin.change(change).toCompletableFuture();
         while (true) {
             try {
-                return end.get(1, TimeUnit.SECONDS);
+                return result.get(1, TimeUnit.SECONDS);
             } catch (TimeoutException e) {
                 printProgress(admin);
             }
         }
     }
 
-    /** A busy cluster may not answer in time. That says nothing about the change, which continues. */
+    /** Prints the phase of the change. An unavailable cluster is only reported, because the change continues. */
     private void printProgress(ClusterAdmin admin) {
         try {
-            Membership now = admin.members();
-            if (now.phase() != Phase.STABLE) {
-                int copies = now.members().stream().mapToInt(Member::copying).sum();
-                err().println(now.phase() + ": " + copies + " copies to go"
-                        + (now.waitsFor().isEmpty() ? "" : ";") + MembershipText.waitsFor(now));
+            Membership current = admin.members();
+            if (current.phase() != Phase.STABLE) {
+                int copies =
+                        current.members().stream().mapToInt(Member::copying).sum();
+                err().println(current.phase() + ": " + copies + " copies to go"
+                        + (current.waitsFor().isEmpty() ? "" : ";") + MembershipText.waitsForText(current));
             }
         } catch (UnavailableException e) {
             err().println("still waiting; " + e.getMessage());
         }
     }
 
-    private void printSettings(MemberChange join, Membership now) {
-        if (now.members().stream().anyMatch(member -> member.id().equals(join.node()))) {
+    private void printJoinSettings(MembershipChange join, Membership current) {
+        if (current.members().stream().anyMatch(member -> member.id().equals(join.node()))) {
             err().println(join.node() + " is already a member");
             return;
         }
@@ -180,21 +181,22 @@ final class DynamoCommand extends ChangeCommands {
     }
 
     private void printStores(DynamoClient client, Membership membership) {
-        printStore("(any other name)", membership.quorum(""), StoreMode.UNDECIDED);
+        printStore("(any other name)", membership.quorum(""), StoreMode.UNDECIDED); // "" selects the default quorum
         client.admin()
                 .stores()
                 .forEach(store -> printStore(store.name(), membership.quorum(store.name()), store.mode()));
     }
 
     private void printStore(String name, StoreQuorum quorum, StoreMode mode) {
-        String decided =
+        String modeText =
                 mode == StoreMode.UNDECIDED ? "" : ", mode = " + mode.name().toLowerCase(Locale.ROOT);
-        out().println(name + "  n = " + quorum.n() + ", r = " + quorum.r() + ", w = " + quorum.w() + decided);
+        out().println(name + "  n = " + quorum.n() + ", r = " + quorum.r() + ", w = " + quorum.w() + modeText);
     }
 
-    /** A person at a terminal learns at once that no node runs. A script that sets a time limit waits for the cluster. */
+    /** Connects to the cluster. It waits for a node to start only if {@code client.connect-timeout} is set. */
     DynamoClient connect() {
-        DynamoConfig config = Settings.over(DynamoConfig.empty()).ofClient().with("client.seeds", seeds());
+        DynamoConfig config =
+                Settings.withOverrides(DynamoConfig.empty()).forClient().with("client.seeds", seeds());
         return config.get("client.connect-timeout").isPresent()
                 ? DynamoClient.connect(config)
                 : DynamoClient.connectIfRunning(config);
@@ -203,8 +205,8 @@ final class DynamoCommand extends ChangeCommands {
     private String seeds() {
         return seed != null
                 ? seed
-                : Settings.over(DynamoConfig.empty())
-                        .ofClient()
+                : Settings.withOverrides(DynamoConfig.empty())
+                        .forClient()
                         .get("client.seeds")
                         .orElse("127.0.0.1:7101");
     }

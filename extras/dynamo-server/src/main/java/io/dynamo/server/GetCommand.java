@@ -32,20 +32,21 @@ final class GetCommand extends DataCommand {
     private @Nullable Integer sibling;
 
     @Override
-    @SuppressWarnings("SystemConsoleNull") // where that errs, standard error gets an empty line
+    @SuppressWarnings("SystemConsoleNull") // at worst, standard error gets an extra empty line
     void run(Store<byte[]> store) throws IOException {
-        ReadResult<byte[]> read = find(store, key);
-        Optional<String> record = isRaw || sibling != null ? Optional.empty() : asRecord(read);
-        dynamo.output.write(record.map(json -> (json + "\n").getBytes(StandardCharsets.UTF_8))
-                .orElseGet(() -> chosen(read.siblings())));
-        if (record.isEmpty() && System.console() != null) {
-            // Keeps the prompt off the value's line, without adding a byte to the value.
+        ReadResult<byte[]> read = getExisting(store, key);
+        Optional<String> recordJson = isRaw || sibling != null ? Optional.empty() : recordAsJson(read);
+        dynamo.output.write(recordJson
+                .map(json -> (json + "\n").getBytes(StandardCharsets.UTF_8))
+                .orElseGet(() -> selectSibling(read.siblings())));
+        if (recordJson.isEmpty() && System.console() != null) {
+            // Ends the line before the shell's prompt. It goes to standard error, so the value's bytes stay exact.
             dynamo.err().println();
         }
     }
 
-    /** Never joins siblings: the result would look like a single value. */
-    private byte[] chosen(List<byte[]> values) {
+    /** Returns the only value or the one selected by {@code --sibling}. Otherwise fails, and lists the siblings. */
+    private byte[] selectSibling(List<byte[]> values) {
         if (sibling == null ? values.size() == 1 : sibling >= 1 && sibling <= values.size()) {
             return values.get(sibling == null ? 0 : sibling - 1);
         }

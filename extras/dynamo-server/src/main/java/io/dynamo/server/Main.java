@@ -55,10 +55,10 @@ public final class Main {
 
     /** Runs one command; {@code --help} lists them. */
     public static void main(String[] args) {
-        // Not System.out, which would hide a full disk.
+        // System.out is avoided because it swallows write errors, such as a full disk.
         CommandLine dynamo = commandLine(System.in, new FileOutputStream(FileDescriptor.out), args);
         try {
-            System.exit(dynamo.execute(decoded(args)));
+            System.exit(dynamo.execute(recoverUtf8Arguments(args)));
         } catch (IOException e) {
             dynamo.getErr()
                     .println(
@@ -67,24 +67,25 @@ public final class Main {
         }
     }
 
-    /** With {@code LANG=C} the JVM replaces all characters beyond ASCII. Linux still has their bytes. */
-    private static String[] decoded(String[] args) throws IOException {
+    /** With {@code LANG=C}, the JVM garbles non-ASCII arguments. On Linux, this rereads their original bytes. */
+    private static String[] recoverUtf8Arguments(String[] args) throws IOException {
         if (Stream.of(args).noneMatch(argument -> argument.contains("\uFFFD"))) {
             return args;
         }
+        // The file holds the JVM's whole command line. Each word ends with NUL, so the last element is empty.
         String[] all = Files.readString(Path.of("/proc/self/cmdline")).split("\0", -1);
         return Arrays.copyOfRange(all, all.length - 1 - args.length, all.length - 1);
     }
 
-    /** Text is written as UTF-8 in every locale, as keys and records are. */
+    /** Builds the command line parser. Its output is UTF-8 in every locale, like keys and records. */
     static CommandLine commandLine(InputStream input, OutputStream output, String... args) {
         CommandLine dynamo = withCommands(new CommandLine(new DynamoCommand(input, output)), args)
                 .setOut(new PrintWriter(output, true, StandardCharsets.UTF_8))
                 .setErr(new PrintWriter(System.err, true, StandardCharsets.UTF_8))
-                // A key may begin with @.
+                // A key may begin with @, which picocli would otherwise treat as the name of an argument file.
                 .setExpandAtFiles(false)
-                .setExecutionStrategy(Main::run)
-                .setExecutionExceptionHandler(Main::report);
+                .setExecutionStrategy(Main::checkHelpAndRun)
+                .setExecutionExceptionHandler(Main::reportFailure);
         dynamo.getCommandSpec().version("dynamo " + Library.VERSION);
         dynamo.getHelpSectionMap()
                 .put(
@@ -93,8 +94,12 @@ public final class Main {
         return dynamo;
     }
 
-    /** Adds the command that the arguments name, or else all. Reading the annotations of all would slow down every start. */
+    /**
+     * Registers only the subcommand that the arguments name, because reading the annotations of all would slow down
+     * startup. If the arguments name none of {@link #COMMANDS}, it registers all subcommands.
+     */
     private static CommandLine withCommands(CommandLine dynamo, String[] args) {
+        // Skips the options that may precede the subcommand, and their values (HOST:PORT or NAME=VALUE).
         String name = Stream.of(args)
                 .filter(word -> !word.matches("--connect|-D|.*[=:].*"))
                 .findFirst()
@@ -110,10 +115,10 @@ public final class Main {
     }
 
     /**
-     * A key or value such as {@code -hello} is parsed as {@code -h}. The command would then only print help and exit
-     * with 0.
+     * Runs the command, but refuses a help option that comes with arguments. A key or value such as {@code -hello} is
+     * parsed as {@code -h}, so the command would otherwise print help and exit with 0 without doing its work.
      */
-    private static int run(ParseResult parsed) {
+    private static int checkHelpAndRun(ParseResult parsed) {
         boolean isHelp = false;
         for (ParseResult part = parsed; part != null; part = part.subcommand()) {
             isHelp |= part.isUsageHelpRequested() || part.isVersionHelpRequested();
@@ -127,13 +132,14 @@ public final class Main {
         return new RunLast().execute(parsed);
     }
 
-    /** Prints only the message of a failure that a user can fix. Any other is a bug, and keeps its stack trace. */
-    private static int report(Exception thrown, CommandLine command, ParseResult parsed) throws Exception {
+    /** Prints an expected failure and returns its exit code. Any other is a bug, and is rethrown for a stack trace. */
+    private static int reportFailure(Exception thrown, CommandLine command, ParseResult parsed) throws Exception {
         Throwable failure = thrown instanceof ExecutionException ? thrown.getCause() : thrown;
         int exitCode;
         if (failure instanceof DynamoException known) {
-            boolean isOfARequest = !(known instanceof ConfigException || command.getCommand() instanceof ServeCommand);
-            exitCode = !isOfARequest
+            boolean isRequestFailure =
+                    !(known instanceof ConfigException || command.getCommand() instanceof ServeCommand);
+            exitCode = !isRequestFailure
                     ? ExitCode.SOFTWARE
                     : known.outcome() == Outcome.UNKNOWN ? OUTCOME_UNKNOWN : NOT_APPLIED;
         } else if (failure instanceof SecurityException) {
@@ -148,10 +154,11 @@ public final class Main {
         } else {
             throw thrown;
         }
-        // The reader of a pipe, such as head, has closed it.
+        // A broken pipe is not worth a message: it means that a reader such as head has read enough.
         if (!"Broken pipe".equals(failure.getMessage())) {
-            boolean isOnlyAName = failure instanceof FileSystemException file && file.getReason() == null;
-            command.getErr().println(isOnlyAName ? failure : failure.getMessage());
+            // Without a reason, the message is only a file name, so print the exception's class too.
+            boolean isBareFileName = failure instanceof FileSystemException file && file.getReason() == null;
+            command.getErr().println(isBareFileName ? failure : failure.getMessage());
         }
         return exitCode;
     }

@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Prints the members of a cluster, and what moves between them. */
+/** Prints the members of a cluster, and the data that a membership change moves between them. */
 final class MembershipText {
 
     private static final double MEGABYTE = 1e6;
@@ -27,8 +27,8 @@ final class MembershipText {
                     + (member.copying() == 0 ? "" : "  has " + member.copying() + " partitions to copy"));
         }
         if (membership.phase() != Phase.STABLE) {
-            out.println(membership.phase() + ":" + waitsFor(membership));
-            byRoute(membership.moves()).forEach((route, moves) -> out.println("  " + route + ": " + size(moves)));
+            out.println(membership.phase() + ":" + waitsForText(membership));
+            byRoute(membership.moves()).forEach((route, moves) -> out.println("  " + route + ": " + sizeText(moves)));
         }
         membership.zoneWarnings().forEach(warning -> out.println("Warning: " + warning));
         if (!membership.consequences().isEmpty()) {
@@ -38,7 +38,7 @@ final class MembershipText {
     }
 
     /** Names the members that hold up a change; empty if none does. */
-    static String waitsFor(Membership membership) {
+    static String waitsForText(Membership membership) {
         List<String> names = membership.members().stream()
                 .filter(member -> membership.waitsFor().contains(member.id()))
                 .map(member -> member.id() + (member.isUp() ? "" : " (down)"))
@@ -46,7 +46,9 @@ final class MembershipText {
         return names.isEmpty() ? "" : " waits for " + String.join(", ", names);
     }
 
-    /** Groups moves by the node that loses a copy and the node that gets it. */
+    /**
+     * Groups partition moves by route, such as {@code a -> d}: the node that loses a copy and the one that gains it.
+     */
     private static Map<String, List<Move>> byRoute(List<Move> moves) {
         Map<String, List<Move>> routes = new TreeMap<>();
         for (Move move : moves) {
@@ -62,7 +64,7 @@ final class MembershipText {
         return routes;
     }
 
-    private static String size(List<Move> moves) {
+    private static String sizeText(List<Move> moves) {
         String partitions = moves.stream().map(Move::partition).distinct().count() + " partitions";
         long keys = moves.stream().mapToLong(Move::keys).sum();
         double megabytes = moves.stream().mapToLong(Move::bytes).sum() / MEGABYTE;

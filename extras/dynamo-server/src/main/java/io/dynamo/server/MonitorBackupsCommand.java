@@ -36,12 +36,12 @@ final class MonitorBackupsCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         try (MonitoringServer server = new MonitoringServer("0.0.0.0", httpPort)) {
             server.export(meters(directory, System.currentTimeMillis()));
-            new CountDownLatch(1).await();
+            new CountDownLatch(1).await(); // blocks until the process is stopped
         }
         return ExitCode.OK;
     }
 
-    /** Without any backup, the start time is reported, so that a new installation is not overdue at once. */
+    /** Returns the gauges. Until a backup exists, they report the start time, so a new installation raises no alert. */
     static MeterBinder meters(File directory, long startMillis) {
         return registry -> {
             Gauge.builder("dynamo.backup.timestamp.seconds", () -> newestMillis(directory, startMillis) / 1_000)
@@ -57,7 +57,7 @@ final class MonitorBackupsCommand implements Callable<Integer> {
 
     private static long newestMillis(File directory, long defaultMillis) {
         File[] backups = directory.listFiles((parent, name) -> name.endsWith(".jsonl.gz"));
-        // A directory that cannot be read is overdue.
+        // An unreadable directory reports time 0, so that the alert for overdue backups fires.
         return backups == null
                 ? 0
                 : Stream.of(backups).mapToLong(File::lastModified).max().orElse(defaultMillis);

@@ -19,25 +19,26 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Serves the metrics and the health of a node over HTTP. It starts before the node, which is live while it opens. */
+/** Serves the metrics and health of a node over HTTP. It starts first, so that liveness probes pass during startup. */
 final class MonitoringServer implements AutoCloseable {
 
+    // The health until the node has opened: live, but not serving, recovered or ready.
     private static final Health OPENING = new Health("", true, false, false, false, List.of(), "the node is opening");
 
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    private final JvmGcMetrics collections = new JvmGcMetrics();
+    private final JvmGcMetrics gcMetrics = new JvmGcMetrics();
     private final WebServer server;
     private volatile Optional<DynamoNode> node = Optional.empty();
 
     MonitoringServer(String host, int port) {
-        System.setProperty("sun.net.httpserver.maxReqTime", "10");
+        System.setProperty("sun.net.httpserver.maxReqTime", "10"); // seconds; disconnects stalled clients
         try {
-            server = new WebServer(new InetSocketAddress(host, port), this::answer, id -> id);
+            server = new WebServer(new InetSocketAddress(host, port), this::handleRequest, nodeId -> nodeId);
         } catch (UncheckedIOException e) {
-            IOException why = Objects.requireNonNull(e.getCause());
-            throw new UncheckedIOException("--http-port " + port + " on " + host + ": " + why.getMessage(), why);
+            IOException cause = Objects.requireNonNull(e.getCause());
+            throw new UncheckedIOException("--http-port " + port + " on " + host + ": " + cause.getMessage(), cause);
         }
-        List.of(new JvmMemoryMetrics(), collections, new UptimeMetrics()).forEach(this::export);
+        List.of(new JvmMemoryMetrics(), gcMetrics, new UptimeMetrics()).forEach(this::export);
     }
 
     /** Adds meters to {@code /metrics}. */
@@ -45,13 +46,13 @@ final class MonitoringServer implements AutoCloseable {
         meters.bindTo(registry);
     }
 
-    /** Reports on a node from now on. */
-    void watch(DynamoNode opened) {
+    /** Starts to serve the metrics and health of a node that has finished opening. */
+    void monitor(DynamoNode opened) {
         export(new NodeMetrics(opened));
         node = Optional.of(opened);
     }
 
-    private void answer(HttpCall call) {
+    private void handleRequest(HttpCall call) {
         Health health = node.map(DynamoNode::health).orElse(OPENING);
         switch (call.path()) {
             case "/metrics" -> send(call, 200, registry.scrape());
@@ -63,8 +64,8 @@ final class MonitoringServer implements AutoCloseable {
         }
     }
 
-    private static void send(HttpCall call, boolean isMet, Health health) {
-        send(call, isMet ? 200 : 503, isMet ? "yes\n" : "no: " + health.problem() + "\n");
+    private static void send(HttpCall call, boolean isHealthy, Health health) {
+        send(call, isHealthy ? 200 : 503, isHealthy ? "yes\n" : "no: " + health.problem() + "\n");
     }
 
     private static void send(HttpCall call, int status, String text) {
@@ -76,7 +77,7 @@ final class MonitoringServer implements AutoCloseable {
     @Override
     public void close() {
         server.close();
-        collections.close();
+        gcMetrics.close();
         registry.close();
     }
 }

@@ -6,7 +6,7 @@ import java.util.concurrent.ExecutionException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ParentCommand;
 
-/** Shows the members and moves with which a change would begin. */
+/** Previews a cluster change: prints the members and the data that would move, without applying the change. */
 @Command(
         name = "plan",
         description = "Previews what a change would move or lose, without applying it.",

@@ -9,23 +9,26 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Shows progress in one line of a terminal, or in a log as a line every few seconds. Quick work shows nothing. */
+/** Shows progress as a bar on a terminal, or else as a log line every few seconds. It starts after half a second. */
 final class ProgressBar implements Consumer<Progress>, AutoCloseable {
-    private static final int WIDTH = 20;
+    private static final int BAR_WIDTH = 20;
     private static final int COLUMNS = 79;
     private static final Duration TERMINAL_PERIOD = Duration.ofMillis(200);
     private static final Duration LOG_PERIOD = Duration.ofSeconds(5);
 
     private final PrintWriter err;
     private final boolean isTerminal = isTerminal("/dev/stderr");
-    private long dueNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(1) / 2;
-    private boolean isLineOpen;
+    private long nextUpdateNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(1) / 2;
+    private boolean isBarShown;
 
     ProgressBar(PrintWriter err) {
         this.err = err;
     }
 
-    /** {@link System#console()} cannot tell one stream from another. False on a system without such files. */
+    /**
+     * Returns whether a file such as {@code /dev/stderr} is a terminal; false if it does not exist.
+     * {@link System#console()} cannot answer this for a single stream.
+     */
     static boolean isTerminal(String stream) {
         try {
             return Path.of(stream).toRealPath().toString().matches("/dev/(pts/|tty).*");
@@ -36,11 +39,12 @@ final class ProgressBar implements Consumer<Progress>, AutoCloseable {
 
     @Override
     public void accept(Progress progress) {
-        if (System.nanoTime() - dueNanos < 0) {
+        if (System.nanoTime() - nextUpdateNanos < 0) {
             return;
         }
-        dueNanos = System.nanoTime() + (isTerminal ? TERMINAL_PERIOD : LOG_PERIOD).toNanos();
-        isLineOpen = isTerminal;
+        nextUpdateNanos = System.nanoTime() + (isTerminal ? TERMINAL_PERIOD : LOG_PERIOD).toNanos();
+        isBarShown = isTerminal;
+        // On a terminal, overwrite the current line, padded or truncated to COLUMNS characters.
         err.printf(Locale.ROOT, isTerminal ? "\r%-" + COLUMNS + "." + COLUMNS + "s" : "%s%n", text(progress));
     }
 
@@ -51,19 +55,19 @@ final class ProgressBar implements Consumer<Progress>, AutoCloseable {
     }
 
     static String text(Progress progress) {
-        String text = String.format(Locale.ROOT, "%,d keys, %s", progress.done(), progress.doing());
+        String text = String.format(Locale.ROOT, "%,d keys, %s", progress.done(), progress.step());
         if (progress.total() == 0) {
-            return text;
+            return text; // the total is unknown
         }
         // The total may be an estimate, so the bar never shows completion.
         int percent = (int) Math.min(99, 100 * progress.done() / progress.total());
-        int filled = percent * WIDTH / 100;
-        return "[" + "#".repeat(filled) + ".".repeat(WIDTH - filled) + "] " + percent + "% " + text;
+        int filled = percent * BAR_WIDTH / 100;
+        return "[" + "#".repeat(filled) + ".".repeat(BAR_WIDTH - filled) + "] " + percent + "% " + text;
     }
 
     @Override
     public void close() {
-        if (isLineOpen) {
+        if (isBarShown) {
             err.printf(Locale.ROOT, "\r%s\r", " ".repeat(COLUMNS));
         }
     }

@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Replaces one value, unless that would put plain bytes among records. */
+/** Writes one value. It refuses a store that holds Java records, whose readers could not decode plain bytes. */
 @Command(
         name = "put",
         description = "Replaces a value and its siblings. Creates the store if necessary.",
@@ -38,7 +38,7 @@ final class PutCommand extends DataCommand {
     private boolean isRaw;
 
     @Override
-    void beforeCreating(List<String> others) {
+    void onMissingStore(List<String> existingStores) {
         dynamo.err().println("creating store " + name + ", with mode = siblings");
     }
 
@@ -54,13 +54,15 @@ final class PutCommand extends DataCommand {
         store.put(key, bytes, read.context());
     }
 
-    /** A store has no type, so for a new key the type is inferred from the first entry. */
+    /** Guesses whether a store holds Java records: from the value of the key, or else from the first entry. */
     private boolean holdsRecords(Store<byte[]> store, ReadResult<byte[]> read) {
         if (!read.siblings().isEmpty()) {
-            return asRecord(read).isPresent();
+            return recordAsJson(read).isPresent();
         }
         try (Stream<Entry<byte[]>> entries = store.scan("")) {
-            return entries.findFirst().flatMap(first -> asRecord(first.read())).isPresent();
+            return entries.findFirst()
+                    .flatMap(first -> recordAsJson(first.read()))
+                    .isPresent();
         } catch (QuorumException e) {
             dynamo.err()
                     .println("cannot check whether store " + name + " holds records; --raw writes without the check");

@@ -63,8 +63,8 @@ final class RestoreCommand implements Callable<Integer> {
     @Option(names = "--dry-run", description = "Only checks the file, and counts what would change.")
     private boolean isDryRun;
 
-    @Option(names = "--hand-made", description = "Accepts lines without header, trailer and checksum.")
-    private boolean isHandMade;
+    @Option(names = "--no-verify", description = "Accepts lines without header, trailer and checksum.")
+    private boolean skipsVerification;
 
     @Option(names = "--full-speed", description = "Runs at full speed, even if that slows other requests.")
     private boolean isFullSpeed;
@@ -72,10 +72,11 @@ final class RestoreCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         boolean isStandardInput = file.toString().equals("-");
+        // A directory or a missing file is passed on too, so that the restore reports the error.
         if (!isStandardInput && (Files.isRegularFile(file) || Files.isDirectory(file) || !Files.exists(file))) {
             return restore(file);
         }
-        // A pipe can be read only once, and the file is checked before it is restored.
+        // The input is a pipe. Copy it to a file, because a restore reads it twice: to verify it and to apply it.
         Path copy = Files.createTempFile("dynamo-input", "");
         copy.toFile().deleteOnExit();
         try (InputStream in = isStandardInput ? dynamo.input : Files.newInputStream(file);
@@ -90,17 +91,17 @@ final class RestoreCommand implements Callable<Integer> {
         Optional.ofNullable(store).ifPresent(restore::store);
         Optional.ofNullable(key).ifPresent(restore::key);
         Optional.ofNullable(into).ifPresent(restore::as);
-        when(isAllStores, restore::allStores);
-        when(mayOverwrite, restore::overwrite);
-        when(isExact, restore::exact);
-        when(isHandMade, restore::handMade);
-        when(isFullSpeed, restore::fullSpeed);
+        applyIf(isAllStores, restore::allStores);
+        applyIf(mayOverwrite, restore::overwrite);
+        applyIf(isExact, restore::exact);
+        applyIf(skipsVerification, restore::withoutVerification);
+        applyIf(isFullSpeed, restore::fullSpeed);
         PrintWriter err = dynamo.err();
-        Restore.Summary done;
+        Restore.Summary summary;
         try (DynamoClient client = dynamo.connect();
                 ProgressBar bar = new ProgressBar(err)) {
             restore.onProgress(bar).onProblem(bar::println);
-            done = isDryRun ? restore.dryRun(client) : restore.into(client);
+            summary = isDryRun ? restore.dryRun(client) : restore.into(client);
         }
         for (Restore.Effect effect : Restore.Effect.values()) {
             dynamo.out()
@@ -108,17 +109,17 @@ final class RestoreCommand implements Callable<Integer> {
                             Locale.ROOT,
                             "%-8s %d%n",
                             effect.name().toLowerCase(Locale.ROOT),
-                            done.keys().getOrDefault(effect, 0L));
+                            summary.keys().getOrDefault(effect, 0L));
         }
-        err.println(
-                (isDryRun ? "A dry run: nothing was changed. " : "") + BackupCommand.promise(done.completeBefore()));
-        if (done.keys().containsKey(Restore.Effect.KEPT)) {
+        err.println((isDryRun ? "A dry run: nothing was changed. " : "")
+                + BackupCommand.describeCompleteness(summary.completeBefore()));
+        if (summary.keys().containsKey(Restore.Effect.KEPT)) {
             err.println("Keys whose value differs from the backup were kept; --overwrite replaces them.");
         }
-        return done.problems().isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
+        return summary.problems().isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
     }
 
-    private static void when(boolean isGiven, Runnable option) {
+    private static void applyIf(boolean isGiven, Runnable option) {
         if (isGiven) {
             option.run();
         }

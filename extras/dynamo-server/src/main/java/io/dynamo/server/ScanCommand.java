@@ -47,7 +47,7 @@ final class ScanCommand extends DataCommand {
     }
 
     private static Stream<String> rows(Entry<byte[]> entry) {
-        return lines(entry.read()).stream().map(value -> escapedKey(entry.key()) + "\t" + value);
+        return displayLines(entry.read()).stream().map(value -> escapedKey(entry.key()) + "\t" + value);
     }
 
     private static String escapedKey(String key) {

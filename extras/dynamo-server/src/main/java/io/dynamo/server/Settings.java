@@ -12,13 +12,13 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
-/** Collects the settings of a command: {@code DYNAMO_…} overrides the file, and {@code -Ddynamo.…} overrides both. */
+/** Collects a command's settings. Environment variables override the file, and system properties override both. */
 final class Settings {
 
-    private static final String CLIENT = "client.";
+    private static final String CLIENT_PREFIX = "client.";
 
-    /** Matches what only a node can check: its list of seeds, and the settings of its plug-ins. */
-    private static final String OF_A_NODE = "(cluster\\.seeds|(advanced\\.)?(storage|transport))\\..*";
+    /** Matches node settings that have no fixed names: the elements of the seed list, and plug-in settings. */
+    private static final String NODE_ONLY_PATTERN = "(cluster\\.seeds|(advanced\\.)?(storage|transport))\\..*";
 
     private final DynamoConfig file;
     private final Map<String, Setting> settings;
@@ -36,25 +36,30 @@ final class Settings {
     }
 
     /** Overrides a file's settings with environment variables and system properties. */
-    static Settings over(DynamoConfig file) {
+    static Settings withOverrides(DynamoConfig file) {
         return new Settings(file, System.getenv(), DynamoConfig::withSystemProperties);
     }
 
-    /** Omits the variables and properties of a client: in a container, a node and the commands share them. */
-    DynamoConfig ofNode() {
+    /**
+     * Returns the settings for a node. In a container, the node shares its environment with client commands, so it may
+     * see their {@code client.*} settings. These are validated, and then dropped unless the file has them.
+     */
+    DynamoConfig forNode() {
         List<String> problems = PluginConfig.select("client", settings, "")
                 .declareBuiltIn("client")
                 .problems();
         if (!problems.isEmpty()) {
             throw new ConfigException(problems);
         }
-        return select(name -> !name.startsWith(CLIENT) || file.get(name).isPresent());
+        return select(name -> !name.startsWith(CLIENT_PREFIX) || file.get(name).isPresent());
     }
 
-    /** Omits the settings of a node and of the testkit. Unknown names remain, so that the client refuses them. */
-    DynamoConfig ofClient() {
-        return select(name -> name.startsWith(CLIENT)
-                || !(SettingNames.isKnown(name) || name.matches(OF_A_NODE) || name.matches(SettingNames.OF_TESTS)));
+    /** Returns all but the node and testkit settings. Unknown names remain, so that the client reports them. */
+    DynamoConfig forClient() {
+        return select(name -> name.startsWith(CLIENT_PREFIX)
+                || !(SettingNames.isKnown(name)
+                        || name.matches(NODE_ONLY_PATTERN)
+                        || name.matches(SettingNames.TEST_PROPERTY_REGEX)));
     }
 
     private DynamoConfig select(Predicate<String> isWanted) {

@@ -60,7 +60,7 @@ final class StatusCommand implements Callable<Integer> {
         } else {
             print(status, out);
         }
-        // Not dynamo.out(), which hides a failure to write.
+        // dynamo.out() is avoided because a PrintWriter swallows write errors.
         dynamo.output.write(text.toString().getBytes(StandardCharsets.UTF_8));
         return status.getHealthy() ? ExitCode.OK : ExitCode.SOFTWARE;
     }
@@ -78,6 +78,7 @@ final class StatusCommand implements Callable<Integer> {
                                 .sorted(Comparator.comparing(MembershipMember::getZone))
                                 .map(member -> row(status, member)))
                 .toList();
+        // The format pads each column to the width of its longest cell.
         String format = IntStream.range(0, COLUMNS.size())
                 .map(column -> rows.stream()
                         .mapToInt(row -> row.get(column).length())
@@ -90,7 +91,7 @@ final class StatusCommand implements Callable<Integer> {
     }
 
     private static void print(String kind, Finding finding, PrintWriter out) {
-        out.printf(Locale.ROOT, "%-8s %s%n         %s%n", kind, finding.getWhat(), finding.getAdvice());
+        out.printf(Locale.ROOT, "%-8s %s%n         %s%n", kind, finding.getDescription(), finding.getAdvice());
     }
 
     private static List<String> row(ClusterStatus status, MembershipMember member) {
@@ -99,21 +100,22 @@ final class StatusCommand implements Callable<Integer> {
                 new ArrayList<>(List.of(id, status.getStatesOrThrow(id), member.getAddress(), member.getZone()));
         row.replaceAll(cell -> cell.isEmpty() ? "-" : cell);
         NodeStatus node = status.getNodesList().stream()
-                .filter(one -> one.getId().equals(id))
+                .filter(candidate -> candidate.getId().equals(id))
                 .findFirst()
-                .orElse(null);
+                .orElse(null); // the member has not reported its status
         row.addAll(
                 node == null
                         ? Collections.nCopies(COLUMNS.size() - row.size(), "?")
                         : List.of(
                                 String.format(Locale.ROOT, "%,d", node.getKeys()),
-                                size(node.getStorageBytes()),
-                                size(node.getHeapBytes()) + " of " + size(node.getHeapBytesMax()),
+                                formatBytes(node.getStorageBytes()),
+                                formatBytes(node.getHeapBytes()) + " of " + formatBytes(node.getHeapBytesMax()),
                                 node.getVersion()));
         return row;
     }
 
-    private static String size(long bytes) {
+    private static String formatBytes(long bytes) {
+        // Every three decimal digits select the next larger unit.
         int unit = Math.min((Long.toString(bytes).length() - 1) / 3, UNITS.size() - 1);
         double number = bytes / Math.pow(1_000, unit);
         return String.format(Locale.ROOT, unit > 0 && number < 10 ? "%.1f %s" : "%.0f %s", number, UNITS.get(unit));

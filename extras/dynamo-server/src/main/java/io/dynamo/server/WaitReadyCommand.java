@@ -23,7 +23,10 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 
-/** Waits until every member answers and is {@linkplain io.dynamo.api.admin.Health#ready ready}. */
+/**
+ * Waits until every member answers and is {@linkplain io.dynamo.api.admin.Health#ready ready}. A separate thread polls
+ * the cluster, so that the timeout also applies while a connection attempt or a request blocks.
+ */
 @Command(
         name = "wait-ready",
         description = {
@@ -34,7 +37,7 @@ import picocli.CommandLine.Spec;
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class WaitReadyCommand implements Callable<Integer> {
 
-    private static final long AGAIN_MILLIS = 250;
+    private static final long POLL_INTERVAL_MILLIS = 250;
 
     @Spec
     private CommandSpec spec;
@@ -50,10 +53,10 @@ final class WaitReadyCommand implements Callable<Integer> {
     private String timeout;
 
     private final CompletableFuture<Integer> ready = new CompletableFuture<>();
-    private volatile String obstacle = "no node has answered";
-    // Confined to the thread that asks.
+    private volatile String notReadyReason = "no node has answered";
+    // Confined to the polling thread.
     private @Nullable DynamoClient client;
-    private String shown = "";
+    private String lastPrintedReason = "";
 
     @Override
     public Integer call() throws ExecutionException, InterruptedException {
@@ -62,55 +65,57 @@ final class WaitReadyCommand implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(), "--timeout " + timeout + "; allowed: a time such as 90s, 10m or 1h");
         }
-        ScheduledThreadPoolExecutor asker = new ScheduledThreadPoolExecutor(1) {
+        ScheduledThreadPoolExecutor poller = new ScheduledThreadPoolExecutor(1) {
             @Override
             protected void terminated() {
                 Optional.ofNullable(client).ifPresent(DynamoClient::close);
             }
         };
         try {
-            var unused = asker.scheduleWithFixedDelay(this::ask, 0, AGAIN_MILLIS, TimeUnit.MILLISECONDS);
+            var unused =
+                    poller.scheduleWithFixedDelay(this::pollStatus, 0, POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
             return ready.get(limit.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            spec.commandLine().getErr().println("not ready after " + timeout + ": " + obstacle);
+            spec.commandLine().getErr().println("not ready after " + timeout + ": " + notReadyReason);
             return ExitCode.SOFTWARE;
         } finally {
             ready.cancel(false);
-            asker.shutdownNow();
+            poller.shutdownNow();
         }
     }
 
-    private void ask() {
+    private void pollStatus() {
         try {
             if (client == null) {
                 client = dynamo.connect();
             }
-            obstacle(client.admin().status().toCompletableFuture().get())
-                    .ifPresentOrElse(this::waitFor, () -> ready.complete(ExitCode.OK));
+            notReadyReason(client.admin().status().toCompletableFuture().get())
+                    .ifPresentOrElse(this::reportNotReady, () -> ready.complete(ExitCode.OK));
         } catch (ExecutionException | InterruptedException | RuntimeException e) {
             Throwable failure = e instanceof ExecutionException ? Objects.requireNonNull(e.getCause()) : e;
             if (failure instanceof UnavailableException || failure instanceof OverloadedException) {
-                waitFor(String.valueOf(failure.getMessage()));
+                reportNotReady(String.valueOf(failure.getMessage()));
             } else {
                 ready.completeExceptionally(failure);
             }
         }
     }
 
-    private void waitFor(String reason) {
-        obstacle = reason;
-        // Times and counts change with every answer.
-        String words = reason.replaceAll("[0-9.]", "");
-        if (!words.equals(shown) && !ready.isDone()) {
+    private void reportNotReady(String reason) {
+        notReadyReason = reason;
+        // Print a reason only when it changes. Ignore its times and counts, which differ in every response.
+        String withoutNumbers = reason.replaceAll("[0-9.]", "");
+        if (!withoutNumbers.equals(lastPrintedReason) && !ready.isDone()) {
             spec.commandLine().getErr().println("waiting: " + reason);
-            shown = words;
+            lastPrintedReason = withoutNumbers;
         }
     }
 
-    private static Optional<String> obstacle(ClusterStatus status) {
-        if (!status.getSilentList().isEmpty()) {
-            return Optional.of("no answer from " + String.join(", ", status.getSilentList()));
+    private static Optional<String> notReadyReason(ClusterStatus status) {
+        if (!status.getUnresponsiveList().isEmpty()) {
+            return Optional.of("no answer from " + String.join(", ", status.getUnresponsiveList()));
         }
+        // A node that is still counting its stored hints may have some to deliver, so wait for it too.
         return status.getNodesList().stream()
                 .filter(node -> !node.getReady() || node.getCountingHints())
                 .map(node ->

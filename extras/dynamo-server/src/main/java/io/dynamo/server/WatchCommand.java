@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Prints the value of a key, or of each key under a prefix, and each new one, until a line cannot be written. */
+/** Prints the value of a key, or of each key under a prefix, whenever it changes. It ends when the output fails. */
 @Command(
         name = "watch",
         description = {
@@ -38,49 +38,51 @@ final class WatchCommand extends DataCommand {
             description = "Watches all keys under a prefix that begins with a {group}. Each line starts with the key.")
     private boolean isPrefix;
 
-    private @Nullable List<String> shown;
+    private @Nullable List<String> lastPrinted;
 
     @Override
-    @SuppressWarnings("try") // the watch is only closed
+    @SuppressWarnings("try") // the body does not use the watch
     void run(Store<byte[]> store) throws IOException {
         if (isPrefix) {
             watchGroup(store);
             return;
         }
+        // Holds only the newest value, so that slow output skips values and never blocks the listener.
         BlockingQueue<ReadResult<byte[]>> latest = new ArrayBlockingQueue<>(1);
         try (Watch unused = store.watch(key, read -> {
             latest.clear();
             latest.add(read);
         })) {
             while (true) {
-                print(lines(latest.take()));
+                printIfChanged(displayLines(latest.take()));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    @SuppressWarnings("try") // the watch is only closed
+    /** Watches the keys under a prefix. It begins with a group, a name in braces whose keys share a partition. */
+    @SuppressWarnings("try") // the body does not use the watch
     private void watchGroup(Store<byte[]> store) throws IOException {
         BlockingQueue<IOException> failure = new ArrayBlockingQueue<>(1);
         try (Watch unused = store.watchGroup(key, (changed, read) -> {
             StringBuilder line = new StringBuilder(escaped(changed.getBytes(StandardCharsets.UTF_8)));
-            lines(read).forEach(value -> line.append('\t').append(value));
+            displayLines(read).forEach(value -> line.append('\t').append(value));
             try {
                 dynamo.output.write((line + "\n").getBytes(StandardCharsets.UTF_8));
             } catch (IOException e) {
                 failure.offer(e);
             }
         })) {
-            throw failure.take();
+            throw failure.take(); // blocks until the listener fails to write a line
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private void print(List<String> values) throws IOException {
-        if (!values.equals(shown)) {
-            shown = values;
+    private void printIfChanged(List<String> values) throws IOException {
+        if (!values.equals(lastPrinted)) {
+            lastPrinted = values;
             if (values.isEmpty()) {
                 dynamo.err().println(name + "/" + key + " not found");
             }

@@ -66,12 +66,12 @@ class AlwaysWriteableIT {
                         "anti-entropy.interval=5s",
                         "cluster.partitions=32");
                 CartLoad load = new CartLoad(cluster, "storm", Duration.ofMillis(100))) {
-            cluster.found(ids);
+            cluster.bootstrap(ids);
             Stream.generate(() -> ids).limit(CLIENTS).forEach(load::through);
             killAndStart(cluster, load, List.of(ids));
             load.stop();
 
-            // With R = 1 an owner answers from its own data.
+            // With R = 1 a primary answers from its own data.
             patiently("the same carts on every node")
                     .pollInterval(Duration.ofMillis(500))
                     .until(() ->

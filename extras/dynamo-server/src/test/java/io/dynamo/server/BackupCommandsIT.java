@@ -69,7 +69,7 @@ class BackupCommandsIT {
                 CommandLineCluster.open(2, DynamoConfig.empty().with("request.timeout", "9s"))) {
             cluster.run("put notes a 1");
             for (String option : List.of(" --dry-run", "")) {
-                Run run = cluster.run("restore " + file + " --hand-made" + option);
+                Run run = cluster.run("restore " + file + " --no-verify" + option);
 
                 assertThat(run.exitCode()).isEqualTo(1);
                 assertThat(run.out()).containsPattern("(?s)created +1.*refused +1");
@@ -82,7 +82,7 @@ class BackupCommandsIT {
                                 () -> Backup.of(client).maxWait(Duration.ZERO).writeTo(new ByteArrayOutputStream()))
                         .hasMessageContainingAll("notes", "client.max-response = 1048576")
                         .hasMessageNotContaining("down");
-                assertThat(Restore.from(file).handMade().into(client).toString())
+                assertThat(Restore.from(file).withoutVerification().into(client).toString())
                         .contains("refused notes/merged", "client.max-response");
             }
         }

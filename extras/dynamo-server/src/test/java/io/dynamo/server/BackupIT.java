@@ -95,7 +95,7 @@ class BackupIT {
                         if (faults.isEmpty() && progress.done() == KEYS / 4) {
                             cluster.kill("c");
                             faults.add("kill");
-                        } else if (faults.size() == 1 && progress.doing().startsWith("waiting")) {
+                        } else if (faults.size() == 1 && progress.step().startsWith("waiting")) {
                             cluster.restart("c");
                             faults.add("restart");
                         }

@@ -11,7 +11,7 @@ import io.dynamo.api.Store;
 import io.dynamo.api.admin.ClusterAdmin;
 import io.dynamo.api.admin.ClusterAdmin.Member;
 import io.dynamo.api.admin.ClusterAdmin.Phase;
-import io.dynamo.api.admin.MemberChange;
+import io.dynamo.api.admin.MembershipChange;
 import io.dynamo.client.DynamoClient;
 import io.dynamo.client.proto.HealthResponse;
 import io.dynamo.proto.Membership;
@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests single, failing and concurrent changes of members, on real processes and under load. After each step, every
+ * Tests single, failing and concurrent membership changes, on real processes and under load. After each step, every
  * node finds every acknowledged write, and no read in between is stale. {@code -Dgrowing.members=12} grows further.
  */
 @Timeout(1_800)
@@ -46,7 +46,7 @@ class ChangingMembersIT {
     @Tag("nightly")
     void changes_abortedOrConcurrent_loseNothing_andARemovedNodeIsRefused() {
         try (Processes cluster = processes()) {
-            cluster.found("a", "b", "c");
+            cluster.bootstrap("a", "b", "c");
             underLoad(cluster, (client, adds) -> abortAndOverlap(cluster, client, adds));
         }
     }
@@ -55,7 +55,7 @@ class ChangingMembersIT {
     @Tag("nightly")
     void changes_ofEveryKind_fromOneProcessToManyAndBack_loseNothing() {
         try (Processes cluster = processes()) {
-            cluster.found("a");
+            cluster.bootstrap("a");
             underLoad(cluster, (client, adds) -> {
                 growAndShrinkToThree(cluster, adds);
                 abortAndOverlap(cluster, client, adds);
@@ -103,7 +103,7 @@ class ChangingMembersIT {
     }
 
     private static void replaceRestartAndShrinkToOne(Processes cluster, DynamoClient one, CartLoad adds) {
-        replace(cluster, "h", one.admin().change(MemberChange.replace("g", "h")));
+        replace(cluster, "h", one.admin().change(MembershipChange.replace("g", "h")));
         cluster.kill("g");
         adds.awaitNothingIsLost("a node takes the place of another one");
 
@@ -119,9 +119,9 @@ class ChangingMembersIT {
 
         cluster.kill("copy");
         cluster.kill("h");
-        CompletionStage<?> replaced = one.admin().change(MemberChange.replace("h", "i"));
+        CompletionStage<?> replaced = one.admin().change(MembershipChange.replace("h", "i"));
         awaitMember(one.admin(), member -> member.id().equals("i"));
-        replace(cluster, "i", one.admin().change(MemberChange.remove("h")).runAfterBoth(replaced, () -> {}));
+        replace(cluster, "i", one.admin().change(MembershipChange.remove("h")).runAfterBoth(replaced, () -> {}));
         adds.awaitNothingIsLost("a dead node is replaced");
 
         restartOneByOne(cluster);
@@ -146,7 +146,7 @@ class ChangingMembersIT {
     /** No change ends while a member is down, so the two are sure to overlap. Until the join, the leave goes below N. */
     private static void leaveDuringAJoin(Processes cluster, ClusterAdmin admin) {
         cluster.kill("b");
-        CompletionStage<?> left = admin.change(MemberChange.leave("b").forced());
+        CompletionStage<?> left = admin.change(MembershipChange.leave("b").forced());
         awaitMember(admin, Member::isLeaving);
         cluster.join("g", "g", "c");
         awaitMember(admin, member -> member.id().equals("g"));
@@ -179,7 +179,7 @@ class ChangingMembersIT {
         try (DynamoClient client = DynamoClient.connect(cluster.address("a"))) {
             for (String id : ids) {
                 client.admin()
-                        .change(MemberChange.leave(id).forced())
+                        .change(MembershipChange.leave(id).forced())
                         .toCompletableFuture()
                         .join();
                 cluster.process(id).awaitOutput(REMOVED + id);
@@ -193,7 +193,7 @@ class ChangingMembersIT {
         patiently("the join begins")
                 .pollInterval(Duration.ofMillis(10))
                 .until(() -> admin.members().phase() == Phase.COPYING);
-        admin.change(MemberChange.abort()).toCompletableFuture().join();
+        admin.change(MembershipChange.abort()).toCompletableFuture().join();
         // The process exits only if its node learns of the removal while opening. Later, the node stops and the process
         // stays.
         cluster.process(id).awaitOutput(REMOVED + id);

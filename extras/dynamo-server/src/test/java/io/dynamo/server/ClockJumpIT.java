@@ -35,7 +35,7 @@ class ClockJumpIT {
     private CartLoad load;
 
     @BeforeEach
-    void found(@TempDir Path directory) {
+    void bootstrap(@TempDir Path directory) {
         clocks = new Clocks(directory);
         // Purging and anti-entropy run during each jump.
         cluster = new Processes(
@@ -49,7 +49,7 @@ class ClockJumpIT {
                 "stores.logins.expires-after=1d");
         load = new CartLoad(cluster, "jump", Duration.ofMillis(200));
         Stream.of(IDS).forEach(id -> clocks.set(id, Duration.ZERO));
-        cluster.found(IDS);
+        cluster.bootstrap(IDS);
         Stream.of(IDS).forEach(load::through);
     }
 

@@ -146,7 +146,7 @@ class CommandLineIT {
 
                 patiently("ready").until(() -> d.health().ready());
                 for (int i = 0; i < KEYS; i++) {
-                    // With R = 1 an owner answers from its own data.
+                    // With R = 1 a primary answers from its own data.
                     assertThat(notes(d).get("key" + i, Option.r(1)).siblings()).containsExactly("value");
                 }
             }

@@ -11,7 +11,7 @@ import io.dynamo.api.LocalCluster;
 import io.dynamo.api.Option;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
-import io.dynamo.api.admin.MemberChange;
+import io.dynamo.api.admin.MembershipChange;
 import io.dynamo.dashboard.http.Json;
 import java.io.ByteArrayOutputStream;
 import java.net.URI;
@@ -81,7 +81,7 @@ class DashboardCommandIT {
             assertThat(cluster.nodes()
                             .node("a")
                             .admin()
-                            .change(MemberChange.leave(d.id()).forced()))
+                            .change(MembershipChange.leave(d.id()).forced()))
                     .succeedsWithin(Duration.ofSeconds(60));
         }
         eventually(() -> assertThat(nodes().findValuesAsString("id")).containsExactly("A", "B", "C"));

@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Forwards TCP connections from {@link #FAR} to the same port of {@link #NEAR}, and delays each direction by half a
- * round trip. It loses nothing and has no limit of bandwidth, and TCP's own handshake is not delayed.
+ * round trip. It loses nothing and has no limit of bandwidth, and TCP's own heartbeat is not delayed.
  */
 final class DelayedLink implements AutoCloseable {
 

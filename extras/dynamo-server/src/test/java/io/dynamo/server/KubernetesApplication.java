@@ -26,7 +26,7 @@ final class KubernetesApplication {
 
     public static void main(String[] args) {
         Store<String> carts = DynamoClient.connect(
-                        Settings.over(DynamoConfig.empty()).ofClient())
+                        Settings.withOverrides(DynamoConfig.empty()).forClient())
                 .store("carts", Codec.utf8(), Reconciler.siblings());
         if (args[0].equals("write")) {
             AtomicInteger count = new AtomicInteger();

@@ -55,7 +55,7 @@ class MonitoringIT {
                 "storage.engine", "rocksdb", "storage.rocksdb.path", directory.toString(), "request.timeout", "10s"));
         try (LocalCluster cluster = DynamoNode.local(2, config);
                 MonitoringServer server = new MonitoringServer("127.0.0.1", port)) {
-            server.watch(cluster.node("a"));
+            server.monitor(cluster.node("a"));
             server.export(MonitorBackupsCommand.meters(directory.toFile(), 0));
             cluster.node("a")
                     .store("notes", Codec.utf8(), Reconciler.siblings())

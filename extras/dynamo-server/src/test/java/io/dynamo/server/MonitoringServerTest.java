@@ -13,7 +13,7 @@ import io.dynamo.api.Option;
 import io.dynamo.api.QuorumException;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
-import io.dynamo.api.admin.MemberChange;
+import io.dynamo.api.admin.MembershipChange;
 import io.dynamo.core.embedded.EmbeddedNode;
 import io.dynamo.testsupport.FreePorts;
 import java.io.IOException;
@@ -53,7 +53,7 @@ class MonitoringServerTest {
         try (LocalCluster cluster = DynamoNode.local(1, CONFIG)) {
             assertThat(passed()).as("opening").containsExactly("live");
 
-            server.watch(cluster.node("a"));
+            server.monitor(cluster.node("a"));
             assertThat(passed()).containsExactly("live", "serving", "recovered", "ready");
 
             cluster.node("a").close();
@@ -66,10 +66,10 @@ class MonitoringServerTest {
     @Tag("deep")
     void metrics_ofANodeThatHasLeft_reportNoFailure() {
         try (LocalCluster cluster = DynamoNode.local(2, CONFIG.with("quorum.n", 1))) {
-            server.watch(cluster.node("b"));
+            server.monitor(cluster.node("b"));
             cluster.node("a")
                     .admin()
-                    .change(MemberChange.leave("b"))
+                    .change(MembershipChange.leave("b"))
                     .toCompletableFuture()
                     .join();
             patiently("b to stop").until(() -> passed().isEmpty());
@@ -81,8 +81,8 @@ class MonitoringServerTest {
     @Test
     void metrics_ofANodeThatStoppedItself_reportAFailure() {
         try (LocalCluster cluster = DynamoNode.local(1, CONFIG)) {
-            server.watch(cluster.node("a"));
-            ((EmbeddedNode) cluster.node("a")).core().broken(new IllegalStateException("a bug"));
+            server.monitor(cluster.node("a"));
+            ((EmbeddedNode) cluster.node("a")).core().markBroken(new IllegalStateException("a bug"));
 
             assertThat(get("/metrics").body()).contains("dynamo_failed{node=\"a\"} 1.0");
         }
@@ -97,7 +97,7 @@ class MonitoringServerTest {
             cluster.kill("b");
             Files.move(data.resolve("a"), data.resolve("lost"));
 
-            server.watch(cluster.restart("a"));
+            server.monitor(cluster.restart("a"));
             assertThat(passed()).containsExactly("live", "serving");
             assertThat(get("/health/recovered").body()).contains("waiting for [b");
 
@@ -109,7 +109,7 @@ class MonitoringServerTest {
     @Test
     void metrics_countRequestsByStore_inBuckets() {
         try (LocalCluster cluster = DynamoNode.local(2, CONFIG)) {
-            server.watch(cluster.node("a"));
+            server.monitor(cluster.node("a"));
             Store<String> notes = cluster.node("a").store("notes", Codec.utf8(), Reconciler.siblings());
             notes.put("k", "one", Context.none());
             notes.get("k");
@@ -131,7 +131,7 @@ class MonitoringServerTest {
     @Test
     void metrics_ofMoreThanFiftyStores_shareATag() {
         try (LocalCluster cluster = DynamoNode.local(1, CONFIG)) {
-            server.watch(cluster.node("a"));
+            server.monitor(cluster.node("a"));
             for (int i = 0; i < 53; i++) {
                 cluster.node("a")
                         .store("s" + i, Codec.utf8(), Reconciler.siblings())
@@ -148,7 +148,7 @@ class MonitoringServerTest {
     @Tag("deep")
     void metrics_ofAMemberThatJoinsLater_appear() {
         try (LocalCluster cluster = DynamoNode.local(1, CONFIG)) {
-            server.watch(cluster.node("a"));
+            server.monitor(cluster.node("a"));
 
             cluster.add();
 

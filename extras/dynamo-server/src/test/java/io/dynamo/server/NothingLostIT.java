@@ -25,10 +25,10 @@ class NothingLostIT {
     private CartLoad load;
 
     @BeforeAll
-    static void found(@TempDir Path directory) {
+    static void bootstrap(@TempDir Path directory) {
         // Longer than the default, because the machine may be busy.
         cluster = new Processes(directory, "request.timeout=5s");
-        cluster.found(IDS);
+        cluster.bootstrap(IDS);
     }
 
     @BeforeEach

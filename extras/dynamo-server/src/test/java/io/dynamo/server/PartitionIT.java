@@ -50,7 +50,7 @@ class PartitionIT {
                         new Processes(directory, network, "transport.grpc.insecure=true", "request.timeout=5s");
                 CartLoad load = new CartLoad(cluster, "cut", Duration.ofMillis(500))) {
             Stream.of(IDS).forEach(network::add);
-            cluster.found(IDS);
+            cluster.bootstrap(IDS);
             Stream.of(IDS).forEach(load::through);
             load.awaitMoreThrough(IDS);
             for (int seconds : SECONDS) {

@@ -27,7 +27,7 @@ class PauseIT {
     void fiveProcesses_oneTwoOrAllPaused_loseNothing(@TempDir Path directory) throws InterruptedException {
         try (Processes cluster = new Processes(directory, "request.timeout=5s");
                 CartLoad load = new CartLoad(cluster, "paused", Duration.ofMillis(500))) {
-            cluster.found(IDS);
+            cluster.bootstrap(IDS);
             Stream.of(IDS).forEach(load::through);
             load.awaitMoreThrough(IDS);
             for (int millis : MILLIS) {

@@ -43,7 +43,7 @@ class PowerLossIT {
         try (Disks disks = new Disks(directory);
                 Processes cluster = new Processes(directory, all)) {
             Stream.of(IDS).map(cluster::data).forEach(disks::mount);
-            cluster.found(IDS);
+            cluster.bootstrap(IDS);
             List<InsertLoad> loads = new ArrayList<>();
             while (loads.size() < cuts) {
                 try (InsertLoad load = new InsertLoad(cluster, "cut-" + loads.size() + "-")) {

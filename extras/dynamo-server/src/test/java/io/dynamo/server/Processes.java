@@ -38,7 +38,7 @@ final class Processes implements Cluster, AutoCloseable {
     }
 
     /** Starts the first members, which are the seeds of all of them. */
-    void found(String... ids) {
+    void bootstrap(String... ids) {
         List<String> seeds = IntStream.range(0, ids.length)
                 .mapToObj(i -> "cluster.seeds." + i + "=" + address(ids[i]))
                 .toList();

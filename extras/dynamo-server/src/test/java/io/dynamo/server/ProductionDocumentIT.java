@@ -49,7 +49,7 @@ class ProductionDocumentIT {
     }
 
     @Test
-    void cluster_isFoundedRestartedAndSaved() throws IOException {
+    void cluster_isBootstrappedRestartedAndSaved() throws IOException {
         String all = Files.readString(DOCS.resolve("deploying.md"));
         String page = Pattern.compile("db(\\d):7101")
                 .matcher(all)

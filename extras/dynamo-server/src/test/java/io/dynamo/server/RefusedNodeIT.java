@@ -36,9 +36,9 @@ class RefusedNodeIT {
     private String cart;
 
     @BeforeAll
-    static void found(@TempDir Path directory) {
+    static void bootstrap(@TempDir Path directory) {
         cluster = new Processes(directory, "request.timeout=5s");
-        cluster.found("a", "b", "c");
+        cluster.bootstrap("a", "b", "c");
     }
 
     @BeforeEach

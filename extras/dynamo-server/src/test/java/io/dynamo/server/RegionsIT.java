@@ -82,7 +82,7 @@ class RegionsIT implements Machines {
 
     @Test
     void clients_useTheirRegion_leaveItWhenItDies_andReturn(@TempDir Path temporary) throws IOException {
-        found(temporary);
+        bootstrap(temporary);
         ChildProcess eu = client("eu", "rounds");
         ChildProcess us = client("us", "rounds");
         printLatencies("eu", awaitRoundsIn("eu", eu, WARM_UP_ROUNDS, ROUNDS));
@@ -114,7 +114,7 @@ class RegionsIT implements Machines {
         return status.output();
     }
 
-    private void found(Path temporary) throws IOException {
+    private void bootstrap(Path temporary) throws IOException {
         directory = temporary;
         cluster = new Processes(directory, this, "quorum.n=6", "quorum.r=2", "quorum.w=2");
         Files.write(
@@ -124,7 +124,7 @@ class RegionsIT implements Machines {
         for (String id : ALL) {
             link.forward(cluster.port(id));
         }
-        cluster.found(ALL);
+        cluster.bootstrap(ALL);
         secondsUntilReady();
     }
 
@@ -220,7 +220,8 @@ class RegionsIT implements Machines {
         static final String DONE = "all keys are there";
 
         public static void main(String[] arguments) throws InterruptedException {
-            DynamoConfig config = Settings.over(DynamoConfig.empty()).ofClient().with("client.seeds", arguments[0]);
+            DynamoConfig config =
+                    Settings.withOverrides(DynamoConfig.empty()).forClient().with("client.seeds", arguments[0]);
             try (DynamoClient client = DynamoClient.connect(config)) {
                 Store<byte[]> values = client.store("values", Codec.bytes(), Reconciler.siblings());
                 List<String> keys =

@@ -30,7 +30,7 @@ class SettingsTest {
         "DYNAMO_STORAGE_OTHER_PAGE__SIZE, storage.other.page-size",
     })
     void variable_standsForItsSetting(String variable, String name) {
-        assertThat(variables(Map.of(variable, "x", "PATH", "y")).ofNode().settings())
+        assertThat(variables(Map.of(variable, "x", "PATH", "y")).forNode().settings())
                 .containsExactly(Map.entry(name, new DynamoConfig.Setting("x", variable)));
     }
 
@@ -40,7 +40,7 @@ class SettingsTest {
                         DynamoConfig.of(Map.of("quorum.n", "file", "quorum.r", "file", "quorum.w", "file")),
                         Map.of("DYNAMO_QUORUM_R", "variable", "DYNAMO_QUORUM_W", "variable"),
                         given -> given.with("quorum.w", "property"))
-                .ofNode();
+                .forNode();
 
         assertThat(texts(config)).containsOnly("quorum.n=file", "quorum.r=variable", "quorum.w=property");
     }
@@ -59,9 +59,9 @@ class SettingsTest {
     void seeds_withCommas_replaceTheWholeList() {
         DynamoConfig file = DynamoConfig.of(Map.of("cluster.seeds.0", "a:1", "cluster.seeds.2", "c:3"));
 
-        assertThat(texts(new Settings(file, Map.of("DYNAMO_CLUSTER_SEEDS", "x:1, y:2"), given -> given).ofNode()))
+        assertThat(texts(new Settings(file, Map.of("DYNAMO_CLUSTER_SEEDS", "x:1, y:2"), given -> given).forNode()))
                 .containsExactly("cluster.seeds.0=x:1", "cluster.seeds.1=y:2");
-        assertThat(texts(new Settings(file, Map.of(), given -> given.with("cluster.seeds", "")).ofNode()))
+        assertThat(texts(new Settings(file, Map.of(), given -> given.with("cluster.seeds", "")).forNode()))
                 .isEmpty();
     }
 
@@ -78,8 +78,8 @@ class SettingsTest {
                 service + "_PORT_7101_TCP_PORT", "7101",
                 service + "_PORT_7101_TCP_PROTO", "tcp"));
 
-        assertThat(texts(settings.ofNode())).isEmpty();
-        assertThat(texts(settings.ofClient())).isEmpty();
+        assertThat(texts(settings.forNode())).isEmpty();
+        assertThat(texts(settings.forClient())).isEmpty();
     }
 
     @ParameterizedTest
@@ -87,8 +87,9 @@ class SettingsTest {
     void variable_ofNoSetting_isRefusedByNodeAndClient(String variable) {
         Settings settings = variables(Map.of(variable, "7102"));
 
-        assertThatThrownBy(() -> DynamoNode.open(settings.ofNode())).hasMessageContainingAll(variable, "nearest known");
-        assertThatThrownBy(() -> DynamoClient.connect(settings.ofClient())).hasMessageContaining(variable);
+        assertThatThrownBy(() -> DynamoNode.open(settings.forNode()))
+                .hasMessageContainingAll(variable, "nearest known");
+        assertThatThrownBy(() -> DynamoClient.connect(settings.forClient())).hasMessageContaining(variable);
     }
 
     @Test
@@ -98,7 +99,7 @@ class SettingsTest {
                 .allMatch(typo -> Typo.isRefused(
                         typo.variable(),
                         () -> DynamoNode.open(
-                                        variables(Map.of(typo.variable(), "1")).ofNode())
+                                        variables(Map.of(typo.variable(), "1")).forNode())
                                 .close()));
     }
 
@@ -109,27 +110,27 @@ class SettingsTest {
                 .allMatch(typo -> Typo.isRefused(
                         typo.variable(),
                         () -> DynamoClient.connect(
-                                variables(Map.of(typo.variable(), "1")).ofClient())))
+                                variables(Map.of(typo.variable(), "1")).forClient())))
                 .allMatch(typo -> Typo.isRefused(
                         "-Ddynamo",
                         () -> DynamoClient.connect(
                                 new Settings(NONE, Map.of(), given -> given.with(typo.written(), "1", "-Ddynamo"))
-                                        .ofClient())));
+                                        .forClient())));
     }
 
     @Test
     void clientSetting_inTheFileOfANode_isRefused() {
         Settings settings = new Settings(NONE.with("client.tls.cert", "a.pem", "my.conf"), Map.of(), given -> given);
 
-        assertThatThrownBy(() -> DynamoNode.open(settings.ofNode()).close()).hasMessageContaining("my.conf");
+        assertThatThrownBy(() -> DynamoNode.open(settings.forNode()).close()).hasMessageContaining("my.conf");
     }
 
     @Test
     void variables_ofANodeAndAClient_reachOnlyTheirOwn() {
         Settings settings = variables(Map.of("DYNAMO_NODE_ID", "b", "DYNAMO_CLIENT_CONNECT_TIMEOUT", "1s"));
 
-        assertThat(texts(settings.ofNode())).containsExactly("node.id=b");
-        assertThat(texts(settings.ofClient())).containsExactly("client.connect-timeout=1s");
+        assertThat(texts(settings.forNode())).containsExactly("node.id=b");
+        assertThat(texts(settings.forClient())).containsExactly("client.connect-timeout=1s");
     }
 
     private static Settings variables(Map<String, String> variables) {

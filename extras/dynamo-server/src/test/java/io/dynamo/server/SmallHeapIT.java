@@ -32,7 +32,7 @@ class SmallHeapIT {
     @Test
     void concurrentScans_ofLargeValues_succeed(@TempDir Path directory) {
         try (Processes cluster = new Processes(directory, "cluster.partitions=16")) {
-            cluster.found("a", "b", "c");
+            cluster.bootstrap("a", "b", "c");
             cluster.awaitReady();
             try (DynamoClient client =
                     DynamoClient.connect(DynamoConfig.empty().with("client.seeds", cluster.address("a")))) {
@@ -69,7 +69,7 @@ class SmallHeapIT {
         List<String> keys = IntStream.range(0, 200).mapToObj(i -> "k" + i).toList();
         // Few partitions make large batches.
         try (Processes cluster = new Processes(directory, "cluster.partitions=8")) {
-            cluster.found("a", "b", "c");
+            cluster.bootstrap("a", "b", "c");
             cluster.awaitReady();
             try (DynamoClient client =
                     DynamoClient.connect(DynamoConfig.empty().with("client.seeds", cluster.address("a")))) {

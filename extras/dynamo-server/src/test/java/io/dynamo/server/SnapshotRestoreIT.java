@@ -39,7 +39,7 @@ class SnapshotRestoreIT {
                 "tombstones.purge-interval=1s",
                 "message.lifetime=5s",
                 "anti-entropy.interval=2s")) {
-            cluster.found(IDS);
+            cluster.bootstrap(IDS);
             cluster.awaitReady();
             Stream.concat(KEPT.stream(), DELETED.stream())
                     .forEach(key -> cluster.client("a").add(key, "book"));

@@ -14,7 +14,7 @@ class SwapIT {
     @Test
     void threeProcesses_withTheMemoryEngine_formACluster(@TempDir Path directory) {
         try (Processes cluster = new Processes(directory, "storage.engine=memory", "request.timeout=5s")) {
-            cluster.found("a", "b", "c");
+            cluster.bootstrap("a", "b", "c");
             cluster.awaitReady();
             for (String id : cluster.running()) {
                 cluster.client(id).add("shared", "through " + id);

@@ -71,7 +71,7 @@ class SyncBeforeAcknowledgementIT {
         Machines traced = id -> List.of((STRACE + id).split(" "));
         try (Processes cluster =
                 new Processes(directory, traced, "stores.carts.durability=" + durability, "request.timeout=10s")) {
-            cluster.found(IDS);
+            cluster.bootstrap(IDS);
             try (InsertLoad load = new InsertLoad(cluster, "traced-")) {
                 load.awaitAcknowledged(writes);
                 load.stop();

@@ -71,7 +71,7 @@ class UpgradeIT {
         run(List.of(ROOT.resolve(".ci/build-baseline").toString()));
         cluster = new Processes(directory, "request.timeout=10s");
         Stream.of(IDS).forEach(id -> cluster.install(id, OLD));
-        cluster.found(IDS);
+        cluster.bootstrap(IDS);
     }
 
     @AfterEach

@@ -45,7 +45,7 @@ class WatchingClientsIT {
     @Test
     void watches_whileOneNodeAndThenAllAreKilled_neverGoBack_andEndWithTheLastValue(@TempDir Path directory) {
         try (Processes cluster = new Processes(directory, "request.timeout=5s")) {
-            cluster.found(IDS);
+            cluster.bootstrap(IDS);
             DynamoConfig config =
                     DynamoConfig.of(Map.of("client.seeds", cluster.address("a"), "client.timeout", "10s"));
             try (DynamoClient writer = DynamoClient.connect(config);

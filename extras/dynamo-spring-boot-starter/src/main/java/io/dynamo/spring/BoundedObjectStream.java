@@ -19,24 +19,28 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Deserializes an attribute with bounded work. A set hashes its elements as it is read, and a hash visits a shared part
- * once for each path to it. So each object is measured as an unfolded tree, before its parent can hash it.
+ * Deserializes a session attribute with bounded work, to prevent denial of service by crafted bytes.
+ *
+ * <p>A hash set hashes its elements while it is read, and {@code hashCode} visits a shared object once per path to it.
+ * A few bytes of nested sets can therefore take exponential time. So this stream computes the <em>expanded size</em> of
+ * each object before its parent can hash it: one, plus the expanded sizes of the objects that it refers to. It rejects
+ * an object that expands too much, a collection that contains itself, and a read that takes too long.
  */
 final class BoundedObjectStream extends ConfigurableObjectInputStream {
     private static final long OBJECTS_PER_BYTE_MAX = 50;
     private static final long SECONDS_MAX = 2;
 
-    /** An attribute that cannot need more steps than these is not timed, so that a pause of the JVM logs nobody out. */
+    /** The time limit applies only above this much estimated work, so a JVM pause cannot fail a harmless read. */
     private static final long UNTIMED_STEPS = 100_000_000;
 
-    private final IdentityHashMap<Object, Long> sizes = new IdentityHashMap<>();
+    private final IdentityHashMap<Object, Long> expandedSizes = new IdentityHashMap<>();
 
-    /** Objects that were still being read when a class of the JDK or of Spring referred to them. */
+    /** Objects that a JDK or Spring object referred to before they were fully read, which indicates a cycle. */
     private final Set<Object> unfinished = Collections.newSetFromMap(new IdentityHashMap<>());
 
     private final long startNanos = System.nanoTime();
     private final long sizeMax;
-    private long largest;
+    private long largestSize;
 
     BoundedObjectStream(byte[] bytes, @Nullable ClassLoader classes, ObjectInputFilter filter) throws IOException {
         super(new ByteArrayInputStream(bytes), classes);
@@ -44,7 +48,8 @@ final class BoundedObjectStream extends ConfigurableObjectInputStream {
         enableResolveObject(true);
         setObjectInputFilter(info -> {
             checkSize(info.arrayLength());
-            if (info.references() * largest > UNTIMED_STEPS
+            // The estimated work assumes that every reference read so far is hashed, and has the largest size.
+            if (info.references() * largestSize > UNTIMED_STEPS
                     && System.nanoTime() - startNanos > TimeUnit.SECONDS.toNanos(SECONDS_MAX)) {
                 throw new IllegalArgumentException(
                         "an HTTP session attribute takes over " + SECONDS_MAX + " s to read");
@@ -53,6 +58,7 @@ final class BoundedObjectStream extends ConfigurableObjectInputStream {
         });
     }
 
+    /** Records and checks the expanded size of an object. The JDK calls this when it has fully read the object. */
     @Override
     protected @Nullable Object resolveObject(@Nullable Object object) {
         if (object == null) {
@@ -60,9 +66,10 @@ final class BoundedObjectStream extends ConfigurableObjectInputStream {
         }
         String type = object.getClass().getName();
         long size = 1;
-        for (Object part : parts(object)) {
-            size += sizes.getOrDefault(part, 1L);
-            if (!sizes.containsKey(part) && (type.startsWith("java.") || type.startsWith("org.springframework."))) {
+        for (Object part : referencesOf(object)) {
+            size += expandedSizes.getOrDefault(part, 1L);
+            if (!expandedSizes.containsKey(part)
+                    && (type.startsWith("java.") || type.startsWith("org.springframework."))) {
                 unfinished.add(part);
             }
         }
@@ -70,20 +77,23 @@ final class BoundedObjectStream extends ConfigurableObjectInputStream {
             throw new IllegalArgumentException("an HTTP session attribute has a " + type + " that contains itself");
         }
         checkSize(size);
-        sizes.put(object, size);
+        expandedSizes.put(object, size);
         return object;
     }
 
     private void checkSize(long size) {
-        largest = Math.max(largest, size);
+        largestSize = Math.max(largestSize, size);
         if (size > sizeMax) {
             throw new IllegalArgumentException("an HTTP session attribute expands to " + size + " objects; allowed: "
                     + OBJECTS_PER_BYTE_MAX + " per serialized byte");
         }
     }
 
-    /** Returns the objects that a hash may visit next. The JDK's fields are closed, so its containers are iterated. */
-    private static List<@Nullable Object> parts(Object object) {
+    /**
+     * Returns the objects that {@code hashCode} may visit. Fields of JDK classes are inaccessible to reflection, so the
+     * loop stops at the first JDK superclass. If that is a container, its elements are added instead.
+     */
+    private static List<@Nullable Object> referencesOf(Object object) {
         List<@Nullable Object> parts = new ArrayList<>();
         Class<?> type = object.getClass();
         boolean hasOwnHash = ClassUtils.getMethod(type, "hashCode").getDeclaringClass() != Object.class;

@@ -32,7 +32,7 @@ public final class DynamoAutoConfiguration {
     DynamoAutoConfiguration() {}
 
     /**
-     * Spring closes the bean after the web server has drained, and after the beans that use it. It is never lazy,
+     * Opens the node or client. Spring closes it after the web server and the beans that use it. It is never lazy,
      * because other members need this node whether or not the application does.
      */
     @Bean
@@ -51,8 +51,8 @@ public final class DynamoAutoConfiguration {
     @ConditionalOnClass(HealthIndicator.class)
     static class HealthConfiguration {
         /**
-         * Up means recovered, so that a rollout waits for the node's data. No node is ready while a member is down, so
-         * using that check would take all instances out of service at once.
+         * Reports UP once the node has <em>recovered</em> its data, so that a rollout waits for that. It does not use
+         * <em>ready</em>, which is false on all nodes while one member is down, and would take them all out of service.
          */
         @Bean
         @ConditionalOnEnabledHealthIndicator("dynamo")
@@ -73,7 +73,7 @@ public final class DynamoAutoConfiguration {
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(MeterBinder.class)
     static class MetricsConfiguration {
-        /** The requests of a client are counted by the nodes that serve them. */
+        /** A client exports only one gauge, because its requests are counted by the nodes that serve them. */
         @Bean
         MeterBinder dynamoMetrics(Dynamo dynamo) {
             if (dynamo instanceof DynamoNode node) {

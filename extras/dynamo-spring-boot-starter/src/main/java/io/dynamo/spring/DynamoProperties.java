@@ -25,8 +25,8 @@ import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.StandardEnvironment;
 
 /**
- * Collects Spring's properties under {@code dynamo} as settings of the library, each with the place where it was set. The
- * library checks names and values.
+ * Converts Spring's properties under {@code dynamo} to the library's settings. Each setting keeps its origin, such as a
+ * file and line, for error messages. The library validates the names and values.
  */
 final class DynamoProperties {
     private static final ConfigurationPropertyName ROOT = ConfigurationPropertyName.of("dynamo");
@@ -49,8 +49,8 @@ final class DynamoProperties {
             refuseSpringPrefix(source);
             propertiesOf(source).forEach((name, elements) -> addIfAbsent(name, elements, environment));
         }
-        if (!sessions().problems().isEmpty()) {
-            throw new ConfigException(sessions().problems());
+        if (!sessionConfig().problems().isEmpty()) {
+            throw new ConfigException(sessionConfig().problems());
         }
         // Spring cannot unset a property, so a profile turns the client off with empty seeds.
         Setting seeds = settings.get("client.seeds");
@@ -59,21 +59,21 @@ final class DynamoProperties {
         }
     }
 
-    /** Spring's own stores are configured under these prefixes. Ignoring them would start a private node in memory. */
+    /** Refuses {@code spring.[data.]dynamo.*}, a likely mistake. Ignoring it would start an isolated node. */
     private static void refuseSpringPrefix(IterableConfigurationPropertySource source) {
         for (ConfigurationPropertyName name :
                 source.filter(one -> one.toString().matches("spring\\.(data\\.)?dynamo[.\\[].*"))) {
             ConfigurationProperty property = source.getConfigurationProperty(name);
             if (property != null
-                    && !SettingNames.isOfAService(
-                            givenName(property), property.getValue().toString())) {
+                    && !SettingNames.isKubernetesVariable(
+                            originalName(property), property.getValue().toString())) {
                 throw new ConfigException(List.of(name + " (" + property.getOrigin()
                         + "): unknown key; use the prefix dynamo at the top level, or DYNAMO_ for a variable"));
             }
         }
     }
 
-    private static String givenName(ConfigurationProperty property) {
+    private static String originalName(ConfigurationProperty property) {
         return property.getOrigin() instanceof PropertySourceOrigin origin ? origin.getPropertyName() : "";
     }
 
@@ -87,7 +87,7 @@ final class DynamoProperties {
     }
 
     /** Returns the settings of HTTP sessions, which the library does not know. */
-    PluginConfig sessions() {
+    PluginConfig sessionConfig() {
         return new PluginConfig(SESSIONS, sessionSettings).declareBuiltIn(SESSIONS);
     }
 
@@ -108,7 +108,7 @@ final class DynamoProperties {
             config = config.with(entry.getKey(), setting.text(), setting.origin());
         }
         Setting seed = config.settings().get(SEEDS + ".0");
-        // The library would take the machine's name. Every deployment of pods would then leave dead members behind.
+        // The default id is the host name. Pods get new names, so every deployment would leave dead members behind.
         if (seed != null && !isClient() && !settings.containsKey("node.id")) {
             throw new ConfigException(List.of("node.id (not set; " + SEEDS + " is given at " + seed.origin()
                     + "); allowed: an id that this instance keeps across deployments. Instances without one"
@@ -117,14 +117,14 @@ final class DynamoProperties {
         return config;
     }
 
-    /** Returns the properties of one source by the name of their setting; a list has several. */
+    /** Groups a source's properties by setting name (a list has one per element). Skips the testkit's properties. */
     private Map<String, List<ConfigurationProperty>> propertiesOf(IterableConfigurationPropertySource source) {
         Map<String, List<ConfigurationProperty>> found = new LinkedHashMap<>();
         source.stream().filter(ROOT::isAncestorOf).sorted().forEach(property -> {
             ConfigurationProperty value = source.getConfigurationProperty(property);
             if (value != null
                     && !(isSystemProperties(source)
-                            && property.toString().matches("dynamo\\." + SettingNames.OF_TESTS))) {
+                            && property.toString().matches("dynamo\\." + SettingNames.TEST_PROPERTY_REGEX))) {
                 nameOf(value)
                         .ifPresent(name -> found.computeIfAbsent(name, absent -> new ArrayList<>())
                                 .add(value));
@@ -133,20 +133,23 @@ final class DynamoProperties {
         return found;
     }
 
-    /** Reads a variable as the command does, except that it may be an element of a list, or fill a placeholder. */
+    /**
+     * Returns the setting name of a property, without any list index; empty if the property is to be ignored. An
+     * unknown {@code DYNAMO_} variable is ignored if a placeholder refers to it, since the application has defined it.
+     */
     private Optional<String> nameOf(ConfigurationProperty property) {
-        String given = givenName(property);
-        if (given.startsWith(SettingNames.VARIABLE_PREFIX)) {
+        String original = originalName(property);
+        if (original.startsWith(SettingNames.VARIABLE_PREFIX)) {
             return SettingNames.ofVariable(
-                            given.replaceFirst("_\\d+_?$", ""),
+                            original.replaceFirst("_\\d+_?$", ""),
                             property.getValue().toString())
-                    .filter(name -> SettingNames.isKnown(name) || !fillsPlaceholder(given));
+                    .filter(name -> SettingNames.isKnown(name) || !isUsedInPlaceholder(original));
         }
         ConfigurationPropertyName name = property.getName();
         return Optional.of(settingName(name.isLastElementIndexed() ? name.getParent() : name));
     }
 
-    private boolean fillsPlaceholder(String variable) {
+    private boolean isUsedInPlaceholder(String variable) {
         return sources.stream()
                 .flatMap(source -> source.stream().map(source::getConfigurationProperty))
                 .map(property -> property == null ? "" : property.getValue().toString())
@@ -167,7 +170,7 @@ final class DynamoProperties {
     private static Setting setting(List<ConfigurationProperty> elements, Environment environment) {
         String text = elements.stream()
                 .map(ConfigurationProperty::getValue)
-                // YAML reads "off" as false. The library takes "off" wherever it takes "false".
+                // YAML parses "off" as false, so undo that. The library accepts "off" wherever it accepts "false".
                 .map(value -> value.equals(false) ? "off" : value.toString())
                 .map(environment::resolveRequiredPlaceholders)
                 .collect(Collectors.joining(","));

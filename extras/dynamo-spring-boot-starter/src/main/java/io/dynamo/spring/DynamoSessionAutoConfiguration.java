@@ -59,23 +59,24 @@ public final class DynamoSessionAutoConfiguration {
             SessionTimeout timeout,
             ObjectProvider<SessionIdGenerator> ids,
             @Qualifier("springSessionConversionService") ObjectProvider<ConversionService> conversion) {
-        PluginConfig settings = new DynamoProperties(context.getEnvironment()).sessions();
+        PluginConfig settings = new DynamoProperties(context.getEnvironment()).sessionConfig();
         String store = settings.text("store");
         String allowed = settings.text("allowed-classes");
-        ConversionService own = conversion.getIfAvailable();
+        ConversionService custom = conversion.getIfAvailable();
         return new DynamoSessionRepository(
                 dynamo.store(store, Document.CODEC, Document.RECONCILER),
-                own != null
-                        ? new AttributeCodec(own)
-                        : AttributeCodec.serializing(context.getClassLoader(), patterns(allowed, context)),
+                custom != null
+                        ? new AttributeCodec(custom)
+                        : AttributeCodec.jdkSerialization(
+                                context.getClassLoader(), allowedClassPatterns(allowed, context)),
                 Objects.requireNonNullElse(timeout.getTimeout(), MapSession.DEFAULT_MAX_INACTIVE_INTERVAL),
                 ids.getIfAvailable(UuidSessionIdGenerator::getInstance),
                 InstantSource.system());
     }
 
     /**
-     * Lets the repository recognize the caller's session during a login. {@code @EnableWebMvc} disables Spring Boot's
-     * own filter.
+     * Exposes the current request, from which the repository learns the caller's session id during a login. Spring Boot
+     * normally registers this filter, but not if the application uses {@code @EnableWebMvc}.
      */
     @Bean
     @ConditionalOnMissingBean(value = RequestContextFilter.class, name = "requestContextFilter")
@@ -83,7 +84,7 @@ public final class DynamoSessionAutoConfiguration {
         return new OrderedRequestContextFilter();
     }
 
-    /** Makes {@code maximumSessions} count the sessions in the cluster. */
+    /** Makes Spring Security's limit of sessions per user ({@code maximumSessions}) count those in the cluster. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(SessionRegistry.class)
     static class Security {
@@ -105,7 +106,7 @@ public final class DynamoSessionAutoConfiguration {
     }
 
     /** Adds the packages of the application to the configured patterns. */
-    private static String patterns(String configured, ApplicationContext context) {
+    private static String allowedClassPatterns(String configured, ApplicationContext context) {
         List<String> packages =
                 AutoConfigurationPackages.has(context) ? AutoConfigurationPackages.get(context) : List.of();
         return Stream.concat(Stream.of(configured.split(",")), packages.stream().map(name -> name + ".**"))

@@ -10,8 +10,11 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Keeps the ids of sessions out of the store, because an id logs its holder in. A session that is found by its user has a
- * <em>handle</em> in place of its id: that names its key, and is not valid as a cookie.
+ * Keeps session ids out of the store, because anyone who reads an id can take over its session.
+ *
+ * <p>The <em>key</em> of a session is the hash of its id. Where attributes contain the id, it is replaced with a
+ * <em>mask</em>, which only a holder of the id can reverse. A lookup by user cannot recover ids, so it returns
+ * <em>handles</em>. A handle is the key with a prefix: it can find or end a session, but is not valid as a cookie.
  */
 final class SessionIds {
     private static final String HANDLE_PREFIX = "handle-";
@@ -22,6 +25,7 @@ final class SessionIds {
 
     private SessionIds() {}
 
+    /** Returns the key under which a session is stored, given its id or its handle. */
     static String key(String id) {
         return isHandle(id) ? id.substring(HANDLE_PREFIX.length()) : hash(id);
     }
@@ -42,7 +46,8 @@ final class SessionIds {
         if (isHandle(id) || id.length() < MASKED_LENGTH_MIN) {
             return text;
         }
-        // The last characters of a cookie depend on the route that may follow the id.
+        // A cookie is the Base64 of the id and an optional suffix. Base64 encodes 3 bytes as 4 characters, so only the
+        // complete groups of the id are the same for every suffix.
         String cookie = Base64.getEncoder().encodeToString(id.getBytes(UTF_8)).substring(0, id.length() / 3 * 4);
         for (String secret : List.of(id, cookie)) {
             String mask =

@@ -9,10 +9,10 @@ import java.util.Optional;
 import java.util.function.BiPredicate;
 
 /**
- * The content of a session, and its place in a document.
+ * The content of an HTTP session, with its conversion to and from a {@link Document} (a JSON-like CRDT).
  *
- * @param timeout how long the session lives after an access; negative for ever
- * @param user the hash of the name under which the session is indexed; empty for none
+ * @param timeout how long the session lives after an access; negative if it never expires
+ * @param user the hash of the user name, under which an index lists the session; empty if nobody is logged in
  * @param attributes the encoded values by name
  */
 record SessionState(Instant created, Instant accessed, Duration timeout, String user, Map<String, String> attributes) {
@@ -23,7 +23,7 @@ record SessionState(Instant created, Instant accessed, Duration timeout, String 
     private static final String ATTRIBUTES = "/attributes";
 
     /** Returns the state in a document; empty if the document has no creation time, and so holds no session. */
-    static Optional<SessionState> in(Document document) {
+    static Optional<SessionState> readFrom(Document document) {
         Map<String, String> attributes = new LinkedHashMap<>();
         for (String name : document.children(ATTRIBUTES)) {
             text(document, Document.path(ATTRIBUTES, name)).ifPresent(value -> attributes.put(name, value));
@@ -41,13 +41,13 @@ record SessionState(Instant created, Instant accessed, Duration timeout, String 
         return new SessionState(created, accessed, timeout, user, Map.of());
     }
 
-    /** Returns the state to store. Spring copies the id into saved requests and the details of a login. */
-    SessionState hiding(String id) {
-        return masked(id, true);
+    /** Replaces the session id, which Spring copies into some attributes, with a mask, so that it is never stored. */
+    SessionState withIdMasked(String id) {
+        return masked(id, /* isHiding= */ true);
     }
 
-    SessionState revealing(String id) {
-        return masked(id, false);
+    SessionState withIdUnmasked(String id) {
+        return masked(id, /* isHiding= */ false);
     }
 
     private SessionState masked(String id, boolean isHiding) {
@@ -57,7 +57,11 @@ record SessionState(Instant created, Instant accessed, Duration timeout, String 
         return new SessionState(created, accessed, timeout, user, masked);
     }
 
-    /** An entry of the index lives for two timeouts, and is renewed once in each period of one timeout. */
+    /**
+     * Returns whether the entry in the user's session index that was written for {@code other} also covers this state.
+     * Time is divided into periods of one timeout, and the first access in each period renews the entry. The entry
+     * lives for two timeouts, so it outlasts a session that is last accessed at the end of that period.
+     */
     boolean sharesIndexEntry(SessionState other) {
         long period = timeout.isNegative() ? Long.MAX_VALUE : Math.max(1, timeout.toSeconds());
         return user.equals(other.user)
@@ -68,9 +72,9 @@ record SessionState(Instant created, Instant accessed, Duration timeout, String 
     /**
      * Returns this state with the changes that one request has made, from {@code before} to {@code after}.
      *
-     * @param mayWrite gets the name of a changed attribute, and whether this state has it
+     * @param mayWrite decides whether to apply a changed attribute, given its name and whether this state has it
      */
-    SessionState with(SessionState before, SessionState after, BiPredicate<String, Boolean> mayWrite) {
+    SessionState withChanges(SessionState before, SessionState after, BiPredicate<String, Boolean> mayWrite) {
         Map<String, String> changed = new LinkedHashMap<>(attributes);
         changed.keySet().removeIf(name -> before.attributes.containsKey(name) && !after.attributes.containsKey(name));
         after.attributes.forEach((name, value) -> {
@@ -103,7 +107,7 @@ record SessionState(Instant created, Instant accessed, Duration timeout, String 
         return document;
     }
 
-    /** The values are JSON strings. Times and Base64 need no escapes. */
+    /** Sets a path to a JSON string, unless it has that value already. Times and Base64 need no escaping. */
     private static Document set(Document document, String path, Object value) {
         String json = "\"" + value + "\"";
         return document.get(path).equals(Optional.of(json)) ? document : document.set(path, json);

@@ -41,7 +41,7 @@ import org.springframework.ui.ModelMap;
 import org.springframework.util.SerializationUtils;
 
 class AttributeCodecTest {
-    private final AttributeCodec codec = AttributeCodec.serializing(null, "io.dynamo.spring.*");
+    private final AttributeCodec codec = AttributeCodec.jdkSerialization(null, "io.dynamo.spring.*");
 
     record Pair(Object left, Object right) implements Serializable {}
 
@@ -73,7 +73,7 @@ class AttributeCodecTest {
     @ParameterizedTest(name = "{index}")
     @MethodSource("everydayValues")
     void everydayValue_isReadBack(Object value) {
-        assertThat(codec.decode(codec.encode(value))).isEqualTo(value);
+        assertThat(codec.decode(codec.serializeAndVerify(value))).isEqualTo(value);
     }
 
     @Test
@@ -81,7 +81,7 @@ class AttributeCodecTest {
         List<Pair> children = new ArrayList<>();
         children.add(new Pair("child", children));
 
-        List<?> read = (List<?>) codec.decode(codec.encode(children));
+        List<?> read = (List<?>) codec.decode(codec.serializeAndVerify(children));
 
         assertThat(((Pair) read.get(0)).right() == read).isTrue();
     }

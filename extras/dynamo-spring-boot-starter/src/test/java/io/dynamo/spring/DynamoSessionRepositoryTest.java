@@ -337,7 +337,7 @@ class DynamoSessionRepositoryTest {
     private DynamoSessionRepository repository(Store<Document> documents, String allowed) {
         return new DynamoSessionRepository(
                 documents,
-                AttributeCodec.serializing(getClass().getClassLoader(), allowed),
+                AttributeCodec.jdkSerialization(getClass().getClassLoader(), allowed),
                 TIMEOUT,
                 UuidSessionIdGenerator.getInstance(),
                 () -> now);

@@ -22,7 +22,7 @@ class SessionFormatTest {
                 .store("sessions", Document.CODEC, Document.RECONCILER);
         DynamoSessionRepository sessions = new DynamoSessionRepository(
                 store,
-                AttributeCodec.serializing(null, ""),
+                AttributeCodec.jdkSerialization(null, ""),
                 Duration.ofMinutes(30),
                 () -> "0123456789abcdef",
                 InstantSource.fixed(Instant.EPOCH));

@@ -33,7 +33,8 @@ class SessionLawIT {
     private static final int REQUESTS_PER_HISTORY = 12;
     private static final String SHOW = "/text?steps=show";
     private static final List<String> NAMES = List.of("a", "a", "a/b~", "");
-    private static final List<String> SYNCHRONOUS = List.of("text", "empty", "chunked", "thrown", "refused", "redirect");
+    private static final List<String> SYNCHRONOUS =
+            List.of("text", "empty", "chunked", "thrown", "refused", "redirect");
     private static final List<String> ASYNCHRONOUS = List.of("callable", "future", "stream");
 
     private final List<ConfigurableApplicationContext> contexts = new ArrayList<>();
@@ -155,7 +156,8 @@ class SessionLawIT {
     }
 
     private static String send(Visitor visitor, int port, String path) {
-        HttpResponse<String> response = path.startsWith("/log") ? visitor.post(port, path, "") : visitor.get(port, path);
+        HttpResponse<String> response =
+                path.startsWith("/log") ? visitor.post(port, path, "") : visitor.get(port, path);
         return path + " -> " + response.statusCode() + " " + (response.statusCode() == 200 ? response.body() : "");
     }
 

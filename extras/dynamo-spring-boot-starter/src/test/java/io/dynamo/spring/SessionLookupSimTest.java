@@ -33,7 +33,11 @@ class SessionLookupSimTest {
     private final Store<Document> store = cluster.open("a").store("sessions", Document.CODEC, Document.RECONCILER);
     private int ids;
     private final DynamoSessionRepository sessions = new DynamoSessionRepository(
-            store, AttributeCodec.serializing(null, ""), Duration.ofMinutes(30), () -> "id-" + ids++, cluster.clock());
+            store,
+            AttributeCodec.jdkSerialization(null, ""),
+            Duration.ofMinutes(30),
+            () -> "id-" + ids++,
+            cluster.clock());
 
     @BeforeEach
     void logIn() {
@@ -59,11 +63,11 @@ class SessionLookupSimTest {
 
     @Test
     void lookup_thatCannotReachASession_failsInsteadOfOmittingIt() {
-        List<String> owners = NodeInspector.of(cluster.open("a"))
+        List<String> primaries = NodeInspector.of(cluster.open("a"))
                 .place("sessions", INDEX)
                 .preferenceList()
                 .subList(0, 3);
-        cluster.ids().stream().filter(id -> !owners.contains(id)).forEach(cluster::crash);
+        cluster.ids().stream().filter(id -> !primaries.contains(id)).forEach(cluster::crash);
 
         assertThat(store.scan(INDEX)).hasSize(SESSIONS);
         assertThatThrownBy(() -> sessions.findByPrincipalName("alice")).isInstanceOf(DynamoException.class);

@@ -37,7 +37,7 @@ class SessionsSimTest {
     @BeforeEach
     void logIn() {
         pass(Duration.ofSeconds(5));
-        // An id of which each side has an owner, and the right side two.
+        // An id of which each side has a primary, and the right side two.
         id = IntStream.range(0, 1_000)
                 .mapToObj(i -> "id-" + i)
                 .filter(key -> NodeInspector.of(cluster.node("a"))
@@ -86,7 +86,7 @@ class SessionsSimTest {
     }
 
     @Test
-    void save_afterAllOwnersBecameUnreachable_failsInsteadOfDroppingTheChange() {
+    void save_afterAllPrimariesBecameUnreachable_failsInsteadOfDroppingTheChange() {
         DynamoSessionRepository fallback = repository(store("b"));
         DynamoSession session = fallback.findById(id);
         session.setAttribute("cart", "set");
@@ -97,11 +97,11 @@ class SessionsSimTest {
         fallback.deleteById(id);
 
         repair();
-        assertThat(right.findById(id)).as("a logout needs no owner").isNull();
+        assertThat(right.findById(id)).as("a logout needs no primary").isNull();
     }
 
     @Test
-    void strictQuorums_duringACut_refuseTheSideWithOneOwner() {
+    void strictQuorums_duringACut_refuseTheSideWithOnePrimary() {
         DynamoSessionRepository strictLeft = repository(store("a", Option.pr(2)));
         cut();
 
@@ -167,7 +167,8 @@ class SessionsSimTest {
     }
 
     private DynamoSessionRepository repository(Store<Document> store) {
-        return new DynamoSessionRepository(store, AttributeCodec.serializing(null, ""), TIMEOUT, () -> id, () -> now);
+        return new DynamoSessionRepository(
+                store, AttributeCodec.jdkSerialization(null, ""), TIMEOUT, () -> id, () -> now);
     }
 
     /** Returns a store whose calls let virtual time pass until they are done. */

@@ -123,7 +123,7 @@ class StandardFlowsIT {
         try (Stream<String> keys = store.keys()) {
             keys.forEach(key -> {
                 stored.append(key);
-                store.get(key).value().flatMap(SessionState::in).stream()
+                store.get(key).value().flatMap(SessionState::readFrom).stream()
                         .flatMap(state -> state.attributes().values().stream())
                         .forEach(text ->
                                 stored.append(new String(Base64.getDecoder().decode(text), ISO_8859_1)));

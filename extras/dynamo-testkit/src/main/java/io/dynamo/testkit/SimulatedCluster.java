@@ -12,8 +12,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a whole cluster in virtual time, for deterministic tests. Time passes only during blocking calls of its nodes,
- * and in methods that say so. The same seed and the same calls give the same run, byte for byte.
+ * Runs a whole cluster in virtual time, for deterministic tests. Time advances only during blocking calls on its
+ * nodes, and in methods that say so. The same seed and the same calls produce exactly the same run.
  *
  * <pre>{@code
  * SimulatedCluster cluster = SimulatedCluster.start(42, 3, DynamoConfig.load(Path.of("dynamo.conf")));
@@ -74,10 +74,10 @@ public final class SimulatedCluster {
 
     /**
      * Returns a node for an application. If the node is down, this starts it and advances virtual time, as
-     * {@link DynamoNode#open} would. Do not use the nodes and stores from before a crash.
+     * {@link DynamoNode#open} would. After a crash, do not reuse the node and stores obtained before it.
      *
-     * <p>All nodes are seeds. A node without data opens only while a node with data runs, or after all have been
-     * restarted.
+     * <p>A node with an empty disk must join a running node that has data, or else form a new cluster with all seeds.
+     * Every node is a seed here, so the latter works only after all nodes have been restarted.
      *
      * @throws IllegalStateException if the node cannot start
      */
@@ -100,7 +100,7 @@ public final class SimulatedCluster {
     }
 
     /**
-     * Returns a node.
+     * Returns a running node. Unlike {@link #open}, this never starts it.
      *
      * @return the node; null while it is down or still starting
      */
@@ -122,7 +122,8 @@ public final class SimulatedCluster {
      * Starts a new node in a zone, which may be new as well. The node joins the cluster.
      *
      * @return its id: the next letter
-     * @throws IllegalArgumentException if the zone is empty although other nodes have one, or differs from another only in case
+     * @throws IllegalArgumentException if the zone name is empty although the other nodes have zones, or if it differs
+     *     from an existing zone name only in case
      */
     public String join(String zone) {
         return cluster.join(zone);
@@ -147,22 +148,22 @@ public final class SimulatedCluster {
      * Simulates a power failure on a node and replaces its disk by its snapshot, if there is one. The storage engine
      * cannot detect this. The node may already be down, and stays down.
      *
-     * <p>If tombstones were purged since the snapshot was taken, the node refuses to serve. Then either {@link #wipe}
-     * it, or restart it after {@link #acceptSnapshot}.
+     * <p>If the cluster has removed tombstones since the snapshot, the node refuses to serve, because it could bring
+     * deleted keys back. Then either {@link #wipe} it, or restart it after {@link #acceptSnapshot}.
      */
     public void restoreDisk(String id) {
         cluster.restoreDisk(id);
     }
 
     /**
-     * Adds {@code storage.accept-snapshot = true} to the settings of one node, or removes that addition. The change takes
+     * Adds {@code storage.accept-snapshot = true} to the settings of one node, or removes it again. The change takes
      * effect at the node's next start.
      */
     public void acceptSnapshot(String id, boolean accepts) {
         cluster.acceptSnapshot(id, accepts);
     }
 
-    /** Stops a node cleanly: pending requests end first. Does nothing if the node is down or still starting. */
+    /** Stops a node cleanly, after its pending requests have finished. Does nothing if it is down or still starting. */
     public void stop(String id) {
         cluster.stop(id);
     }
@@ -180,13 +181,13 @@ public final class SimulatedCluster {
     /**
      * Changes the wall clock of a node.
      *
-     * @param by the change; negative for back
+     * @param by the amount to add; a negative amount sets the clock back
      */
     public void jumpClock(String id, Duration by) {
         cluster.jumpClock(id, by);
     }
 
-    /** Creates a one-way network partition, which drops all frames from one node to another. */
+    /** Creates a one-way network partition, which drops all frames (messages) from one node to another. */
     public void disconnect(String from, String to) {
         cluster.disconnect(from, to);
     }
@@ -204,7 +205,7 @@ public final class SimulatedCluster {
     /**
      * Slows down all frames to and from a node.
      *
-     * @param factor the factor for each delay; 1 is normal
+     * @param factor the factor by which each delay is multiplied; 1 is normal speed
      */
     public void slow(String id, int factor) {
         cluster.slow(id, factor);
@@ -213,7 +214,7 @@ public final class SimulatedCluster {
     /**
      * Slows down the disk of a node.
      *
-     * @param factor the factor for each write; 1 is normal
+     * @param factor the factor by which the time of each write is multiplied; 1 is normal speed
      */
     public void slowDisk(String id, int factor) {
         cluster.slowDisk(id, factor);
@@ -257,8 +258,8 @@ public final class SimulatedCluster {
     }
 
     /**
-     * Ends all faults. Links and disks work normally, and stopped nodes start. Past faults
-     * keep their effect: a pause lasts until its end, clocks stay wrong, and delayed frames arrive late.
+     * Ends all faults: links and disks work normally again, and stopped nodes restart. Some effects of past faults
+     * remain: a pause lasts until its end, clocks stay wrong, and delayed frames arrive late.
      */
     public void heal() {
         cluster.heal();
@@ -273,9 +274,10 @@ public final class SimulatedCluster {
      * Advances virtual time until a condition holds.
      *
      * @param limit the maximum time to pass
+     * @return whether the condition holds
      */
-    public boolean runUntil(BooleanSupplier enough, Duration limit) {
-        return cluster.runUntil(enough, limit);
+    public boolean runUntil(BooleanSupplier condition, Duration limit) {
+        return cluster.runUntil(condition, limit);
     }
 
     /**
@@ -309,7 +311,7 @@ public final class SimulatedCluster {
         return cluster.now();
     }
 
-    /** Returns a clock for the application. It shows the wall time of a node whose clock is right, and begins in 2020. */
+    /** Returns a wall clock for the application. It starts in 2020 and follows virtual time, without any skew. */
     public InstantSource clock() {
         return cluster.clock();
     }

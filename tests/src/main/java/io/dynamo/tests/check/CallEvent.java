@@ -23,7 +23,7 @@ public final class CallEvent {
     public enum Consistency {
         /** None, unless {@code R + W > N} and no fallback has taken part in either call. */
         SLOPPY,
-        /** Also those that all owners have, because at least one owner answers it. */
+        /** Also those that all primaries have, because at least one primary answers it. */
         ONE_OWNER,
         /** Also those of other calls at this level, because {@code pr + pw > N}. */
         MAJORITY,
@@ -34,7 +34,7 @@ public final class CallEvent {
     final String description;
     final Consistency consistency;
     final long beganNanos;
-    final long onAllOwners;
+    final long onAllPrimaries;
     long endedNanos = Long.MAX_VALUE;
     Outcome outcome = Outcome.OPEN;
     long adds;
@@ -43,7 +43,7 @@ public final class CallEvent {
     @Nullable
     Content result;
 
-    private @Nullable Quorums ofOwners;
+    private @Nullable Quorums ofPrimaries;
 
     /** The N, R and W of a call. */
     private record Quorums(int n, int r, int w) {}
@@ -71,12 +71,12 @@ public final class CallEvent {
         }
     }
 
-    /** {@code onAllOwners} has the marks that every owner stores when the call begins. */
-    public CallEvent(String description, Consistency consistency, long beganNanos, long onAllOwners) {
+    /** {@code onAllPrimaries} has the marks that every primary stores when the call begins. */
+    public CallEvent(String description, Consistency consistency, long beganNanos, long onAllPrimaries) {
         this.description = description;
         this.consistency = consistency;
         this.beganNanos = beganNanos;
-        this.onAllOwners = onAllOwners;
+        this.onAllPrimaries = onAllPrimaries;
     }
 
     /** Sets the marks that the call leaves, and those that it removes if it sees them. */
@@ -99,9 +99,9 @@ public final class CallEvent {
         return this;
     }
 
-    /** Notes that no fallback has taken part in the call, so that its quorums consist of owners. */
-    public CallEvent answeredByOwners(int n, int r, int w) {
-        ofOwners = new Quorums(n, r, w);
+    /** Notes that no fallback has taken part in the call, so that its quorums consist of primaries. */
+    public CallEvent answeredByPrimaries(int n, int r, int w) {
+        ofPrimaries = new Quorums(n, r, w);
         return this;
     }
 
@@ -125,10 +125,10 @@ public final class CallEvent {
     boolean mustSee(CallEvent write, long mark) {
         return consistency == Consistency.CONVERGED
                 || (consistency == Consistency.MAJORITY && write.consistency == Consistency.MAJORITY)
-                || (ofOwners != null
-                        && write.ofOwners != null
-                        && ofOwners.r + write.ofOwners.w > Math.max(ofOwners.n, write.ofOwners.n))
-                || (consistency != Consistency.SLOPPY && (onAllOwners & mark) != 0);
+                || (ofPrimaries != null
+                        && write.ofPrimaries != null
+                        && ofPrimaries.r + write.ofPrimaries.w > Math.max(ofPrimaries.n, write.ofPrimaries.n))
+                || (consistency != Consistency.SLOPPY && (onAllPrimaries & mark) != 0);
     }
 
     static String describe(long marks) {

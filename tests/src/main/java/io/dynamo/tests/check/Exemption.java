@@ -7,11 +7,11 @@ package io.dynamo.tests.check;
 public enum Exemption {
     /** A write is lost, after faults destroyed data on W nodes and left no copy of it on any disk or snapshot. */
     ALL_COPIES_DESTROYED,
-    /** A read misses a write, and their quorums of owners need not overlap. */
+    /** A read misses a write, and their quorums of primaries need not overlap. */
     QUORUMS_DO_NOT_OVERLAP,
     /** A read or a watch misses a write, and replicas have lost data since that write began. */
     READ_AFTER_DATA_LOSS,
-    /** A write survives a later delete or put by key. An owner lacked it, and their quorums need not overlap. */
+    /** A write survives a later delete or put by key. A primary lacked it, and their quorums need not overlap. */
     UNSEEN_BY_DELETE,
     /** A deleted or overwritten value returns from a snapshot that the operator has accepted. */
     ACCEPTED_SNAPSHOT,
@@ -22,7 +22,7 @@ public enum Exemption {
      * value, or that has missed the shortening of the lifetime.
      */
     EXPIRED_VALUE_UNSEEN,
-    /** Most clocks are wrong, so a key expires early or late on some or all owners, or a later {@code lww} write wins with a lower timestamp. */
+    /** Most clocks are wrong, so a key expires early or late on some or all primaries, or a later {@code lww} write wins with a lower timestamp. */
     NO_MAJORITY_OF_CLOCKS,
     /** An earlier write wins in an {@code lww} store, and the clocks differed by more than the time between the two. */
     CLOCKS_CHOOSE_THE_WINNER,

@@ -43,9 +43,9 @@ public final class History {
      * @param r the responses that a read needs
      * @param w the acknowledgements that a write needs
      * @param lastWriteOnly whether concurrent writes may be dropped
-     * @param owners the replicas of the key
+     * @param primaries the replicas of the key
      */
-    public record Rules(int n, int r, int w, boolean lastWriteOnly, List<String> owners) {}
+    public record Rules(int n, int r, int w, boolean lastWriteOnly, List<String> primaries) {}
 
     /**
      * The arrival of a write's retry at a replica that has already replaced the first attempt.
@@ -193,8 +193,8 @@ public final class History {
      *
      * @return their node ids
      */
-    public List<String> owners(String key) {
-        return rules(key).owners();
+    public List<String> primaries(String key) {
+        return rules(key).primaries();
     }
 
     /**
@@ -232,14 +232,14 @@ public final class History {
 
     /**
      * Returns whether losing a write is a violation: a copy of it survived every fault, or fewer than W nodes lost data. A wiped
-     * owner restores its copies from the other owners, unless all were wiped at once. Copies on fallbacks are not restored.
+     * primary restores its copies from the other primaries, unless all were wiped at once. Copies on fallbacks are not restored.
      */
     boolean mustSurvive(WriteEvent write) {
         if (!withoutCopy.contains(write.number)) {
             return true;
         }
         Rules promise = rules(write.key);
-        return ownerCopies(write) < promise.w()
+        return primaryCopies(write) < promise.w()
                 ? destroyedSince(write.beganNanos) < promise.w()
                 : destroyedNodes(write.beganNanos).size() + mostAbsentAtOnce(write, Long.MAX_VALUE) < promise.w();
     }
@@ -257,17 +257,17 @@ public final class History {
         return all;
     }
 
-    /** Counts the owners that had stored the write when its client got the acknowledgement. */
-    int ownerCopies(WriteEvent write) {
+    /** Counts the primaries that had stored the write when its client got the acknowledgement. */
+    int primaryCopies(WriteEvent write) {
         int count = 0;
-        for (String owner : rules(write.key).owners()) {
-            count += write.acknowledgers().contains(owner) ? 1 : 0;
+        for (String primary : rules(write.key).primaries()) {
+            count += write.acknowledgers().contains(primary) ? 1 : 0;
         }
         return count;
     }
 
     /**
-     * Returns the largest number of the key's owners that were without copies at the same time, after the write began.
+     * Returns the largest number of the key's primaries that were without copies at the same time, after the write began.
      */
     int mostAbsentAtOnce(WriteEvent write, long toNanos) {
         int most = 0;
@@ -277,7 +277,7 @@ public final class History {
                 if (other.fromNanos() >= write.beganNanos
                         && other.fromNanos() <= toNanos
                         && other.isAt(instant.fromNanos())
-                        && owners(write.key).contains(other.node())) {
+                        && primaries(write.key).contains(other.node())) {
                     absent.add(other.node());
                 }
             }
@@ -299,15 +299,15 @@ public final class History {
     }
 
     /**
-     * Counts the owners of a key that lost copies between two instants. Restored copies still count as lost, because
+     * Counts the primaries of a key that lost copies between two instants. Restored copies still count as lost, because
      * clients cannot see when a copy is restored.
      */
-    int ownersDestroyed(String key, long fromNanos, long toNanos) {
+    int primariesDestroyed(String key, long fromNanos, long toNanos) {
         SortedSet<String> lost = new TreeSet<>();
         for (Destruction destruction : destructions) {
             if (destruction.nanos() >= fromNanos
                     && destruction.nanos() <= toNanos
-                    && rules(key).owners().contains(destruction.node())) {
+                    && rules(key).primaries().contains(destruction.node())) {
                 lost.add(destruction.node());
             }
         }

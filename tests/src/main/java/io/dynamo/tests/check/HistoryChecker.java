@@ -168,24 +168,24 @@ public final class HistoryChecker {
                 .toList();
     }
 
-    /** Returns whether at least one owner has acknowledged the write, has kept it, and has answered the read. */
+    /** Returns whether at least one primary has acknowledged the write, has kept it, and has answered the read. */
     private boolean mustSee(ReadEvent read, WriteEvent write) {
         int overlap =
-                owners(history.rules(read.key()), read.answered()) + history.ownerCopies(write) - write.replicas();
+                primaries(history.rules(read.key()), read.answered()) + history.primaryCopies(write) - write.replicas();
         return !history.exemptions.applies(Exemption.QUORUMS_DO_NOT_OVERLAP, overlap <= 0)
                 && !history.exemptions.applies(
                         Exemption.READ_AFTER_DATA_LOSS,
-                        history.ownersDestroyed(read.key(), write.beganNanos, read.endedNanos()) >= overlap
-                                || history.mostAbsentAtOnce(write, read.endedNanos()) >= history.ownerCopies(write));
+                        history.primariesDestroyed(read.key(), write.beganNanos, read.endedNanos()) >= overlap
+                                || history.mostAbsentAtOnce(write, read.endedNanos()) >= history.primaryCopies(write));
     }
 
     /**
-     * Counts the owners among the nodes. A fallback guarantees nothing to readers before it has delivered its hints.
+     * Counts the primaries among the nodes. A fallback guarantees nothing to readers before it has delivered its hints.
      */
-    private static int owners(History.Rules rules, List<String> nodes) {
+    private static int primaries(History.Rules rules, List<String> nodes) {
         int count = 0;
-        for (String owner : rules.owners()) {
-            count += nodes.contains(owner) ? 1 : 0;
+        for (String primary : rules.primaries()) {
+            count += nodes.contains(primary) ? 1 : 0;
         }
         return count;
     }

@@ -61,8 +61,8 @@ public final class WriteEvent {
     /**
      * Sets the replicas that were reported to the client.
      *
-     * @param nodes the replicas that acknowledged the write as owners, not as fallbacks
-     * @param n the number of owners at that time. If it changes, the next owners get the write before they are read
+     * @param nodes the replicas that acknowledged the write as primaries, not as fallbacks
+     * @param n the number of primaries at that time. If it changes, the next primaries get the write before they are read
      */
     public void acknowledgedBy(List<String> nodes, int n) {
         acknowledgers = List.copyOf(nodes);

@@ -46,18 +46,18 @@ final class AntiEntropyChecker {
         Duration since = Duration.ofNanos(cluster.scheduler().nowNanos() - healedNanos);
         ConvergencePhase.poll(cluster, () -> differing().isEmpty(), HEALING.minus(since));
         differing()
-                .forEach(key ->
-                        checker.violated("I4 " + key + ": its owners' disks differ " + HEALING + " after the faults"));
+                .forEach(key -> checker.violated(
+                        "I4 " + key + ": its primaries' disks differ " + HEALING + " after the faults"));
         if (differing().isEmpty()) {
             nextPassRepairsNothing();
         }
     }
 
-    /** Returns the keys whose records differ between the disks of their owners. */
+    /** Returns the keys whose records differ between the disks of their primaries. */
     private List<String> differing() {
         return differing(checker.disks, plan, set -> set).stream()
-                .filter(key -> !checker.expiry.differOnlyByEarlyExpiry(checker.disks.owners(key).stream()
-                        .map(owner -> checker.disks.record(owner, key))
+                .filter(key -> !checker.expiry.differOnlyByEarlyExpiry(checker.disks.primaries(key).stream()
+                        .map(primary -> checker.disks.record(primary, key))
                         .toList()))
                 .toList();
     }
@@ -65,9 +65,9 @@ final class AntiEntropyChecker {
     /** Returns the keys of which some part of the records differs. */
     static List<String> differing(Disks disks, Plan plan, UnaryOperator<VersionSet> part) {
         return plan.allKeys().stream()
-                .filter(key -> disks.owners(key).stream()
-                                .map(owner -> ByteBuffer.wrap(
-                                        part.apply(disks.record(owner, key)).encoded()))
+                .filter(key -> disks.primaries(key).stream()
+                                .map(primary -> ByteBuffer.wrap(
+                                        part.apply(disks.record(primary, key)).encoded()))
                                 .distinct()
                                 .count()
                         > 1)

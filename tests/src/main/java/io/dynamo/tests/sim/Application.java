@@ -106,7 +106,7 @@ final class Application {
         return waiting == 0;
     }
 
-    /** Reads every key from all its owners, once the replicas have converged. */
+    /** Reads every key from all its primaries, once the replicas have converged. */
     void readAll() {
         List<DynamoNode> open = WatchChecker.open(cluster);
         if (open.isEmpty()) {
@@ -207,7 +207,7 @@ final class Application {
                 int number = call.method().storesValue() ? key.nextNumber() : -1;
                 key.bulkMarks |= call.method() == Method.PUT_ALL ? adds(number) : 0;
                 String description = call.action() + (number < 0 ? "" : " #" + number) + " on " + node.id();
-                CallEvent event = new CallEvent(description, consistency, began.nanos(), key.onAllOwners());
+                CallEvent event = new CallEvent(description, consistency, began.nanos(), key.onAllPrimaries());
                 parts.add(new Part(name, key, number, key.calls.add(event.writes(adds(number), removes()))));
             }
             int n = plan.profile().shape().n();
@@ -366,9 +366,10 @@ final class Application {
             part.key.observe();
             part.event.ended(outcome, cluster.scheduler().nowNanos());
             if (!checker.fallbacks.mayHaveAnswered(part.key.name, node.id(), began.nanos())) {
-                part.event.answeredByOwners(checker.disks.owners(part.key.name).size(), r, w);
+                part.event.answeredByPrimaries(
+                        checker.disks.primaries(part.key.name).size(), r, w);
             }
-            cluster.network().trace().noted(part.event + " " + content);
+            cluster.network().trace().recordFact(part.event + " " + content);
             if (failure == null) {
                 succeeded(part);
             } else if (!(failure instanceof DynamoException)) {

@@ -146,8 +146,8 @@ final class ApplicationKey implements CallChecker.Evidence {
                 .reduce(marks(version) & ~added, (rest, old) -> rest & ~old);
     }
 
-    long onAllOwners() {
-        return checker.disks.owners(name).stream()
+    long onAllPrimaries() {
+        return checker.disks.primaries(name).stream()
                 .mapToLong(id -> marks(checker.disks.record(id, name)))
                 .reduce(-1, (a, b) -> a & b);
     }

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Compacts the CRDT metadata that a run has left in a record with lists. One owner misses the compaction, and changes its
+ * Compacts the CRDT metadata that a run has left in a record with lists. One primary misses the compaction, and changes its
  * own copy of the lists meanwhile.
  */
 final class CompactionPhase {
@@ -26,7 +26,7 @@ final class CompactionPhase {
     private final InvariantChecker checker;
     private final long seed;
     private final ApplicationKey key;
-    private final List<String> owners;
+    private final List<String> primaries;
     private long marks;
 
     CompactionPhase(VirtualCluster cluster, InvariantChecker checker, long seed, ApplicationKey key) {
@@ -34,13 +34,13 @@ final class CompactionPhase {
         this.checker = checker;
         this.seed = seed;
         this.key = key;
-        this.owners = checker.disks.owners(key.name);
+        this.primaries = checker.disks.primaries(key.name);
     }
 
     void run() {
         try {
-            if (owners.size() > 1) {
-                compact(owners.get(0), owners.get(1));
+            if (primaries.size() > 1) {
+                compact(primaries.get(0), primaries.get(1));
             }
         } catch (DynamoException e) {
             key.changes.violations.add("HEAL " + key.name + ": a call around the compaction failed: " + e);
@@ -48,7 +48,7 @@ final class CompactionPhase {
     }
 
     private void compact(String compacting, String isolated) {
-        update(compacting, owners.size(), TASKS, () -> {});
+        update(compacting, primaries.size(), TASKS, () -> {});
         long startMillis = cluster.clock().millis();
         // First the members agree on a low watermark, and then they wait for the writes in flight.
         suspend();
@@ -57,7 +57,7 @@ final class CompactionPhase {
         update(isolated, 1, 0, () -> {});
         cluster.reconnectAll();
         cluster.run(RECONNECTION);
-        Option[] fromAll = {Option.r(owners.size()), Option.pr(owners.size())};
+        Option[] fromAll = {Option.r(primaries.size()), Option.pr(primaries.size())};
         Order merged = orders(isolated).get(Disks.keyOf(key.name), fromAll).orElse(Order.EMPTY);
         key.changes.read(merged);
         if (merged.count() != marks) {

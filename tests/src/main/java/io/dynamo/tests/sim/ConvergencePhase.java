@@ -76,7 +76,7 @@ final class ConvergencePhase {
     void run(List<WatchChecker> watchers, Runnable finalReads) {
         cluster.heal();
         poll(cluster, () -> !cluster.isAnyBusy(), LONGEST_WAIT);
-        if (cluster.members().hasBegun()) {
+        if (cluster.members().areChangesEnabled()) {
             // Changes that were asked for before may begin now.
             cluster.run(QUIET);
             removeDeadJoiners();
@@ -87,7 +87,7 @@ final class ConvergencePhase {
         cluster.run(QUIET);
         awaitRecovery();
         awaitHandoff();
-        // After a loss of data, the owners compare all partitions before any node is ready.
+        // After a loss of data, the primaries compare all partitions before any node is ready.
         poll(
                 cluster,
                 () -> cluster.ids().stream().allMatch(id -> cluster.machine(id).isReady()),
@@ -158,7 +158,10 @@ final class ConvergencePhase {
         if (plan.profile().faults().kinds().contains(FaultKind.QUORUM)) {
             String any = cluster.ids().get(0);
             cluster.await(
-                    cluster.members().change(any, state -> state.quorum(Members.CONFIGURED, Members.CONFIGURED)),
+                    cluster.members()
+                            .change(
+                                    any,
+                                    state -> state.withQuorum(Members.CONFIGURED_QUORUM, Members.CONFIGURED_QUORUM)),
                     MOVING_LIMIT);
             cluster.run(QUIET);
             settle();
@@ -171,7 +174,7 @@ final class ConvergencePhase {
         for (String id : cluster.ids()) {
             NodeCore core = cluster.core(id);
             if (core != null) {
-                alike.computeIfAbsent(core.membership().table(), table -> new ArrayList<>())
+                alike.computeIfAbsent(core.membership().directoryTableDigest(), table -> new ArrayList<>())
                         .add(id);
             }
         }
@@ -289,15 +292,16 @@ final class ConvergencePhase {
         poll(cluster, () -> checker.disks.copies(key).stream().distinct().count() <= 1, Duration.ofSeconds(1));
         converged = null;
         VersionSet first = null;
-        for (String owner : checker.disks.owners(key)) {
-            VersionSet found = read(owner, key, new ReadPlan(1, 0, false, TIMEOUT_NANOS, false));
+        for (String primary : checker.disks.primaries(key)) {
+            VersionSet found = read(primary, key, new ReadPlan(1, 0, false, TIMEOUT_NANOS, false));
             if (found == null) {
                 return "";
             }
-            checker.found(owner, key, found);
-            if (!Arrays.equals(found.encoded(), checker.disks.record(owner, key).encoded())) {
-                return "I4 " + key + ": " + owner + " returns " + found + " but its disk has "
-                        + checker.disks.record(owner, key);
+            checker.found(primary, key, found);
+            if (!Arrays.equals(
+                    found.encoded(), checker.disks.record(primary, key).encoded())) {
+                return "I4 " + key + ": " + primary + " returns " + found + " but its disk has "
+                        + checker.disks.record(primary, key);
             }
             if (first != null && !Arrays.equals(first.encoded(), found.encoded())) {
                 return "I4 " + key + ": replicas differ after a read of all N: " + first + " and " + found;

@@ -83,10 +83,10 @@ final class DiskLosses {
     /** Makes the disk lose everything that it writes from now until a crash. */
     void loseSuffix(String id, SeededRandom random) {
         VirtualDisk disk = cluster.machine(id).disk;
-        disk.remember();
+        disk.markRollbackPoint();
         after.accept(random.between(SECOND / 20, 2 * SECOND), () -> {
-            if (mayLose(id) && disk.isLaterThanRemembered()) {
-                lose(id, 0, () -> cluster.goBack(id), this::reportsRecovery);
+            if (mayLose(id) && disk.canRollBack()) {
+                lose(id, 0, () -> cluster.rollBackDisk(id), this::reportsRecovery);
             }
         });
     }

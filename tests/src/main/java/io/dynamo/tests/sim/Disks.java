@@ -40,7 +40,7 @@ final class Disks {
     // What was synced on the disks that have been replaced, by key and node.
     private final Map<String, Map<String, CausalContext>> replaced = new TreeMap<>();
 
-    /** A copy that a fault has left. On a next owner, or in a buffered store on a former one, it counts only if that node ends up an owner. */
+    /** A copy that a fault has left. On a next primary, or in a buffered store on a former one, it counts only if that node ends up a primary. */
     private record Copy(VersionSet set, BooleanSupplier counts) {}
 
     /** The copies of each key, just after a fault has destroyed data. */
@@ -77,14 +77,16 @@ final class Disks {
                         SimulatedSettings.partitions(shape)));
     }
 
-    List<String> owners(String name) {
-        return cluster.members().owners(storeOf(name), keyOf(name), shape.n());
+    List<String> primaries(String name) {
+        return cluster.members().primaries(storeOf(name), keyOf(name), shape.n());
     }
 
     VersionSet record(String id, String name) {
         return decode(
                 KeySpace.RECORDS,
-                cluster.machine(id).disk.shown(KeySpace.RECORDS, key(name).bytes()));
+                cluster.machine(id)
+                        .disk
+                        .visibleValue(KeySpace.RECORDS, key(name).bytes()));
     }
 
     /** Returns the records and hints of a key, on all members. */
@@ -94,7 +96,9 @@ final class Disks {
             copies.add(record(id, name));
             copies.add(decode(
                     KeySpace.HINTS,
-                    cluster.machine(id).disk.shown(KeySpace.HINTS, key(name).bytes())));
+                    cluster.machine(id)
+                            .disk
+                            .visibleValue(KeySpace.HINTS, key(name).bytes())));
         }
         copies.removeIf(VersionSet::isEmpty);
         return copies;
@@ -129,7 +133,7 @@ final class Disks {
     }
 
     /**
-     * A hint is no surviving copy if all its owners had synced it on the disks that were replaced, and it is deleted
+     * A hint is no surviving copy if all its primaries had synced it on the disks that were replaced, and it is deleted
      * while their acknowledgements can still arrive. The latter is known only later.
      */
     private BooleanSupplier isStillOwed(String id, StoredKey key, HintChecker.Hint hint) {
@@ -145,7 +149,7 @@ final class Disks {
         VirtualDisk disk = cluster.machine(id).disk;
         for (KeySpace space : List.of(KeySpace.RECORDS, KeySpace.HINTS)) {
             for (Map.Entry<byte[], byte[]> entry : disk.scan(space, new byte[0], null)) {
-                VersionSet synced = decode(space, disk.synced(space, entry.getKey()));
+                VersionSet synced = decode(space, disk.syncedValue(space, entry.getKey()));
                 replaced.computeIfAbsent(StoredKey.parse(entry.getKey()).toString(), first -> new TreeMap<>())
                         .merge(id, synced.context(), CausalContext::join);
             }
@@ -172,16 +176,17 @@ final class Disks {
                         continue;
                     }
                     VersionSet set = decode(space, entry.getValue());
-                    boolean isOwner = cluster.members().isOwner(id, key);
+                    boolean isPrimary = cluster.members().isPrimary(id, key);
                     boolean isCopying = cluster.members().latest().phase() == Phase.COPYING;
-                    // An abort deletes the copy of a next owner, even if it came from a snapshot.
+                    // An abort deletes the copy of a next primary, even if it came from a snapshot.
                     boolean isHandedOff =
-                            space == KeySpace.HINTS || (acceptedSnapshots.contains(id) && !(isOwner && isCopying));
-                    if (isHandedOff || isOwner) {
-                        boolean isKept = isHandedOff || owners(key.toString()).contains(id) || (isSynced && !isCopying);
+                            space == KeySpace.HINTS || (acceptedSnapshots.contains(id) && !(isPrimary && isCopying));
+                    if (isHandedOff || isPrimary) {
+                        boolean isKept =
+                                isHandedOff || primaries(key.toString()).contains(id) || (isSynced && !isCopying);
                         BooleanSupplier counts = space == KeySpace.HINTS
                                 ? isStillOwed(id, key, HintChecker.parse(entry.getValue()))
-                                : () -> isKept || cluster.members().isOwner(id, key);
+                                : () -> isKept || cluster.members().isPrimary(id, key);
                         left.computeIfAbsent(key.toString(), first -> new ArrayList<>())
                                 .add(new Copy(set, counts));
                     }

@@ -11,7 +11,7 @@ import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.versioning.VersionSetCodec;
 import io.dynamo.core.wire.Envelope;
-import io.dynamo.core.wire.MembershipProtocol.Handshake;
+import io.dynamo.core.wire.MembershipProtocol.Heartbeat;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
@@ -78,7 +78,7 @@ final class DotLedger {
             batch.entries().forEach(entry -> enter(from, nameOf(batch.store(), entry.key()), entry.set()));
         } else if (message instanceof GetReplicaResponse get) {
             enter(from, reads.getOrDefault(to + "/" + envelope.request(), "?"), get.set());
-        } else if (message instanceof Handshake) {
+        } else if (message instanceof Heartbeat) {
             coordinationChecker.heartbeat(from);
         }
     }
@@ -155,7 +155,7 @@ final class DotLedger {
     private static boolean isSameWrite(Version first, Version other) {
         return first.writeId().equals(other.writeId())
                 && first.expiresAtMillis() == other.expiresAtMillis()
-                && (other.isDropped() || Objects.equals(first.content(), other.content()))
+                && (other.isExpiryTombstone() || Objects.equals(first.content(), other.content()))
                 && (first.isRetry()
                         || (first.timestamp() == other.timestamp()
                                 && Objects.equals(first.tombstoneMetadata(), other.tombstoneMetadata())));

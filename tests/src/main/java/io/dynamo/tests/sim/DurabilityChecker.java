@@ -43,10 +43,11 @@ final class DurabilityChecker {
 
     /** Records that a client got the acknowledgement of its write. */
     void acknowledged(WriteEvent write, WriteResult result) {
-        List<String> owners = new ArrayList<>(result.acknowledged());
-        owners.removeAll(result.hinted());
-        Members.Owning owning = cluster.members().acknowledged(result.coordinator(), write.key(), shape.n(), owners);
-        write.acknowledgedBy(owning.nodes(), owning.of());
+        List<String> primaries = new ArrayList<>(result.acknowledged());
+        primaries.removeAll(result.hinted());
+        Members.PrimarySubset owning =
+                cluster.members().acknowledgingPrimaries(result.coordinator(), write.key(), shape.n(), primaries);
+        write.acknowledgedBy(owning.nodes(), owning.total());
         acknowledged(write, result.context());
     }
 
@@ -78,7 +79,7 @@ final class DurabilityChecker {
         }
     }
 
-    /** A coordinator syncs in place of a silent replica, so its time begins again after a pause. */
+    /** A coordinator syncs in place of an unresponsive replica, so its time begins again after a pause. */
     void expectOneSynced(WriteEvent write, CausalContext written, String coordinator) {
         long sinceNanos = cluster.scheduler().nowNanos();
         cluster.after(ONE_IS_SYNCED, () -> {
@@ -110,16 +111,16 @@ final class DurabilityChecker {
     }
 
     /**
-     * I8 after the faults and before any repair: W owners store each acknowledged write, except for destroyed copies.
+     * I8 after the faults and before any repair: W primaries store each acknowledged write, except for destroyed copies.
      */
     void checkReplicas() {
         for (Acknowledged one : acknowledged) {
             WriteEvent write = one.write();
-            int copies = copies(write, one.written(), disks.owners(write.key()), false, shape.synced());
+            int copies = copies(write, one.written(), disks.primaries(write.key()), false, shape.synced());
             if (copies + history.destroyedSince(write.beganNanos()) < shape.w()) {
                 checker.violated(
                         "I8 " + write.key() + ": write #" + write.number() + " was acknowledged and is stored on "
-                                + copies + " of its owners after the faults, W is " + shape.w());
+                                + copies + " of its primaries after the faults, W is " + shape.w());
             }
         }
     }
@@ -150,6 +151,6 @@ final class DurabilityChecker {
 
     private byte @Nullable [] onDisk(String id, KeySpace space, byte[] key, boolean synced) {
         VirtualDisk disk = cluster.machine(id).disk;
-        return synced ? disk.synced(space, key) : disk.shown(space, key);
+        return synced ? disk.syncedValue(space, key) : disk.visibleValue(space, key);
     }
 }

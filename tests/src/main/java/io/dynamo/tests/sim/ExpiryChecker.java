@@ -188,7 +188,7 @@ final class ExpiryChecker {
     }
 
     /**
-     * Returns whether the records of a live key differ only because wrong clocks made some owners drop all its values.
+     * Returns whether the records of a live key differ only because wrong clocks made some primaries drop all its values.
      * Their digests are equal, so only a read repairs them (ADR 0029).
      */
     boolean differOnlyByEarlyExpiry(List<VersionSet> records) {

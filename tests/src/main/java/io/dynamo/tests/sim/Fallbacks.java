@@ -29,7 +29,7 @@ final class Fallbacks {
                         || request instanceof PutReplicaRequest
                         || request instanceof CoordinatePutRequest)) {
             String name = request.store() + "/" + new String(request.key(), StandardCharsets.UTF_8);
-            if (lastAskedNanos.containsKey(name) && !isOwner(to, name, from)) {
+            if (lastAskedNanos.containsKey(name) && !isPrimary(to, name, from)) {
                 lastAskedNanos.put(name, cluster.scheduler().nowNanos());
             }
         }
@@ -40,12 +40,12 @@ final class Fallbacks {
         lastAskedNanos.put(name, -1L);
     }
 
-    /** Returns whether a fallback may have answered a call. A node that is not an owner can ask itself, without a frame. */
+    /** Returns whether a fallback may have answered a call. A node that is not a primary can ask itself, without a frame. */
     boolean mayHaveAnswered(String name, String caller, long beganNanos) {
-        return lastAskedNanos.getOrDefault(name, Long.MAX_VALUE) >= beganNanos || !isOwner(caller, name, caller);
+        return lastAskedNanos.getOrDefault(name, Long.MAX_VALUE) >= beganNanos || !isPrimary(caller, name, caller);
     }
 
-    private boolean isOwner(String id, String name, String asking) {
-        return disks.owners(name).contains(id) && cluster.members().isOwner(id, disks.key(name), asking);
+    private boolean isPrimary(String id, String name, String asking) {
+        return disks.primaries(name).contains(id) && cluster.members().isPrimary(id, disks.key(name), asking);
     }
 }

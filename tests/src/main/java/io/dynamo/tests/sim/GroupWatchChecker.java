@@ -61,7 +61,7 @@ final class GroupWatchChecker<V> {
         }
         long beganNanos = cluster.scheduler().nowNanos();
         Map<String, List<Version>> existing = new TreeMap<>();
-        group.names.forEach(name -> existing.put(name, onAllOwners(name)));
+        group.names.forEach(name -> existing.put(name, onAllPrimaries(name)));
         watcher.startGroup(group.store, group.codec, group.reconciler, GroupWatches.PREFIX, this::called);
         existing.forEach((name, before) -> {
             if (!shown.containsKey(name)
@@ -69,13 +69,13 @@ final class GroupWatchChecker<V> {
                     && !checker.history.exemptions.applies(
                             Exemption.READ_AFTER_DATA_LOSS,
                             checker.disks.lossesSince(beganNanos).findAny().isPresent())) {
-                violated(name, "has opened without " + before + ", which all owners store");
+                violated(name, "has opened without " + before + ", which all primaries store");
             }
         });
     }
 
-    private List<Version> onAllOwners(String name) {
-        List<VersionSet> records = checker.disks.owners(name).stream()
+    private List<Version> onAllPrimaries(String name) {
+        List<VersionSet> records = checker.disks.primaries(name).stream()
                 .map(id -> checker.disks.record(id, name))
                 .toList();
         return records.get(0).versions().stream()
@@ -116,7 +116,7 @@ final class GroupWatchChecker<V> {
         }
     }
 
-    /** Waits until the watcher has what reads of all owners show. Nobody may write meanwhile. */
+    /** Waits until the watcher has what reads of all primaries show. Nobody may write meanwhile. */
     void awaitLastState() {
         Store<V> store = WatchChecker.open(cluster).get(0).store(group.store, group.codec, group.reconciler);
         Map<String, Object> expected = new TreeMap<>();

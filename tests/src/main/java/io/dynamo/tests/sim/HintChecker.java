@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that a fallback deletes a hint only after the owner has the record on disk (HINT, Dynamo §4.6). It sees every
+ * Checks that a fallback deletes a hint only after the primary has the record on disk (HINT, Dynamo §4.6). It sees every
  * batch that a node writes. It decodes the bytes itself, so that an error in the product's codec cannot hide a
  * violation.
  */
@@ -52,7 +52,7 @@ final class HintChecker {
         this.violated = violated;
     }
 
-    /** A stored hint: the owners that missed the record, and the record. */
+    /** A stored hint: the primaries that missed the record, and the record. */
     record Hint(List<String> targets, VersionSet set) {}
 
     static Hint parse(byte[] bytes) {
@@ -84,7 +84,7 @@ final class HintChecker {
                 Hint after = value == null ? new Hint(List.of(), VersionSet.EMPTY) : parse(value);
                 StoredKey key = StoredKey.parse(change.key());
                 ledger.enter(fallback, key.toString(), after.set());
-                byte[] before = cluster.machine(fallback).disk.shown(KeySpace.HINTS, change.key());
+                byte[] before = cluster.machine(fallback).disk.visibleValue(KeySpace.HINTS, change.key());
                 if (before == null && value != null) {
                     lives.merge(key.toString(), 1, Integer::sum);
                 }
@@ -102,7 +102,7 @@ final class HintChecker {
         }
     }
 
-    /** Records since when the current hint exists for each owner. */
+    /** Records since when the current hint exists for each primary. */
     private void keep(String fallback, String key, @Nullable Hint before, Hint after) {
         List<String> same = before != null && before.set().equals(after.set()) ? before.targets() : List.of();
         for (String target : after.targets()) {
@@ -120,22 +120,22 @@ final class HintChecker {
     }
 
     private void handedOff(String fallback, StoredKey key, VersionSet set, String target) {
-        // Without syncing, a crash may have destroyed the owner's copy after it was acknowledged.
-        if (!isSynced || !cluster.ids().contains(target) || !cluster.members().isOwner(target, key, fallback)) {
+        // Without syncing, a crash may have destroyed the primary's copy after it was acknowledged.
+        if (!isSynced || !cluster.ids().contains(target) || !cluster.members().isPrimary(target, key, fallback)) {
             return;
         }
         if (target.equals(fallback)) {
-            // It is an owner: the same batch makes the hint its own record.
+            // It is a primary: the same batch makes the hint its own record.
             return;
         }
         if (cluster.machine(target).wipes > 0
                 && cluster.machine(target).wipedNanos
                         >= storedNanos.getOrDefault(name(fallback, target, key.toString(), set), 0L)) {
-            // The owner had the record and lost it with its whole disk.
+            // The primary had the record and lost it with its whole disk.
             return;
         }
 
-        byte[] record = cluster.machine(target).disk.synced(KeySpace.RECORDS, key.bytes());
+        byte[] record = cluster.machine(target).disk.syncedValue(KeySpace.RECORDS, key.bytes());
         if (!Disks.decode(KeySpace.RECORDS, record)
                 .context()
                 .join(pruned.apply(target, key.toString()))

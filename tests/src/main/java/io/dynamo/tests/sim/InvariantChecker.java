@@ -107,7 +107,7 @@ final class InvariantChecker {
         this.hints = new HintChecker(cluster, shape.synced(), ledger, this::forgotten, this::violated);
         this.durability = new DurabilityChecker(cluster, this, pruning);
         LateRetries retries = new LateRetries(cluster, history::storedLate);
-        history.writeIdRetention(SimulatedSettings.idTtl(profile.bounds()));
+        history.writeIdRetention(SimulatedSettings.writeIdRetention(profile.bounds()));
         cluster.tapDisks((id, batch) -> {
             retries.stored(id, batch);
             pruning.stored(id, batch);
@@ -229,7 +229,7 @@ final class InvariantChecker {
             for (MemberStatus member : node.status().getMembersList()) {
                 if (member.getState() != State.UP && member.getState() != State.SELF) {
                     violated("VIEW node " + id + " shows " + member.getId() + " as " + member.getState()
-                            + " although nothing is wrong: " + member.getWhy());
+                            + " although nothing is wrong: " + member.getReason());
                 }
             }
         }
@@ -245,7 +245,7 @@ final class InvariantChecker {
         NodeCore core = cluster.core(node);
         if (core == null
                 || canAlwaysCoordinate(node)
-                || (storageWorks(core) && cluster.members().isOwner(node, disks.key(key), node))) {
+                || (storageWorks(core) && cluster.members().isPrimary(node, disks.key(key), node))) {
             return new Reach(own, own);
         }
         int ofBestCoordinator = cluster.ids().stream()
@@ -272,7 +272,7 @@ final class InvariantChecker {
             return 0;
         }
         Health health = core.health();
-        if (cluster.members().hasBegun()) {
+        if (cluster.members().areChangesEnabled()) {
             // A node that is joining or leaving takes no hints, and may know that before this node does.
             return (int) Arrays.stream(core.routing().preferenceList(0))
                     .filter(peer -> peer.isLinked() && (storageWorks(core) || !peer.isSelf()))
@@ -290,7 +290,7 @@ final class InvariantChecker {
     /** WRITEABLE: a node that is linked to W nodes must not refuse a write, even if these nodes are fallbacks. */
     void refused(WriteEvent write, String node, Reach before, long beganNanos, Throwable failure) {
         // A slow refusal proves nothing: a link may have been interrupted meanwhile.
-        int w = failure instanceof QuorumException quorum && cluster.members().hasBegun()
+        int w = failure instanceof QuorumException quorum && cluster.members().areChangesEnabled()
                 ? quorum.required()
                 : shape.w();
         boolean isAtOnce = cluster.scheduler().nowNanos() - beganNanos < AT_ONCE_NANOS;
@@ -310,13 +310,13 @@ final class InvariantChecker {
     }
 
     /**
-     * Returns the maximum number of siblings that a key may have. The limit applies to each coordinator: each owner, each replaced
-     * disk of an owner, and each new hint.
+     * Returns the maximum number of siblings that a key may have. The limit applies to each coordinator: each primary, each replaced
+     * disk of a primary, and each new hint.
      */
     int siblingsMax(String key, int ofEach) {
         int wipes =
                 cluster.ids().stream().mapToInt(id -> cluster.machine(id).wipes).sum();
-        // Each change of owners brings new coordinators.
+        // Each change of primaries brings new coordinators.
         int changes = (int) cluster.members().latest().number();
         return ofEach * (shape.n() + hints.lives(key) + wipes + changes * shape.n());
     }
@@ -343,7 +343,7 @@ final class InvariantChecker {
             violated("I12 " + end.key() + ": the record covers writes, but has neither a value nor a tombstone");
         }
         for (Actor actor : set.context().actors()) {
-            Dot last = new Dot(actor, set.context().highest(actor));
+            Dot last = new Dot(actor, set.context().highestCounter(actor));
             if (!ledger.knows(last)) {
                 violated("I11 " + end.key() + ": the context covers " + last + ", which does not exist");
             }
@@ -404,7 +404,7 @@ final class InvariantChecker {
     private void judgeBuffers(List<String> all) {
         int allowed = profile.bounds().promise().writeBuffer();
         for (String id : cluster.ids()) {
-            int most = cluster.machine(id).bufferedMost;
+            int most = cluster.machine(id).writeBufferPeak;
             if (most > allowed) {
                 all.add("I11 node " + id + " had acknowledged " + most
                         + " records before writing them; allowed: at most " + allowed);

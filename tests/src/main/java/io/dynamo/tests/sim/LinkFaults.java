@@ -30,7 +30,7 @@ final class LinkFaults {
     }
 
     /** Starts a fault around a node; the returned task ends it. */
-    Runnable strike(Fault fault, String id, List<String> owners, SeededRandom random) {
+    Runnable strike(Fault fault, String id, List<String> primaries, SeededRandom random) {
         return switch (fault.kind()) {
             case ISOLATE -> cut(between(List.of(id), all()));
             case HALVES, SPLIT -> cut(halves(shuffled(random)));
@@ -39,7 +39,7 @@ final class LinkFaults {
             case MAJORITY_RING ->
                 cut(all().size() < 4 ? bridge(id, shuffled(random)) : notNeighbours(shuffled(random)));
             case ONE_WAY -> cut(oneWay(id, random));
-            case OWNERS_CUT -> cut(between(owners, all()));
+            case PRIMARIES_CUT -> cut(between(primaries, all()));
             case CLOG -> clog(id, fault.lastsNanos());
             case SWIZZLE_CLOG -> swizzle(random, fault.lastsNanos());
             case SLOW_PEER -> slow(id, 2 + random.below(SLOWER_MAX - 1));
@@ -131,8 +131,8 @@ final class LinkFaults {
     }
 
     private Runnable slow(String id, int factor) {
-        network.slow(port(id), factor);
-        return () -> network.slow(port(id), 1);
+        network.setDelayFactor(port(id), factor);
+        return () -> network.setDelayFactor(port(id), 1);
     }
 
     private List<String> all() {

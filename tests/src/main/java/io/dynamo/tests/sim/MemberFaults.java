@@ -72,7 +72,7 @@ final class MemberFaults {
         boolean isAlone = cluster.members().areAddressesKnown();
         crash.run();
         if (isAlone && cluster.machine(id).run == null) {
-            cluster.members().move(id);
+            cluster.members().changeAddress(id);
         }
     }
 
@@ -87,7 +87,7 @@ final class MemberFaults {
     void changeQuorum(SeededRandom drawn) {
         int n = 2 + drawn.below(3);
         StoreQuorum wanted = new StoreQuorum(Plan.SIBLINGS, n, 2, Math.max(2, n - 1));
-        var unused = change("", state -> state.quorum(Members.CONFIGURED, wanted));
+        var unused = change("", state -> state.withQuorum(Members.CONFIGURED_QUORUM, wanted));
     }
 
     /** Lets each node ask to leave, all at once. One of them may. */
@@ -121,7 +121,7 @@ final class MemberFaults {
     }
 
     private void awaitGone(String id, DiskLosses losses) {
-        if (cluster.members().gone().contains(id)) {
+        if (cluster.members().departed().contains(id)) {
             losses.replaced(id);
         } else {
             after.accept(AGAIN_NANOS, () -> awaitGone(id, losses));
@@ -141,7 +141,7 @@ final class MemberFaults {
                 .toList();
     }
 
-    /** Asks any other owner of partitions to change the cluster. */
+    /** Asks any other primary of partitions to change the cluster. */
     private CompletableFuture<ClusterState> change(String except, UnaryOperator<ClusterState> how) {
         List<String> others = cluster.members().latest().voters().stream()
                 .filter(id -> !id.equals(except) && cluster.core(id) != null)

@@ -41,7 +41,7 @@ final class MissedWriteChecker {
                 && disk.failedWrites() + disk.failedReads() + disk.corruptReads() == 0;
     }
 
-    /** A delivered hint may cover retries of writes; the other owners get these entries by anti-entropy. */
+    /** A delivered hint may cover retries of writes; the other primaries get these entries by anti-entropy. */
     private static VersionSet withoutRetries(VersionSet set) {
         return set.without(set.context().only(Actor::isRetry), actor -> false);
     }

@@ -88,12 +88,12 @@ final class Nemesis {
             case ROLLING_RESTART -> rollingRestart(fault.lastsNanos(), random);
             case PAUSE, STALL -> cluster.pause(id, Duration.ofNanos(fault.lastsNanos()));
             case SLOW_DISK -> {
-                cluster.machine(id).disk.slow(2 + random.below(99));
-                lasts(fault, id, () -> cluster.machine(id).disk.slow(1));
+                cluster.machine(id).disk.setDelayFactor(2 + random.below(99));
+                lasts(fault, id, () -> cluster.machine(id).disk.setDelayFactor(1));
             }
             case FULL_DISK -> {
-                cluster.machine(id).disk.full(true);
-                lasts(fault, id, () -> cluster.machine(id).disk.full(false));
+                cluster.machine(id).disk.setFull(true);
+                lasts(fault, id, () -> cluster.machine(id).disk.setFull(false));
             }
             case HUNG_DISK -> {
                 cluster.hangDisk(id, true);
@@ -116,7 +116,7 @@ final class Nemesis {
             }
             case CLOCK_JUMP -> clocks.jump(id, random, fault.lastsNanos());
             case CLOCK_STROBE -> clocks.strobe(id, random, fault.lastsNanos());
-            default -> after(fault.lastsNanos(), links.strike(fault, id, owners(random), random));
+            default -> after(fault.lastsNanos(), links.strike(fault, id, primaries(random), random));
         }
     }
 
@@ -169,10 +169,10 @@ final class Nemesis {
         }
     }
 
-    /** Returns the owners of one of the workload's keys. */
-    private List<String> owners(SeededRandom random) {
+    /** Returns the primaries of one of the workload's keys. */
+    private List<String> primaries(SeededRandom random) {
         List<String> names = plan.allKeys();
-        return names.isEmpty() ? List.of() : checker.disks.owners(names.get(random.below(names.size())));
+        return names.isEmpty() ? List.of() : checker.disks.primaries(names.get(random.below(names.size())));
     }
 
     private void after(long nanos, Runnable what) {

@@ -122,7 +122,7 @@ record Plan(
     }
 
     /** Returns whether the nodes start on empty disks and found their cluster, as they do in one run of four. */
-    boolean isFoundedBySeeds() {
+    boolean isBootstrappedBySeeds() {
         return new SeededRandom(seed, "founding").happens(0.25);
     }
 

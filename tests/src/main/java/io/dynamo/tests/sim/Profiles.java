@@ -73,7 +73,7 @@ final class Profiles {
                     .pruning(random.happens(0.3) ? 1 + random.below(3) : 0);
         }
         if (!shape.synced()) {
-            bounds = bounds.promising(
+            bounds = bounds.withDurability(
                     new SimulationProfile.Promise(random.happens(0.5), random.happens(0.5) ? 1 + random.below(20) : 0));
         }
         SimulationProfile.Workload work = workload();
@@ -103,7 +103,7 @@ final class Profiles {
         Set<FaultKind> kinds = EnumSet.noneOf(FaultKind.class);
         for (FaultKind kind : FaultKind.values()) {
             double probability = switch (kind) {
-                case ISOLATE, HALVES, BRIDGE, MAJORITY_RING, ONE_WAY, OWNERS_CUT ->
+                case ISOLATE, HALVES, BRIDGE, MAJORITY_RING, ONE_WAY, PRIMARIES_CUT ->
                     features.contains(Feature.PARTITIONS) ? 0.4 : 0;
                 case CLOG, SWIZZLE_CLOG, SLOW_PEER, STALL, WIPE -> 0.3;
                 case CLOCK_JUMP -> features.contains(Feature.CLOCK_JUMPS) ? 1 : 0;
@@ -129,7 +129,7 @@ final class Profiles {
     private SimulationProfile forwarded() {
         EnumSet<FaultKind> kinds = EnumSet.of(FaultKind.STALL);
         if (random.happens(0.5)) {
-            kinds.addAll(EnumSet.of(FaultKind.ISOLATE, FaultKind.ONE_WAY, FaultKind.OWNERS_CUT, FaultKind.CLOG));
+            kinds.addAll(EnumSet.of(FaultKind.ISOLATE, FaultKind.ONE_WAY, FaultKind.PRIMARIES_CUT, FaultKind.CLOG));
         }
         int n = random.happens(0.7) ? 3 : 2;
         int clients = 1 + random.below(3);
@@ -182,7 +182,7 @@ final class Profiles {
                 FaultKind.ISOLATE,
                 FaultKind.HALVES,
                 FaultKind.ONE_WAY,
-                FaultKind.OWNERS_CUT,
+                FaultKind.PRIMARIES_CUT,
                 FaultKind.CLOG,
                 FaultKind.PAUSE,
                 FaultKind.SLOW_DISK));

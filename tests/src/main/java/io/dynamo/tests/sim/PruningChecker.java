@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the pruning of version vectors, by looking at every batch that a node writes. An entry may be pruned if every
- * owner has synced all writes that it covers, and none of their versions exists any more, in a record or a hint. No
+ * primary has synced all writes that it covers, and none of their versions exists any more, in a record or a hint. No
  * such version may come back (I5). A write whose entry is pruned must be too old to be retried (I3). Other checkers
  * ask here whether a missing entry was pruned.
  */
@@ -55,11 +55,11 @@ final class PruningChecker {
         Map<byte[], VersionSet> latest = new TreeMap<>(Arrays::compareUnsigned);
         for (WriteBatch.Change change : batch.changes()) {
             if (change.space() == KeySpace.RECORDS) {
-                VersionSet shown = set(cluster.machine(node).disk.shown(KeySpace.RECORDS, change.key()));
+                VersionSet shown = set(cluster.machine(node).disk.visibleValue(KeySpace.RECORDS, change.key()));
                 VersionSet before = latest.getOrDefault(change.key(), shown);
                 VersionSet after = set(change.value());
                 CausalContext pruned =
-                        before.context().only(actor -> after.context().highest(actor) == 0);
+                        before.context().only(actor -> after.context().highestCounter(actor) == 0);
                 String place = node + '/' + StoredKey.parse(change.key());
                 boolean isNew = Objects.equals(before, removed.get(place));
                 if (!Objects.equals(shown, removed.get(place)) || after.equals(shown)) {
@@ -73,7 +73,7 @@ final class PruningChecker {
                 }
                 checkNotRestored(node, StoredKey.parse(change.key()), before, after);
             } else if (change.space() == KeySpace.HINTS && change.value() != null) {
-                byte[] before = cluster.machine(node).disk.shown(KeySpace.HINTS, change.key());
+                byte[] before = cluster.machine(node).disk.visibleValue(KeySpace.HINTS, change.key());
                 checkNotRestored(
                         node,
                         StoredKey.parse(change.key()),
@@ -92,23 +92,24 @@ final class PruningChecker {
     private void check(String node, StoredKey key, CausalContext pruned) {
         String name = key.toString();
         String what = "I5 " + name + ": " + node + " prunes " + pruned;
-        for (String owner : disks.owners(name)) {
-            VirtualDisk disk = cluster.machine(owner).disk;
-            VersionSet synced = set(disk.synced(KeySpace.RECORDS, key.bytes()));
-            boolean knows = synced.context().join(of(owner, name)).covers(pruned);
-            if (!knows && cluster.machine(owner).wipes == 0) {
-                violated.accept(what + " while the disk of " + owner + " does not cover all of it");
+        for (String primary : disks.primaries(name)) {
+            VirtualDisk disk = cluster.machine(primary).disk;
+            VersionSet synced = set(disk.syncedValue(KeySpace.RECORDS, key.bytes()));
+            boolean knows = synced.context().join(of(primary, name)).covers(pruned);
+            if (!knows && cluster.machine(primary).wipes == 0) {
+                violated.accept(what + " while the disk of " + primary + " does not cover all of it");
             }
-            if (!cluster.isOnOlderDisk(owner)
-                    && (exists(synced, pruned) || exists(set(disk.shown(KeySpace.RECORDS, key.bytes())), pruned))) {
-                violated.accept(what + " while a covered version still exists on " + owner);
+            if (!cluster.isRecoveringFromDiskLoss(primary)
+                    && (exists(synced, pruned)
+                            || exists(set(disk.visibleValue(KeySpace.RECORDS, key.bytes())), pruned))) {
+                violated.accept(what + " while a covered version still exists on " + primary);
             }
         }
         for (String id : cluster.ids()) {
             VirtualDisk disk = cluster.machine(id).disk;
-            if (!cluster.isOnOlderDisk(id)
-                    && (isInHint(disk.shown(KeySpace.HINTS, key.bytes()), pruned)
-                            || isInHint(disk.synced(KeySpace.HINTS, key.bytes()), pruned))) {
+            if (!cluster.isRecoveringFromDiskLoss(id)
+                    && (isInHint(disk.visibleValue(KeySpace.HINTS, key.bytes()), pruned)
+                            || isInHint(disk.syncedValue(KeySpace.HINTS, key.bytes()), pruned))) {
                 violated.accept(what + " while " + id + " has a hint with a covered version");
             }
         }
@@ -164,8 +165,8 @@ final class PruningChecker {
 
     /** Returns the entries that a node has pruned from a key. */
     CausalContext of(String node, String key) {
-        // A new owner, or one that has lost its disk, copies records that were pruned before.
-        boolean hasCopied = cluster.members().hasBegun() || cluster.machine(node).wipes > 0;
+        // A new primary, or one that has lost its disk, copies records that were pruned before.
+        boolean hasCopied = cluster.members().areChangesEnabled() || cluster.machine(node).wipes > 0;
         return of(key, one -> hasCopied || one.node().equals(node));
     }
 

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the purging of deleted and expired records, by looking at every batch that a node writes (I5). A record may be
- * purged if every owner has synced it, and no hint contains an older version. No purged version may come back. Other
+ * purged if every primary has synced it, and no hint contains an older version. No purged version may come back. Other
  * checkers ask here whether a missing record was purged.
  */
 final class PurgeChecker {
@@ -45,7 +45,7 @@ final class PurgeChecker {
         for (WriteBatch.Change change : batch.changes()) {
             byte[] value = change.value();
             if (change.space() == KeySpace.RECORDS && value == null) {
-                byte[] before = cluster.machine(node).disk.shown(KeySpace.RECORDS, change.key());
+                byte[] before = cluster.machine(node).disk.visibleValue(KeySpace.RECORDS, change.key());
                 if (before != null) {
                     checkPurge(node, StoredKey.parse(change.key()), DotLedger.setIn(before));
                 }
@@ -57,32 +57,33 @@ final class PurgeChecker {
     }
 
     private void checkPurge(String node, StoredKey key, VersionSet set) {
-        if (cluster.members().hasBegun()
-                && !(disks.owners(key.toString()).contains(node)
-                        && cluster.members().isOwner(node, key, node))) {
-            // A former owner deletes its copy. On a snapshot it may finish doing so, although it is an owner again.
+        if (cluster.members().areChangesEnabled()
+                && !(disks.primaries(key.toString()).contains(node)
+                        && cluster.members().isPrimary(node, key, node))) {
+            // A former primary deletes its copy. On a snapshot it may finish doing so, although it is a primary again.
             return;
         }
-        for (String owner : disks.owners(key.toString())) {
-            SimulatedMachine machine = cluster.machine(owner);
-            // The record must have expired by the clock of each owner.
+        for (String primary : disks.primaries(key.toString())) {
+            SimulatedMachine machine = cluster.machine(primary);
+            // The record must have expired by the clock of each primary.
             if (machine.clock.jumps() == 0
                     && DotLedger.visible(key.store(), set)
                             .asOf(machine.clock.wallMillis(cluster.scheduler().nowNanos()))
                             .hasValue()) {
-                violated.accept("I5 " + key + ": " + node + " purges " + set + ", which still has a value on " + owner);
-            }
-            if (machine.wipes == 0 && !knows(owner, key, set.context())) {
                 violated.accept(
-                        "I5 " + key + ": purged by " + node + " while the disk of " + owner + " does not have it");
+                        "I5 " + key + ": " + node + " purges " + set + ", which still has a value on " + primary);
+            }
+            if (machine.wipes == 0 && !knows(primary, key, set.context())) {
+                violated.accept(
+                        "I5 " + key + ": purged by " + node + " while the disk of " + primary + " does not have it");
             }
         }
         for (String id : cluster.ids()) {
             VirtualDisk disk = cluster.machine(id).disk;
             // A snapshot may have replaced the disk since its node agreed. Its hints must still not spread.
-            if (!cluster.isOnOlderDisk(id)
-                    && (hasOlderHint(disk.shown(KeySpace.HINTS, key.bytes()), set)
-                            || hasOlderHint(disk.synced(KeySpace.HINTS, key.bytes()), set))) {
+            if (!cluster.isRecoveringFromDiskLoss(id)
+                    && (hasOlderHint(disk.visibleValue(KeySpace.HINTS, key.bytes()), set)
+                            || hasOlderHint(disk.syncedValue(KeySpace.HINTS, key.bytes()), set))) {
                 violated.accept(
                         "I5 " + key + ": purged by " + node + " while " + id + " has a hint with an older version");
             }
@@ -91,14 +92,14 @@ final class PurgeChecker {
                 .add(new Purge(node, cluster.scheduler().nowNanos(), set.context()));
     }
 
-    private boolean knows(String owner, StoredKey key, CausalContext context) {
-        byte[] record = cluster.machine(owner).disk.synced(KeySpace.RECORDS, key.bytes());
+    private boolean knows(String primary, StoredKey key, CausalContext context) {
+        byte[] record = cluster.machine(primary).disk.syncedValue(KeySpace.RECORDS, key.bytes());
         return (record != null
                         && DotLedger.setIn(record)
                                 .context()
-                                .join(pruning.of(owner, key.toString()))
+                                .join(pruning.of(primary, key.toString()))
                                 .covers(context))
-                || hasPurged(owner, key.toString(), context);
+                || hasPurged(primary, key.toString(), context);
     }
 
     private static boolean hasOlderHint(byte @Nullable [] hint, VersionSet purged) {
@@ -110,12 +111,12 @@ final class PurgeChecker {
     private void checkNotRestored(String node, KeySpace space, StoredKey key, VersionSet set) {
         SimulatedMachine machine = cluster.machine(node);
         // Versions that an old copy of a disk contains may stay there, but must not spread.
-        byte[] shown = machine.wipes == 0 ? null : machine.disk.shown(space, key.bytes());
+        byte[] shown = machine.wipes == 0 ? null : machine.disk.visibleValue(space, key.bytes());
         List<Version> before = Disks.decode(space, shown).versions();
         for (Purge purge : purges.getOrDefault(key.toString(), List.of())) {
             if (set.context().equals(purge.context())
                     && !DotLedger.visible(key.store(), set).hasValue()) {
-                // An owner that missed the purge may send the tombstone again, with the values that lost to it.
+                // A primary that missed the purge may send the tombstone again, with the values that lost to it.
                 continue;
             }
             for (Version version : set.versions()) {
@@ -131,11 +132,11 @@ final class PurgeChecker {
     }
 
     /**
-     * Returns whether a node has purged a record whose context covers this one. Where members change, a later owner may
+     * Returns whether a node has purged a record whose context covers this one. Where members change, a later primary may
      * never have received a record that the earlier ones have purged.
      */
     private boolean hasPurged(String node, String key, CausalContext context) {
-        boolean mayBeLater = cluster.members().hasBegun();
+        boolean mayBeLater = cluster.members().areChangesEnabled();
         return purges.getOrDefault(key, List.of()).stream()
                 .anyMatch(purge -> (mayBeLater || purge.node().equals(node))
                         && purge.context().covers(context));

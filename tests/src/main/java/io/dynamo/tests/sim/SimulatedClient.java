@@ -127,7 +127,7 @@ final class SimulatedClient {
     }
 
     private void note(String what) {
-        cluster.network().trace().noted(name + " " + cluster.scheduler().nowNanos() + " " + what);
+        cluster.network().trace().recordFact(name + " " + cluster.scheduler().nowNanos() + " " + what);
     }
 
     /** One operation with all its attempts. */
@@ -218,7 +218,7 @@ final class SimulatedClient {
                             cluster.scheduler().nowNanos(),
                             name,
                             cluster.members()
-                                    .answered(
+                                    .respondingPrimaries(
                                             first,
                                             key,
                                             checker.profile().shape().n(),

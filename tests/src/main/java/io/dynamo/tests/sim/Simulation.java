@@ -125,7 +125,7 @@ public final class Simulation {
             nodesByZone.merge(zones == 1 ? "" : "zone-" + i % zones, 1, Integer::sum);
         }
         VirtualCluster cluster =
-                new VirtualCluster(plan.timingSeed(), plan.profile(), nodesByZone, null, plan.isFoundedBySeeds());
+                new VirtualCluster(plan.timingSeed(), plan.profile(), nodesByZone, null, plan.isBootstrappedBySeeds());
         List<String> names = cluster.zones();
         for (int i = 0; i < names.size(); i++) {
             for (String other : names.subList(0, i)) {
@@ -224,10 +224,10 @@ public final class Simulation {
 
     private void promise() {
         SimulationProfile.Shape shape = plan.profile().shape();
-        // Where members change, each event names only those nodes that were owners then.
+        // Where members change, each event names only those nodes that were primaries then.
         boolean isGrowing = !Collections.disjoint(plan.profile().faults().kinds(), FaultKind.OF_MEMBERS);
         if (isGrowing) {
-            cluster.members().begin();
+            cluster.members().enableChanges();
         }
         for (String name : plan.clientKeys()) {
             String store = name.substring(0, name.indexOf('/'));
@@ -240,7 +240,8 @@ public final class Simulation {
                             store.equals(VirtualCluster.LWW_STORE),
                             isGrowing
                                     ? SimulatedSettings.everyId()
-                                    : cluster.members().owners(store, name.substring(store.length() + 1), shape.n())));
+                                    : cluster.members()
+                                            .primaries(store, name.substring(store.length() + 1), shape.n())));
         }
     }
 

@@ -79,13 +79,13 @@ final class TrueTime {
         long nanos = cluster.scheduler().nowNanos();
         Map<String, Long> known = knownTo(id);
         long startNanos = known.computeIfAbsent(id, self -> nanos);
-        if (cluster.members().hasBegun()) {
+        if (cluster.members().areChangesEnabled()) {
             // A node forgets a clock as soon as its member is removed, even if that member is still running.
             ClusterState state = cluster.members().latest();
             known.keySet()
                     .removeIf(other ->
                             state.member(other) != null && !state.currentIds().contains(other));
-            known.keySet().removeAll(cluster.members().gone());
+            known.keySet().removeAll(cluster.members().departed());
         }
         boolean knows =
                 known.keySet().stream().filter(other -> !jumped.contains(other)).count() > jumped.size();

@@ -138,7 +138,7 @@ final class WatchChecker {
                         .noneMatch(next -> !next.writeId().equals(version.writeId()) && context.contains(next.dot()));
     }
 
-    /** Owners that missed a longer-lived sibling drop a value too early. It is still current if a hint has it (ADR 0029). */
+    /** Primaries that missed a longer-lived sibling drop a value too early. It is still current if a hint has it (ADR 0029). */
     private boolean isRestoredByHint(String value, List<Version> current) {
         List<Dot> dots = current.stream().map(Version::dot).toList();
         return current.stream().anyMatch(sibling -> sibling.value() != null)
@@ -175,7 +175,7 @@ final class WatchChecker {
 
     private VersionSet stored() {
         return cluster.ids().stream()
-                .filter(id -> !cluster.isOnOlderDisk(id))
+                .filter(id -> !cluster.isRecoveringFromDiskLoss(id))
                 .map(id -> checker.disks.record(id, name))
                 .reduce(VersionSet.EMPTY, VersionSet::merge);
     }
@@ -189,7 +189,7 @@ final class WatchChecker {
         watcher.close();
     }
 
-    /** Waits until the watcher has what a read of all owners shows. Nobody may write meanwhile. */
+    /** Waits until the watcher has what a read of all primaries shows. Nobody may write meanwhile. */
     void awaitLastState() {
         List<String> expected = open(cluster)
                 .get(0)

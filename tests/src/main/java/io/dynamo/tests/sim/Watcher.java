@@ -203,7 +203,7 @@ public final class Watcher<V> {
                 return runtime.delay(isFirst ? 0 : nanos)
                         .thenApply(over -> new GroupChanges(1, isFirst, Collections.emptyMap()));
             }
-            // A cursor is valid at one owner only. With another node for each wait, every answer would be a reset.
+            // A cursor is valid at one primary only. With another node for each wait, every answer would be a reset.
             DynamoNode home = homeByRank.compute(
                     rank,
                     (same, old) -> old != null && nodes.get().contains(old) && !random.happens(0.05) ? old : anyNode());

@@ -23,7 +23,7 @@ class BackgroundWorkTest {
     private static TestCluster owing(int keys, String... settings) {
         TestCluster cluster = TestCluster.of(3, settings);
         cluster.kill("c");
-        cluster.noticeSilence();
+        cluster.awaitFailureDetection();
         for (int i = 0; i < keys; i++) {
             cluster.text("a").put("k" + i, "x".repeat(1_000), Context.none());
         }
@@ -43,7 +43,7 @@ class BackgroundWorkTest {
             assertThat(work(cluster).getHandoffsDone()).isEqualTo(20);
             assertThat(work(cluster).getHandoffsLeft()).isEqualTo(0);
             assertThat(cluster.node("a").status().getId()).isEqualTo("a");
-            assertThat(work(cluster).getRateFraction()).isBetween(BackgroundThrottle.BEGIN, 1.0);
+            assertThat(work(cluster).getRateFraction()).isBetween(BackgroundThrottle.SHARE_INITIAL, 1.0);
         }
     }
 
@@ -53,7 +53,7 @@ class BackgroundWorkTest {
             assertThat(cluster.node("a").status().getRecovery().getPartitions()).isEqualTo(0);
             cluster.network.lose(message -> message.is(CompareTreesRequest.class));
             cluster.kill("a");
-            cluster.noticeSilence();
+            cluster.awaitFailureDetection();
             cluster.changeEngine("a", new TestEngine());
             cluster.start("a");
             cluster.link();

@@ -10,7 +10,7 @@ import io.dynamo.api.OverloadedException;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.WriteResult;
 import io.dynamo.core.versioning.CausalContext;
-import io.dynamo.core.wire.MembershipProtocol.Handshake;
+import io.dynamo.core.wire.MembershipProtocol.Heartbeat;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
@@ -68,11 +68,11 @@ class LaneQueueTest {
             String key = cluster.keyNotOn("d", 3);
             cluster.network.hold(message -> message.is(PollKeyRequest.class));
             waits(cluster, "d", key);
-            String owner = cluster.network.sent(PollKeyRequest.class).get(0).to();
-            whileBusy(cluster, owner, key, 1);
+            String primary = cluster.network.sent(PollKeyRequest.class).get(0).to();
+            whileBusy(cluster, primary, key, 1);
             cluster.time.run(Duration.ofMillis(5));
 
-            assertThat(cluster.node(owner).core().waitCount()).isEqualTo(QUEUE / 4 - 1);
+            assertThat(cluster.node(primary).core().longPollCount()).isEqualTo(QUEUE / 4 - 1);
         }
     }
 
@@ -240,7 +240,7 @@ class LaneQueueTest {
     @Test
     void heartbeats_controlLaneIsFull_areDropped() {
         try (TestCluster cluster = cluster(2)) {
-            cluster.network.hold(message -> isRequest(message, "a", Handshake.class));
+            cluster.network.hold(message -> isRequest(message, "a", Heartbeat.class));
             cluster.time.run(Duration.ofMillis(1_100));
             // The control lane is busy while it reads a member's directory id to check it.
             cluster.engine("a").duringNextRead(() -> cluster.network.deliverHeld(50));

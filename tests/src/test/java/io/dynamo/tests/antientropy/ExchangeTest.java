@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Anti-entropy makes two owners of a partition equal without any read, and costs little if they already are (Dynamo
+ * Anti-entropy makes two primaries of a partition equal without any read, and costs little if they already are (Dynamo
  * §4.7; traps T9, T10).
  */
 class ExchangeTest {
@@ -189,7 +189,7 @@ class ExchangeTest {
     }
 
     @Test
-    void silentPeer_exchangeIsAbandonedAsIncomplete() {
+    void unresponsivePeer_exchangeIsAbandonedAsIncomplete() {
         try (TestCluster cluster = two()) {
             give(cluster, "a", "one", write(1, "x"));
             cluster.network.lose(message -> message.is(CompareRecordResponse.class));
@@ -248,7 +248,7 @@ class ExchangeTest {
     }
 
     @Test
-    void owners_exchangePeriodically_andTheFirstInTheListInitiates() {
+    void primaries_exchangePeriodically_andTheFirstInTheListInitiates() {
         try (TestCluster cluster = two("anti-entropy.interval", "10s")) {
             give(cluster, "b", "one", write(1, "x"));
 

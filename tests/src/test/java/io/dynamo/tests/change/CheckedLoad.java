@@ -39,11 +39,12 @@ final class CheckedLoad {
     private final Deployment cluster;
     private final Random random;
 
-    // The keys that all their owners had after the previous mistake, and those that were acknowledged since.
+    // The keys that all their primaries had after the previous mistake, and those that were acknowledged since.
     private final Map<String, StoredKey> settled = new LinkedHashMap<>();
     private final List<String> recent = new ArrayList<>();
 
-    // The keys that each read of two owners must find. Those that a fallback has acknowledged are not among them yet.
+    // The keys that each read of two primaries must find. Those that a fallback has acknowledged are not among them
+    // yet.
     private final List<String> visible = new ArrayList<>();
     private final List<String> violations = new ArrayList<>();
     private List<DynamoNode> ready = List.of();
@@ -75,7 +76,7 @@ final class CheckedLoad {
         cluster.awaitReady();
         cluster.running().forEach(this::assertHasItsKeys);
 
-        // This read also repairs the owners that have missed a write.
+        // This read also repairs the primaries that have missed a write.
         int all = Math.min(N, cluster.running().size());
         assertThat(cluster.found(any(cluster.running()), recent, Option.r(all), Option.pr(all)))
                 .as("acknowledged writes")
@@ -107,14 +108,14 @@ final class CheckedLoad {
     private void assertHasItsKeys(String id) {
         TestEngine engine = cluster.engines.get(id);
         List<String> lacking = settled.keySet().stream()
-                .filter(key -> engine.get(KeySpace.RECORDS, settled.get(key).bytes()) == null && isOwner(id, key))
+                .filter(key -> engine.get(KeySpace.RECORDS, settled.get(key).bytes()) == null && isPrimary(id, key))
                 .toList();
         assertThat(lacking)
                 .as("keys that node %s lacks although it is ready", id)
                 .isEmpty();
     }
 
-    private boolean isOwner(String id, String key) {
+    private boolean isPrimary(String id, String key) {
         return NodeInspector.of(cluster.node(id)).place("notes", key).preferenceList().stream()
                 .limit(N)
                 .anyMatch(id::equals);

@@ -12,7 +12,7 @@ import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.api.admin.ClusterAdmin.Membership;
 import io.dynamo.api.admin.ClusterAdmin.Phase;
-import io.dynamo.api.admin.MemberChange;
+import io.dynamo.api.admin.MembershipChange;
 import io.dynamo.core.embedded.EmbeddedNode;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.tests.repository.PatientNodes;
@@ -89,7 +89,7 @@ class ClusterAdminTest {
             cluster.kill("b");
             CompletableFuture<Membership> change = cluster.node("a")
                     .admin()
-                    .change(MemberChange.leave("b").forced())
+                    .change(MembershipChange.leave("b").forced())
                     .toCompletableFuture();
 
             cluster.node("a").close();
@@ -101,7 +101,7 @@ class ClusterAdminTest {
         }
     }
 
-    /** Choosing the next owners of a large ring takes seconds. */
+    /** Choosing the next primaries of a large ring takes seconds. */
     @Test
     void node_whileComputingTheNextState_linksAndServes() {
         try (LocalCluster cluster = PatientNodes.local(2)) {
@@ -135,7 +135,7 @@ class ClusterAdminTest {
         try (LocalCluster cluster = PatientNodes.local(nodes)) {
             DynamoNode a = cluster.node("a");
             CompletableFuture<Membership> replaced =
-                    a.admin().change(MemberChange.replace("a", successor)).toCompletableFuture();
+                    a.admin().change(MembershipChange.replace("a", successor)).toCompletableFuture();
             AtomicInteger keys = new AtomicInteger();
             org.awaitility.Awaitility.await()
                     .pollInterval(Duration.ofMillis(10))
@@ -174,7 +174,7 @@ class ClusterAdminTest {
         try (LocalCluster cluster = PatientNodes.local(3)) {
             Membership left = cluster.node("c")
                     .admin()
-                    .change(MemberChange.leave("c").forced())
+                    .change(MembershipChange.leave("c").forced())
                     .toCompletableFuture()
                     .join();
 
@@ -188,7 +188,7 @@ class ClusterAdminTest {
         try (LocalCluster cluster = PatientNodes.local(3)) {
             DynamoNode node = cluster.node("a");
             Membership plan = node.admin()
-                    .plan(MemberChange.join("d"))
+                    .plan(MembershipChange.join("d"))
                     .toCompletableFuture()
                     .join();
 
@@ -203,7 +203,7 @@ class ClusterAdminTest {
     void join_waitsForTheNewNode_andEndsWhenItHasItsData() {
         try (LocalCluster cluster = PatientNodes.local(3)) {
             CompletableFuture<Membership> joined =
-                    cluster.node("a").admin().change(MemberChange.join("d")).toCompletableFuture();
+                    cluster.node("a").admin().change(MembershipChange.join("d")).toCompletableFuture();
             assertThat(cluster.node("a").admin().members().members()).hasSize(3);
 
             cluster.add();
@@ -218,7 +218,7 @@ class ClusterAdminTest {
     @Test
     void impossibleJoin_isRefusedAtOnce() {
         try (LocalCluster cluster = PatientNodes.local(2, DynamoConfig.empty().with("cluster.partitions", 2))) {
-            assertThat(cluster.node("a").admin().change(MemberChange.join("c")))
+            assertThat(cluster.node("a").admin().change(MembershipChange.join("c")))
                     .failsWithin(Duration.ofSeconds(30))
                     .withThrowableThat()
                     .withCauseInstanceOf(IllegalArgumentException.class)
@@ -232,7 +232,7 @@ class ClusterAdminTest {
             DynamoNode node = cluster.node("a");
             assertThatThrownBy(() -> cluster.remove("a")).hasMessageContaining("is the last one");
             assertThatThrownBy(() -> node.admin()
-                            .plan(MemberChange.leave("a"))
+                            .plan(MembershipChange.leave("a"))
                             .toCompletableFuture()
                             .join())
                     .cause()

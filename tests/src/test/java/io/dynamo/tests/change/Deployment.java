@@ -137,7 +137,7 @@ final class Deployment {
         return node(id).store("notes", Codec.utf8(), Reconciler.siblings()).async();
     }
 
-    /** Writes new keys to all their owners. */
+    /** Writes new keys to all their primaries. */
     void write(String through, int keys) {
         Option all = Option.w(Math.min(3, members(through).size()));
         for (int i = 0; i < keys; i++) {

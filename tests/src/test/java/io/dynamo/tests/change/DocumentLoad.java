@@ -33,8 +33,8 @@ final class DocumentLoad {
     static final Duration MESSAGE_LIFETIME = Duration.ofSeconds(5);
 
     private static final Duration COMPACTION_LIMIT = Duration.ofMinutes(8);
-    private static final Option[] ALL_OWNERS = {Option.r(3), Option.pr(3), Option.w(3), Option.pw(3)};
-    private static final Option[] FROM_ALL_OWNERS = {Option.r(3), Option.pr(3)};
+    private static final Option[] ALL_PRIMARIES = {Option.r(3), Option.pr(3), Option.w(3), Option.pw(3)};
+    private static final Option[] FROM_ALL_PRIMARIES = {Option.r(3), Option.pr(3)};
     private static final int RETRIES = 2;
     private static final int ENOUGH_TO_COMPACT = 17;
 
@@ -90,10 +90,10 @@ final class DocumentLoad {
         watchers.add(watcher);
     }
 
-    /** Waits until the watchers have what a read of all owners shows. */
+    /** Waits until the watchers have what a read of all primaries shows. */
     void checkWatchers(String through) {
         Optional<Document> expected =
-                hosts.await(store(through).get(key, FROM_ALL_OWNERS)).value();
+                hosts.await(store(through).get(key, FROM_ALL_PRIMARIES)).value();
         Duration end = hosts.now().plus(Watcher.LIMIT);
         for (Watcher<Document> watcher : watchers) {
             while (!watcher.last().value().equals(expected) || !watcher.isHealthy()) {
@@ -183,8 +183,8 @@ final class DocumentLoad {
             return;
         }
         AsyncStore<Document> store = store(write.node);
-        // A second read of all owners sees at least what the first one has seen.
-        Option[] options = way == 1 ? new Option[] {Option.r(quorum())} : FROM_ALL_OWNERS;
+        // A second read of all primaries sees at least what the first one has seen.
+        Option[] options = way == 1 ? new Option[] {Option.r(quorum())} : FROM_ALL_PRIMARIES;
         send(
                 write,
                 0,
@@ -272,7 +272,7 @@ final class DocumentLoad {
     /** Lets one node remove the sums of another, which leaves entries that only compaction can drop. */
     void leaveDeductions(String adder, String remover) {
         Write write = checker.begin(adder);
-        updateAllOwners(adder, old -> {
+        updateAllPrimaries(adder, old -> {
             Document document = checker.create(write, old);
             // More than all other entries, so that the count shows when they are gone.
             deductions = old.uncompacted() + 3 * ENOUGH_TO_COMPACT;
@@ -281,14 +281,14 @@ final class DocumentLoad {
             }
             return document;
         });
-        updateAllOwners(remover, old -> old.remove("/deducted"));
+        updateAllPrimaries(remover, old -> old.remove("/deducted"));
     }
 
     /** Waits until the deductions are compacted. Only the entries from a clock that was ahead may stay. */
     void awaitCompaction(String through, boolean wasAnyClockAhead) {
         int allowed = wasAnyClockAhead ? deductions - 1 : ENOUGH_TO_COMPACT;
         Duration end = hosts.now().plus(COMPACTION_LIMIT);
-        while (updateAllOwners(through, old -> old).uncompacted() > allowed) {
+        while (updateAllPrimaries(through, old -> old).uncompacted() > allowed) {
             assertThat(hosts.now())
                     .withFailMessage("%s: not compacted after %s", key, COMPACTION_LIMIT)
                     .isLessThan(end);
@@ -297,11 +297,11 @@ final class DocumentLoad {
     }
 
     /**
-     * Checks the document. It must have been compacted since the load has stopped, so that the owners have all writes.
+     * Checks the document. It must have been compacted since the load has stopped, so that the primaries have all writes.
      */
     void checkResult(String through) {
         Document document =
-                hosts.await(store(through).get(key, FROM_ALL_OWNERS)).value().orElse(Document.EMPTY);
+                hosts.await(store(through).get(key, FROM_ALL_PRIMARIES)).value().orElse(Document.EMPTY);
         checker.checkComplete(document);
 
         String bytes = new String(Document.CODEC.encode(document), StandardCharsets.ISO_8859_1);
@@ -325,11 +325,14 @@ final class DocumentLoad {
     }
 
     /** Tries for a minute, because the members take some time to notice that links and clocks are right again. */
-    private Document updateAllOwners(String through, UnaryOperator<Document> change) {
+    private Document updateAllPrimaries(String through, UnaryOperator<Document> change) {
         for (int left = 60; ; left--) {
             try {
                 return hosts.await(store(through)
-                                .update(key, old -> Optional.of(change.apply(old.orElse(Document.EMPTY))), ALL_OWNERS))
+                                .update(
+                                        key,
+                                        old -> Optional.of(change.apply(old.orElse(Document.EMPTY))),
+                                        ALL_PRIMARIES))
                         .orElseThrow();
             } catch (CompletionException e) {
                 if (left == 0 || !(e.getCause() instanceof DynamoException)) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.DynamoException;
 import io.dynamo.api.Option;
-import io.dynamo.api.admin.MemberChange;
+import io.dynamo.api.admin.MembershipChange;
 import io.dynamo.api.document.Document;
 import io.dynamo.api.inspect.NodeInspector;
 import io.dynamo.testkit.internal.SimulationProfile;
@@ -24,7 +24,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The simulation profile {@code documents}: draws cuts, crashes, outages of days, wrong clocks and changes of members under a
+ * The simulation profile {@code documents}: draws cuts, crashes, outages of days, wrong clocks and membership changes under a
  * {@link DocumentLoad}. The faults last long enough for documents to be compacted during them.
  */
 public final class Documents {
@@ -254,18 +254,18 @@ public final class Documents {
     }
 
     /**
-     * Cuts an owner off between a complete read and its write. That owner goes on with a document that is not
+     * Cuts a primary off between a complete read and its write. That primary goes on with a document that is not
      * compacted, and with a clock that is set back.
      */
     private void missCompaction() {
         DocumentLoad load = loads.get(random.nextInt(loads.size()));
         List<String> others = shuffled();
-        String owner = NodeInspector.of(cluster.node(others.get(0)))
+        String primary = NodeInspector.of(cluster.node(others.get(0)))
                 .place(DocumentLoad.STORE, load.key)
                 .preferenceList()
                 .get(0);
-        others.remove(owner);
-        story.note(owner + " misses that " + load.key + " is compacted");
+        others.remove(primary);
+        story.note(primary + " misses that " + load.key + " is compacted");
         idle.addAll(cluster.running());
         load.addOldWriters(others.get(0));
         cluster.run(Duration.ofSeconds(1));
@@ -273,12 +273,12 @@ public final class Documents {
         cluster.run(Duration.ofSeconds(14));
 
         Duration time = Duration.ofSeconds(8);
-        load.compact(others.get(0), () -> others.forEach(other -> hosts.disconnect(port(owner), port(other), time)));
+        load.compact(others.get(0), () -> others.forEach(other -> hosts.disconnect(port(primary), port(other), time)));
         Duration back = Duration.ofHours(doClocksJump ? 1 : 0);
-        hosts.jumpClock(port(owner), back.negated());
-        idle.remove(owner);
+        hosts.jumpClock(port(primary), back.negated());
+        idle.remove(primary);
         cluster.run(time);
-        hosts.jumpClock(port(owner), back);
+        hosts.jumpClock(port(primary), back);
         idle.clear();
     }
 
@@ -305,7 +305,7 @@ public final class Documents {
             String id =
                     cluster.running().get(2 + random.nextInt(cluster.running().size() - 2));
             story.note(id + " leaves");
-            hosts.await(cluster.node("a").admin().change(MemberChange.leave(id)));
+            hosts.await(cluster.node("a").admin().change(MembershipChange.leave(id)));
             cluster.stop(id);
         }
     }

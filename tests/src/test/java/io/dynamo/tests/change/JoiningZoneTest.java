@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.admin.ClusterAdmin;
-import io.dynamo.api.admin.MemberChange;
+import io.dynamo.api.admin.MembershipChange;
 import io.dynamo.testkit.internal.VirtualHosts;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -38,7 +38,7 @@ class JoiningZoneTest {
 
         start("d", zone);
         assertThatThrownBy(() -> nodes.node("d")).hasMessageContainingAll(reason, "node.zone");
-        assertThatThrownBy(() -> hosts.await(admin().plan(MemberChange.join("d", 1, zone))))
+        assertThatThrownBy(() -> hosts.await(admin().plan(MembershipChange.join("d", 1, zone))))
                 .hasMessageContaining(reason);
 
         nodes.kill("d");
@@ -60,7 +60,7 @@ class JoiningZoneTest {
         start("c", zone);
         assertThat(zonesWhenReady()).containsExactly("eu", "us", "eu");
 
-        var replaced = admin().change(MemberChange.replace("c", "d"));
+        var replaced = admin().change(MembershipChange.replace("c", "d"));
         hosts.runUntil(() -> nodes.members("a").contains("d"));
         start("d", zone);
         hosts.await(replaced);

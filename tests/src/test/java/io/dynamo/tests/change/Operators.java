@@ -9,7 +9,7 @@ import io.dynamo.api.Option;
 import io.dynamo.api.admin.ClusterAdmin;
 import io.dynamo.api.admin.ClusterAdmin.Membership;
 import io.dynamo.api.admin.ClusterAdmin.Move;
-import io.dynamo.api.admin.MemberChange;
+import io.dynamo.api.admin.MembershipChange;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.testkit.internal.SimulationProfile;
 import io.dynamo.testkit.internal.VirtualHosts;
@@ -306,7 +306,7 @@ public final class Operators {
 
     private void removeAMemberThatIsUp() {
         List<String> two = some(2);
-        MemberChange remove = MemberChange.remove(two.get(0));
+        MembershipChange remove = MembershipChange.remove(two.get(0));
         pause();
         assertRefused(two.get(1), remove, "node " + two.get(0) + " is up");
         if (random.nextBoolean()) {
@@ -318,7 +318,7 @@ public final class Operators {
 
     private void leave() {
         List<String> two = some(2);
-        MemberChange leave = MemberChange.leave(two.get(0));
+        MembershipChange leave = MembershipChange.leave(two.get(0));
         pause();
         if (live.running().size() == N) {
             assertRefused(two.get(1), leave, "only 2 of N = 3 copies");
@@ -338,7 +338,7 @@ public final class Operators {
         destroy(gone, "are gone");
         pause();
         String through = some(1).get(0);
-        MemberChange remove = MemberChange.remove(gone.toArray(String[]::new));
+        MembershipChange remove = MembershipChange.remove(gone.toArray(String[]::new));
         Membership plan = hosts.await(live.node(through).admin().plan(remove));
         List<Integer> lost = plan.moves().stream()
                 .filter(move -> gone.containsAll(move.from()))
@@ -388,7 +388,7 @@ public final class Operators {
         }
     }
 
-    private void assertRefused(String through, MemberChange change, String consequence) {
+    private void assertRefused(String through, MembershipChange change, String consequence) {
         ClusterAdmin admin = live.node(through).admin();
         assertThat(hosts.await(admin.plan(change)).consequences()).anyMatch(sentence -> sentence.contains(consequence));
         assertThatThrownBy(() -> hosts.await(admin.change(change)), "%s is not refused", change)
@@ -396,7 +396,7 @@ public final class Operators {
     }
 
     /** Cuts begin only when the command has been judged: a member behind a cut cannot be told from a dead one. */
-    private void command(String through, MemberChange change) {
+    private void command(String through, MembershipChange change) {
         story.note(
                 change.kind() + " " + change.nodes() + " through " + through + (change.isForced() ? ", forced" : ""));
         ClusterAdmin admin = live.node(through).admin();

@@ -15,7 +15,7 @@ import io.dynamo.api.Reconciler;
 import io.dynamo.api.admin.ClusterAdmin;
 import io.dynamo.api.admin.ClusterAdmin.Move;
 import io.dynamo.api.admin.ClusterChange;
-import io.dynamo.api.admin.MemberChange;
+import io.dynamo.api.admin.MembershipChange;
 import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.api.inspect.NodeInspector;
 import io.dynamo.core.embedded.EmbeddedNode;
@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A plan lists the moving partitions with their keys, bytes, current owners and next owners. */
+/** A plan lists the moving partitions with their keys, bytes, current primaries and next primaries. */
 class PlanTest {
 
     private static final DynamoConfig FEW_PARTITIONS = DynamoConfig.empty().with("cluster.partitions", 16);
@@ -69,9 +69,9 @@ class PlanTest {
             write(cluster, "wide", 5, 500, 10);
             write(cluster, "narrow", 2, 200, 10);
 
-            List<Move> moves = plan(cluster, MemberChange.join("g"));
+            List<Move> moves = plan(cluster, MembershipChange.join("g"));
             DynamoNode g = cluster.add();
-            g.admin().change(MemberChange.join("g")).toCompletableFuture().join();
+            g.admin().change(MembershipChange.join("g")).toCompletableFuture().join();
 
             assertThat(moves).extracting(Move::stores).containsOnly(List.of(""), List.of("wide"), List.of("narrow"));
             assertThat(moves.stream()
@@ -83,7 +83,7 @@ class PlanTest {
     }
 
     @Test
-    void eachPartition_hasItsOwnSize_evenIfPlannedOnANonOwner() {
+    void eachPartition_hasItsOwnSize_evenIfPlannedOnANonPrimary() {
         try (LocalCluster cluster = PatientNodes.local(5, FEW_PARTITIONS)) {
             String key = IntStream.range(0, 100)
                     .mapToObj(i -> "key" + i)
@@ -117,12 +117,12 @@ class PlanTest {
 
     @Test
     @Tag("deep")
-    void partitionsOfADeadMember_areCountedByTheirOtherOwners() {
+    void partitionsOfADeadMember_areCountedByTheirOtherPrimaries() {
         try (LocalCluster cluster = PatientNodes.local(4, FEW_PARTITIONS)) {
             write(cluster, "notes", 3, 300, 10);
             cluster.kill("d");
 
-            assertThat(plan(cluster, MemberChange.remove("d")))
+            assertThat(plan(cluster, MembershipChange.remove("d")))
                     .isNotEmpty()
                     .allSatisfy(move -> assertThat(move.keys()).isEqualTo(keysIn(cluster, move.partition(), 300)));
         }
@@ -134,7 +134,7 @@ class PlanTest {
                 PatientNodes.local(2, FEW_PARTITIONS.with("quorum.n", 1).with("storage.memory.max-bytes", "1MiB"))) {
             Supplier<List<String>> consequences = () -> cluster.node("a")
                     .admin()
-                    .plan(MemberChange.leave("b"))
+                    .plan(MembershipChange.leave("b"))
                     .toCompletableFuture()
                     .join()
                     .consequences();
@@ -165,7 +165,7 @@ class PlanTest {
 
     @Test
     @Tag("deep")
-    void partitionsWithoutALiveOwner_getTheMeanSize() {
+    void partitionsWithoutALivePrimary_getTheMeanSize() {
         try (LocalCluster cluster = PatientNodes.local(3, FEW_PARTITIONS.with("stores.notes.n", 1))) {
             write(cluster, "notes", 1, 800, 10);
             cluster.kill("c");
@@ -187,7 +187,7 @@ class PlanTest {
                 notes.put("a" + i, "x".repeat(20_000), Context.none());
             }
 
-            assertThat(plan(cluster, MemberChange.join("b")).stream()
+            assertThat(plan(cluster, MembershipChange.join("b")).stream()
                             .mapToLong(Move::bytes)
                             .sum())
                     .isCloseTo(600 * 20_000 + 6_600 * 200, withinPercentage(30));
@@ -197,8 +197,8 @@ class PlanTest {
     @Test
     void ninthConcurrentPlan_isRefused_untilAnotherEnds() {
         try (TestCluster cluster = TestCluster.of(3)) {
-            Supplier<CompletableFuture<?>> plan =
-                    () -> cluster.node("a").admin().plan(MemberChange.join("d")).toCompletableFuture();
+            Supplier<CompletableFuture<?>> plan = () ->
+                    cluster.node("a").admin().plan(MembershipChange.join("d")).toCompletableFuture();
             List<CompletableFuture<?>> plans = Stream.generate(plan).limit(9).toList();
             cluster.time.runUntil(() -> plans.stream().allMatch(CompletableFuture::isDone), Duration.ofMinutes(1));
 
@@ -221,7 +221,7 @@ class PlanTest {
         try (LocalCluster cluster = PatientNodes.local(1, DynamoConfig.empty().with("cluster.partitions", 2))) {
             write(cluster, "notes", 1, keys, 2_000);
 
-            assertThat(plan(cluster, MemberChange.join("b"))).hasSize(2).allSatisfy(move -> {
+            assertThat(plan(cluster, MembershipChange.join("b"))).hasSize(2).allSatisfy(move -> {
                 long real = keysIn(cluster, move.partition(), keys);
                 assertThat(move.keys()).isCloseTo(real, withinPercentage(5));
                 assertThat(move.bytes()).isCloseTo(real * 2_000, withinPercentage(12));

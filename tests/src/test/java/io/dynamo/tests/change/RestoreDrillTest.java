@@ -2,7 +2,7 @@ package io.dynamo.tests.change;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dynamo.api.admin.MemberChange;
+import io.dynamo.api.admin.MembershipChange;
 import io.dynamo.testkit.internal.VirtualHosts;
 import java.time.Duration;
 import java.util.List;
@@ -61,7 +61,7 @@ class RestoreDrillTest {
         drill.stop("a", "b");
         startCopies("a", "b");
 
-        hosts.await(drill.node("a").admin().change(MemberChange.remove("c").forced()));
+        hosts.await(drill.node("a").admin().change(MembershipChange.remove("c").forced()));
         drill.awaitReady();
         drill.stop("a", "b");
         startCopies("a", "b");

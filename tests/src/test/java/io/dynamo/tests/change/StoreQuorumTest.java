@@ -14,7 +14,7 @@ import io.dynamo.api.admin.ClusterAdmin.Membership;
 import io.dynamo.api.admin.ClusterAdmin.Move;
 import io.dynamo.api.admin.ClusterAdmin.Phase;
 import io.dynamo.api.admin.ClusterChange;
-import io.dynamo.api.admin.MemberChange;
+import io.dynamo.api.admin.MembershipChange;
 import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.api.inspect.LocalRecord;
 import io.dynamo.core.wire.MerkleProtocol.CompareTreesRequest;
@@ -50,7 +50,7 @@ class StoreQuorumTest {
                 .required();
     }
 
-    /** The Merkle trees of the former owners must not include the deleted records. */
+    /** The Merkle trees of the former primaries must not include the deleted records. */
     @Test
     @Tag("deep")
     void nLoweredAndRaised_besideALargerStore_copiesAgain() {
@@ -112,7 +112,7 @@ class StoreQuorumTest {
     }
 
     @Test
-    void nextOwners_suitTheConfiguredNOfEachStore_onEveryNodeAndInLaterStates() {
+    void nextPrimaries_suitTheConfiguredNOfEachStore_onEveryNodeAndInLaterStates() {
         List<Move> forDefaultN;
         try (TestCluster cluster = TestCluster.of(6, "cluster.partitions", "64")) {
             forDefaultN = movesIfBLeaves(cluster, "a");
@@ -129,7 +129,7 @@ class StoreQuorumTest {
     }
 
     private static List<Move> movesIfBLeaves(TestCluster cluster, String through) {
-        return plan(cluster, through, MemberChange.leave("b")).join().moves().stream()
+        return plan(cluster, through, MembershipChange.leave("b")).join().moves().stream()
                 .filter(move -> move.stores().contains(""))
                 .map(move -> new Move(move.partition(), List.of(), move.from(), move.to(), 0, 0))
                 .toList();
@@ -139,7 +139,7 @@ class StoreQuorumTest {
     void returningOrRestartedNode_prefersTheChangeToItsConfiguration() {
         try (TestCluster cluster = TestCluster.of(3, "quorum.n", "2")) {
             cluster.kill("c");
-            cluster.noticeSilence();
+            cluster.awaitFailureDetection();
 
             change(cluster, "a", new StoreQuorum("", 2, 1, 1));
             cluster.start("c");
@@ -157,7 +157,7 @@ class StoreQuorumTest {
     }
 
     @Test
-    void largerN_copiesExistingData_beforeNewOwnersServeReads() {
+    void largerN_copiesExistingData_beforeNewPrimariesServeReads() {
         try (TestCluster cluster = TestCluster.of(3, "quorum.n", "1")) {
             for (int i = 0; i < 50; i++) {
                 cluster.text("a").put("key" + i, "value" + i, Context.none());
@@ -174,7 +174,7 @@ class StoreQuorumTest {
     }
 
     @Test
-    void largerN_whileRecordsAreCopied_writeNeedsTheNextOwners() {
+    void largerN_whileRecordsAreCopied_writeNeedsTheNextPrimaries() {
         try (TestCluster cluster = TestCluster.of(3, "quorum.n", "1", "cluster.partitions", "8")) {
             cluster.network.lose(message -> message.is(CompareTreesRequest.class));
             ClusterAdmin admin = cluster.node("a").admin();
@@ -182,28 +182,30 @@ class StoreQuorumTest {
             cluster.time.run(Duration.ofSeconds(10));
             assertThat(admin.members().phase()).isEqualTo(Phase.COPYING);
 
-            String owner = cluster.preferenceList("k").get(0);
-            WriteResult result = cluster.text(owner).put("k", "value", Context.none());
+            String primary = cluster.preferenceList("k").get(0);
+            WriteResult result = cluster.text(primary).put("k", "value", Context.none());
 
             assertThat(result.acknowledged()).hasSizeGreaterThanOrEqualTo(2);
         }
     }
 
     @Test
-    void smallerN_keepsRecordsHeldOnlyByAFormerOwner() {
+    void smallerN_keepsRecordsHeldOnlyByAFormerPrimary() {
         try (TestCluster cluster = TestCluster.of(3)) {
-            List<String> owners = cluster.preferenceList("k");
+            List<String> primaries = cluster.preferenceList("k");
             cluster.network.lose(message ->
-                    !message.to().equals(owners.get(2)) && !message.from().equals(owners.get(2)));
-            cluster.text(owners.get(2)).put("k", "value", Context.none(), Option.w(1));
+                    !message.to().equals(primaries.get(2)) && !message.from().equals(primaries.get(2)));
+            cluster.text(primaries.get(2)).put("k", "value", Context.none(), Option.w(1));
             cluster.network.lose(message -> false);
 
             change(cluster, "a", new StoreQuorum("notes", 1, 1, 1));
 
             cluster.time.run(TestCluster.SECOND);
-            assertThat(cluster.values(owners.get(0), "k")).containsExactly("value");
-            CompletableFuture<LocalRecord> former =
-                    cluster.node(owners.get(2)).inspect().record("notes", "k").toCompletableFuture();
+            assertThat(cluster.values(primaries.get(0), "k")).containsExactly("value");
+            CompletableFuture<LocalRecord> former = cluster.node(primaries.get(2))
+                    .inspect()
+                    .record("notes", "k")
+                    .toCompletableFuture();
             cluster.time.runUntil(former::isDone, LIMIT);
             assertThat(former.join().versions()).isEmpty();
             assertThat(cluster.text("b").get("k").siblings()).containsExactly("value");
@@ -211,7 +213,7 @@ class StoreQuorumTest {
     }
 
     @Test
-    void smallerN_formerOwnersDeleteTheirRecords() {
+    void smallerN_formerPrimariesDeleteTheirRecords() {
         try (TestCluster cluster = TestCluster.of(3, "cluster.partitions", "8")) {
             cluster.text("a").put("k", "value", Context.none(), Option.w(3));
 

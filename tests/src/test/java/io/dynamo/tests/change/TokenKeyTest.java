@@ -42,13 +42,13 @@ class TokenKeyTest {
         ClusterState state =
                 ClusterStateCodec.decode(cluster.engines.get("a").get(KeySpace.META, MetaKey.CLUSTER_STATE.bytes()));
         Consumer<String> verify = key -> new ContextTokens(state.fullName("dynamo"), key)
-                .open(token, "notes", "k".getBytes(StandardCharsets.UTF_8));
+                .verify(token, "notes", "k".getBytes(StandardCharsets.UTF_8));
 
-        verify.accept(state.origin().tokenKey());
+        verify.accept(state.clusterIdentity().tokenKey());
 
-        assertThat(state.origin().tokenKey())
+        assertThat(state.clusterIdentity().tokenKey())
                 .hasSize(32)
-                .doesNotContain(state.origin().toString());
+                .doesNotContain(state.clusterIdentity().toString());
         assertThatThrownBy(() -> verify.accept("old")).isInstanceOf(InvalidContextException.class);
         assertThatThrownBy(() -> verify.accept("")).isInstanceOf(InvalidContextException.class);
     }

@@ -65,14 +65,14 @@ class CallCheckerTest implements CallChecker.Evidence {
     }
 
     @Test
-    void deleteThatLeavesAWriteOfAllOwners_isFound() {
+    void deleteThatLeavesAWriteOfAllPrimaries_isFound() {
         call(ONE_OWNER, ADD).writes(0, CallEvent.ADDS);
         call(CONVERGED, 0).returned(ADDED);
         assertViolations("I5");
     }
 
     @Test
-    void deleteThatLeavesAWriteThatAnOwnerLacked_isExemptUnlessQuorumsOverlap() {
+    void deleteThatLeavesAWriteThatAPrimaryLacked_isExemptUnlessQuorumsOverlap() {
         call(ONE_OWNER, 0).writes(0, CallEvent.ADDS);
         call(MAJORITY, 0).writes(0, CallEvent.ADDS);
         call(CONVERGED, 0).returned(ADDED);
@@ -83,14 +83,14 @@ class CallCheckerTest implements CallChecker.Evidence {
     @ParameterizedTest
     @CsvSource({"2, 2, true, true, 1", "1, 2, true, true, 0", "2, 2, false, true, 0", "2, 2, true, false, 0"})
     void staleRead_isExemptOnlyWithSmallQuorumsOrAFallback(
-            int r, int w, boolean ownersWrote, boolean ownersRead, int violations) {
+            int r, int w, boolean primariesWrote, boolean primariesRead, int violations) {
         CallEvent write = call(SLOPPY, 0).writes(8, 0);
         CallEvent read = call(SLOPPY, 0).returned(ADDED);
-        if (ownersWrote) {
-            write.answeredByOwners(3, r, w);
+        if (primariesWrote) {
+            write.answeredByPrimaries(3, r, w);
         }
-        if (ownersRead) {
-            read.answeredByOwners(3, r, w);
+        if (primariesRead) {
+            read.answeredByPrimaries(3, r, w);
         }
         assertThat(checker.check()).hasSize(violations);
     }
@@ -317,8 +317,8 @@ class CallCheckerTest implements CallChecker.Evidence {
         call(MAJORITY, 0).writes(0, CallEvent.ITEMS | CallEvent.ADDS);
     }
 
-    private CallEvent call(Consistency consistency, long onAllOwners) {
-        return checker.add(new CallEvent("call", consistency, ++nowNanos, onAllOwners))
+    private CallEvent call(Consistency consistency, long onAllPrimaries) {
+        return checker.add(new CallEvent("call", consistency, ++nowNanos, onAllPrimaries))
                 .ended(Outcome.OK, ++nowNanos);
     }
 

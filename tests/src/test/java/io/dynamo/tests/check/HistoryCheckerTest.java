@@ -208,7 +208,7 @@ class HistoryCheckerTest extends HistoryFixture {
 
     /** A fallback may have been one of the W. */
     @Test
-    void acknowledgedWrite_lostAfterAnOwnerAndAnotherNodeLostCopies_isNotJudged() {
+    void acknowledgedWrite_lostAfterAPrimaryAndAnotherNodeLostCopies_isNotJudged() {
         history.lostEveryCopy(put(Outcome.OK));
         history.destroyed("a", 10);
         history.destroyed("elsewhere", 12);

@@ -60,7 +60,7 @@ class EveryCallEndsIT {
     private static final Duration LONG_TIMEOUT = SLACK.multipliedBy(2);
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
-    private final List<ServerSocket> silentPorts = new ArrayList<>();
+    private final List<ServerSocket> unresponsivePorts = new ArrayList<>();
 
     private enum Fault {
         SILENCE,
@@ -73,7 +73,7 @@ class EveryCallEndsIT {
     @AfterEach
     void close() throws IOException {
         threads.shutdownNow();
-        for (ServerSocket port : silentPorts) {
+        for (ServerSocket port : unresponsivePorts) {
             port.close();
         }
     }
@@ -101,7 +101,8 @@ class EveryCallEndsIT {
     /** Replaces a node by a port that accepts connections and never responds. */
     private void silence(GrpcCluster nodes, String id) throws IOException {
         nodes.cluster().kill(id);
-        silentPorts.add(new ServerSocket(nodes.firstPort() + id.charAt(0) - 'a', 50, InetAddress.getLoopbackAddress()));
+        unresponsivePorts.add(
+                new ServerSocket(nodes.firstPort() + id.charAt(0) - 'a', 50, InetAddress.getLoopbackAddress()));
     }
 
     private static List<Call> calls(Dynamo dynamo) {

@@ -26,14 +26,14 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The contract of a group watch on five nodes: at an owner of the group, at another node, and from a client. */
+/** The contract of a group watch on five nodes: at a primary of the group, at another node, and from a client. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class GroupWatchIT {
     private GrpcCluster nodes;
     private Dynamo client;
 
     enum Place {
-        OWNER,
+        PRIMARY,
         OTHER_NODE,
         CLIENT
     }
@@ -55,7 +55,7 @@ class GroupWatchIT {
     private Dynamo at(Place place, String store) {
         List<String> preferred =
                 NodeInspector.of(nodes.cluster().node("a")).place(store, "{g}").preferenceList();
-        return place == Place.CLIENT ? client : nodes.cluster().node(preferred.get(place == Place.OWNER ? 0 : 4));
+        return place == Place.CLIENT ? client : nodes.cluster().node(preferred.get(place == Place.PRIMARY ? 0 : 4));
     }
 
     private Store<String> texts(Place place, String name) {
@@ -69,7 +69,7 @@ class GroupWatchIT {
     @ParameterizedTest
     @EnumSource
     void store_deliversExistingKeys_thenWritesDeletesAndExpiry(Place place) throws InterruptedException {
-        Store<String> writer = texts(Place.OWNER, "texts-" + place);
+        Store<String> writer = texts(Place.PRIMARY, "texts-" + place);
         BlockingQueue<String> calls = new LinkedBlockingQueue<>();
         writer.put("{g}a1", "old");
 

@@ -349,7 +349,7 @@ abstract class StoreContract extends WatchContract {
         assertThat(put.preferenceList()).contains(put.coordinator());
         assertThat(put.messages())
                 .filteredOn(message ->
-                        message.what() == Trace.What.ACK && message.to().equals(put.coordinator()))
+                        message.kind() == Trace.Kind.ACK && message.to().equals(put.coordinator()))
                 .hasSizeGreaterThanOrEqualTo(3);
         assertThat(store.get("k", Option.trace()).trace().required()).isEqualTo(2);
         assertThat(store.get("k").trace()).isEqualTo(Trace.EMPTY);

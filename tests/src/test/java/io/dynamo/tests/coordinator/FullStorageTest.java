@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A full node accepts writes that shrink its data, and other owners accept the rest (Dynamo §2, always writeable). */
+/** A full node accepts writes that shrink its data, and other primaries accept the rest (Dynamo §2, always writeable). */
 class FullStorageTest {
 
     @ParameterizedTest
@@ -75,7 +75,7 @@ class FullStorageTest {
     }
 
     @Test
-    void ownerThatCannotWrite_letsOtherOwnersTakeTheWrite() {
+    void primaryThatCannotWrite_letsOtherPrimariesTakeTheWrite() {
         try (TestCluster cluster = TestCluster.of(3)) {
             cluster.engine("a").failsWrites = true;
             cluster.text("a").put("first", "acknowledged by b and c, ends the incarnation of a", Context.none());
@@ -88,22 +88,22 @@ class FullStorageTest {
     }
 
     @Test
-    void ownersThatCannotWrite_letAFallbackTakeTheWrite() {
+    void primariesThatCannotWrite_letAFallbackTakeTheWrite() {
         try (TestCluster cluster = TestCluster.of(5)) {
-            List<String> owners = cluster.preferenceList("k").subList(0, 3);
-            endIncarnations(cluster, owners);
+            List<String> primaries = cluster.preferenceList("k").subList(0, 3);
+            endIncarnations(cluster, primaries);
 
-            WriteResult written = cluster.text(owners.get(0)).put("k", "one", Context.none());
+            WriteResult written = cluster.text(primaries.get(0)).put("k", "one", Context.none());
 
-            assertThat(owners).doesNotContain(written.coordinator());
-            owners.forEach(id -> cluster.engine(id).failsWrites = false);
+            assertThat(primaries).doesNotContain(written.coordinator());
+            primaries.forEach(id -> cluster.engine(id).failsWrites = false);
             cluster.time.run(Duration.ofSeconds(10));
-            assertThat(cluster.text(owners.get(1)).get("k").value()).contains("one");
+            assertThat(cluster.text(primaries.get(1)).get("k").value()).contains("one");
         }
     }
 
     @Test
-    void nonOwnerThatCannotWriteEither_letsAFurtherFallbackTakeTheWrite() {
+    void nonPrimaryThatCannotWriteEither_letsAFurtherFallbackTakeTheWrite() {
         try (TestCluster cluster = TestCluster.of(6)) {
             List<String> list = cluster.preferenceList("k");
             endIncarnations(cluster, list.subList(0, 4));
@@ -140,7 +140,7 @@ class FullStorageTest {
     }
 
     @Test
-    void onlyOwnerThatCannotWrite_saysWhy() {
+    void onlyPrimaryThatCannotWrite_saysWhy() {
         try (TestCluster cluster = TestCluster.of(1)) {
             cluster.engine("a").failsWrites = true;
             cluster.time.run(Duration.ofSeconds(1));

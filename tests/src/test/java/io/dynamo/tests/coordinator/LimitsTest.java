@@ -24,9 +24,10 @@ class LimitsTest {
     void siblings_atTheCap_onlyGrowthIsRefused() {
         try (TestCluster cluster =
                 TestCluster.of(3, "limits.siblings-max", "3", "advanced.limits.siblings-warn", "2")) {
-            List<Context> receipts = new ArrayList<>();
+            List<Context> writeResults = new ArrayList<>();
             for (int i = 0; i < 3; i++) {
-                receipts.add(cluster.text("a").put("k", "v" + i, Context.none()).context());
+                writeResults.add(
+                        cluster.text("a").put("k", "v" + i, Context.none()).context());
             }
 
             assertThatThrownBy(() -> cluster.text("a").put("k", "v3", Context.none()))
@@ -34,7 +35,7 @@ class LimitsTest {
                             LimitExceededException.class,
                             e -> assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED))
                     .hasMessageContaining("limits.siblings-max is 3");
-            cluster.text("a").put("k", "w0", receipts.get(0));
+            cluster.text("a").put("k", "w0", writeResults.get(0));
             assertThat(cluster.values("a", "k")).containsExactly("v1", "v2", "w0");
             cluster.text("a").delete("k", cluster.text("a").get("k").context());
             assertThat(cluster.text("a").get("k").value()).isEmpty();
@@ -46,9 +47,9 @@ class LimitsTest {
         try (TestCluster cluster =
                 TestCluster.of(3, "limits.siblings-max", "3", "advanced.limits.siblings-warn", "2")) {
             cluster.network.lose(message -> message.isBetween("a", "b"));
-            List<Context> receipts = new ArrayList<>();
+            List<Context> writeResults = new ArrayList<>();
             for (int i = 0; i < 3; i++) {
-                receipts.add(cluster.text("a")
+                writeResults.add(cluster.text("a")
                         .put("k", "a" + i, Context.none(), Option.w(1))
                         .context());
                 cluster.network.lose(message -> message.touches("a"));
@@ -60,7 +61,7 @@ class LimitsTest {
 
             assertThatThrownBy(() -> cluster.text("a").put("k", "more", Context.none()))
                     .isInstanceOf(LimitExceededException.class);
-            cluster.text("a").put("k", "a3", receipts.get(0), Option.w(3));
+            cluster.text("a").put("k", "a3", writeResults.get(0), Option.w(3));
             assertThat(cluster.values("b", "k")).containsExactly("a1", "a2", "a3", "b0", "b1", "b2");
             cluster.text("b").put("k", "all", cluster.text("b").get("k").context(), Option.w(3));
             assertThat(cluster.values("a", "k")).containsExactly("all");
@@ -95,9 +96,9 @@ class LimitsTest {
     void record_atTheCap_onlyGrowthIsRefused() {
         try (TestCluster cluster = TestCluster.of(1, "limits.value", "1KiB", "limits.record", "4KiB")) {
             String large = "x".repeat(900);
-            List<Context> receipts = new ArrayList<>();
+            List<Context> writeResults = new ArrayList<>();
             for (int i = 0; i < 4; i++) {
-                receipts.add(
+                writeResults.add(
                         cluster.text("a").put("k", i + large, Context.none()).context());
             }
             assertThatThrownBy(() -> cluster.text("a").put("k", large, Context.none()))
@@ -106,7 +107,7 @@ class LimitsTest {
                             e -> assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED))
                     .hasMessageContaining("limits.record is 4096");
 
-            cluster.text("a").put("k", "9" + large, receipts.get(0));
+            cluster.text("a").put("k", "9" + large, writeResults.get(0));
             assertThat(cluster.values("a", "k"))
                     .as("replaced by one of its size")
                     .hasSize(4);

@@ -68,7 +68,7 @@ class OneOfNTest {
     }
 
     @Test
-    void silentSyncingReplica_coordinatorSyncsInstead() {
+    void unresponsiveSyncingReplica_coordinatorSyncsInstead() {
         try (TestCluster cluster = cluster()) {
             syncing(cluster);
             cluster.engine("b").holdsWrites = true;
@@ -84,7 +84,7 @@ class OneOfNTest {
     }
 
     @Test
-    void silentSyncingReplica_andUnreadableRecord_coordinatorKeepsRunning() {
+    void unresponsiveSyncingReplica_andUnreadableRecord_coordinatorKeepsRunning() {
         try (TestCluster cluster = TestCluster.of(3, "stores.notes.durability", "one-of-n", "cache.bytes", "0B")) {
             cluster.network.lose(message -> message.is(PutReplicaRequest.class));
             cluster.text("a").put("k", "v", Context.none(), Option.w(1));
@@ -103,7 +103,7 @@ class OneOfNTest {
     void isolatedCoordinator_syncsLocally() {
         try (TestCluster cluster = cluster()) {
             cluster.kill("b", "c");
-            cluster.noticeSilence();
+            cluster.awaitFailureDetection();
             syncing(cluster);
             cluster.text("a").put("k", "v", Context.none(), Option.w(1));
             assertThat(syncing(cluster)).containsExactly("a");
@@ -128,7 +128,7 @@ class OneOfNTest {
                 TestCluster.of(4, "stores.notes.durability", durability, "stores.notes.unsynced-writes-max", "10")) {
             String key = cluster.keyNotOn("d", 3);
             cluster.kill("c");
-            cluster.noticeSilence();
+            cluster.awaitFailureDetection();
             cluster.text("a").put(key, "v", Context.none());
             cluster.time.run(TestCluster.SECOND);
             cluster.network.forget();

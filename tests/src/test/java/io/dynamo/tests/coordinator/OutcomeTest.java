@@ -43,7 +43,7 @@ class OutcomeTest {
     void put_replicasUnreachable_notAppliedBeforeMinting() {
         try (TestCluster cluster = TestCluster.of(3)) {
             cluster.kill("b", "c");
-            cluster.noticeSilence();
+            cluster.awaitFailureDetection();
 
             assertThatThrownBy(() -> cluster.text("a").put("k", "one", Context.none()))
                     .isInstanceOfSatisfying(QuorumException.class, e -> {
@@ -91,7 +91,7 @@ class OutcomeTest {
             cluster.time.run(Duration.ofMillis(10));
 
             cluster.network.deliverHeld(2);
-            cluster.noticeSilence();
+            cluster.awaitFailureDetection();
 
             assertThat(put)
                     .failsWithin(Duration.ZERO)
@@ -161,7 +161,7 @@ class OutcomeTest {
             cluster.network.lose(message -> message.touches("d") && !message.touches("a")
                     || message.is(CoordinatePutResponse.class)
                     || message.is(GetReplicaResponse.class));
-            cluster.noticeSilence();
+            cluster.awaitFailureDetection();
 
             assertThatThrownBy(() -> cluster.text("d").put(key, "one", Context.none(), Option.w(3)))
                     .isInstanceOfSatisfying(
@@ -175,7 +175,7 @@ class OutcomeTest {
         try (TestCluster cluster = TestCluster.of(4)) {
             String key = cluster.keyNotOn("d", 3);
             cluster.kill("a", "b", "c");
-            cluster.noticeSilence();
+            cluster.awaitFailureDetection();
 
             assertThatThrownBy(() -> cluster.text("d").put(key, "one", Context.none()))
                     .isInstanceOfSatisfying(QuorumException.class, e -> {

@@ -103,7 +103,7 @@ class ReadTest {
         }
     }
 
-    /** Dynamo §5: the write goes to the owner that answered reads fastest. */
+    /** Dynamo §5: the write goes to the primary that answered reads fastest. */
     @Test
     void forwardedPut_isCoordinatedByTheNodeThatAnsweredFastest() {
         for (String fastest : List.of("a", "b", "c")) {
@@ -144,7 +144,7 @@ class ReadTest {
             List<String> others = cluster.preferenceList("k").stream()
                     .filter(node -> !node.equals("a"))
                     .toList();
-            // There are no latencies yet, so the first owner in the list counts as no slower than the other.
+            // There are no latencies yet, so the first primary in the list counts as no slower than the other.
             cluster.network.slow(
                     message -> message.touches(others.get(0)),
                     Duration.ofMillis(600).toNanos());
@@ -253,7 +253,7 @@ class ReadTest {
             assertThat(written).hasSize(1);
             assertThat(get.messages()).hasSize(6).allSatisfy(message -> {
                 boolean hasIt =
-                        message.what() == Trace.What.ANSWER && !message.from().equals("a");
+                        message.kind() == Trace.Kind.ANSWER && !message.from().equals("a");
                 assertThat(message.versions()).isEqualTo(hasIt ? written : List.of());
             });
         }
@@ -261,7 +261,7 @@ class ReadTest {
 
     private static List<String> answers(TestCluster cluster) {
         return cluster.text("a").get("k", Option.r(3), Option.trace()).trace().messages().stream()
-                .filter(message -> message.what() == Trace.What.ANSWER)
+                .filter(message -> message.kind() == Trace.Kind.ANSWER)
                 .map(Trace.Message::detail)
                 .toList();
     }

@@ -32,7 +32,7 @@ class WriteIdTest {
     private static final WriteId ID = new WriteId(START_MILLIS, 7);
 
     @Test
-    void writeId_retried_givesTheFirstReceiptAndMintsNothing() {
+    void writeId_retried_givesTheFirstWriteResultAndMintsNothing() {
         try (TestCluster cluster = TestCluster.of(3)) {
             WriteResult first = cluster.text("a").put("k", "one", Context.none(), Option.retryOf(ID));
 
@@ -121,7 +121,7 @@ class WriteIdTest {
             assertUnknown(cluster);
             // The first attempt is minted here; now the second cannot even begin.
             cluster.network.lose(message -> message.touches("a"));
-            cluster.noticeSilence();
+            cluster.awaitFailureDetection();
 
             assertUnknown(cluster);
             assertThat(cluster.values("a", "k")).containsExactly("one");
@@ -135,7 +135,7 @@ class WriteIdTest {
             assertUnknown(cluster);
             Context read = cluster.text("a").get("k", Option.r(1)).context();
             cluster.network.lose(message -> message.touches("a"));
-            cluster.noticeSilence();
+            cluster.awaitFailureDetection();
 
             cluster.text("b").put("k", "one", read, Option.retryOf(ID));
 
@@ -171,7 +171,7 @@ class WriteIdTest {
     }
 
     @Test
-    void plainPut_retriedByTheIdOfItsReceipt_doesNotComeBack() {
+    void plainPut_retriedByTheIdOfItsWriteResult_doesNotComeBack() {
         try (TestCluster cluster = TestCluster.of(3)) {
             WriteResult first = cluster.text("a").put("k", "old", Context.none());
             cluster.text("a").put("k", "new", first.context());
@@ -184,7 +184,7 @@ class WriteIdTest {
     }
 
     @Test
-    void writeId_retriedAfterTheCoordinatorRestarted_givesTheFirstReceipt() {
+    void writeId_retriedAfterTheCoordinatorRestarted_givesTheFirstWriteResult() {
         try (TestCluster cluster = TestCluster.of(3)) {
             WriteResult first = cluster.text("a").put("k", "old", Context.none(), Option.retryOf(ID));
             cluster.text("a").put("k", "new", first.context());
@@ -245,7 +245,7 @@ class WriteIdTest {
 
     /** To a clock that runs ahead, a retry looks too old. */
     @Test
-    void forwardedRetry_tooOldForOneOwner_goesToTheNext() {
+    void forwardedRetry_tooOldForOnePrimary_goesToTheNext() {
         for (String wrong : List.of("a", "b", "c")) {
             try (TestCluster cluster = TestCluster.unstarted(4, "write-id.retention", "10s")) {
                 cluster.setClock(wrong, Duration.ofSeconds(20));
@@ -260,9 +260,9 @@ class WriteIdTest {
         }
     }
 
-    /** All owners' clocks run ahead. The node that forwards the write retries it itself. */
+    /** All primaries' clocks run ahead. The node that forwards the write retries it itself. */
     @Test
-    void forwardedPut_answerLostAndRetryTooOldForAllOwners_isAppliedOnce() {
+    void forwardedPut_answerLostAndRetryTooOldForAllPrimaries_isAppliedOnce() {
         try (TestCluster cluster = TestCluster.unstarted(4, "write-id.retention", "10s")) {
             for (String node : List.of("a", "b", "c")) {
                 cluster.setClock(node, Duration.ofSeconds(20));
@@ -304,7 +304,7 @@ class WriteIdTest {
     }
 
     @Test
-    void forwardedPut_firstCoordinatorSilent_replacedValueStaysReplaced() {
+    void forwardedPut_firstCoordinatorUnresponsive_replacedValueStaysReplaced() {
         try (TestCluster cluster = TestCluster.of(4)) {
             String key = cluster.keyNotOn("d", 3);
             String first = cluster.preferenceList(key).get(0);
@@ -463,7 +463,7 @@ class WriteIdTest {
         }
     }
 
-    /** A refusal, or the dot of a retry in the receipt, would show that the other store had this write. */
+    /** A refusal, or the dot of a retry in the write result, would show that the other store had this write. */
     @Test
     void writeId_usedInAnotherStore_isLikeANewOne() {
         try (TestCluster cluster = TestCluster.of(3)) {
@@ -473,9 +473,10 @@ class WriteIdTest {
             cluster.text("a").put("k", "three", replaced.context());
 
             for (WriteId id : List.of(replaced.id(), ID)) {
-                Context receipt = shop.put("k", "mine", Context.none(), Option.writeId(id))
+                Context writeResult = shop.put("k", "mine", Context.none(), Option.writeId(id))
                         .context();
-                assertThat(TestCluster.seen(receipt).contains(Dot.ofRetry(id))).isFalse();
+                assertThat(TestCluster.seen(writeResult).contains(Dot.ofRetry(id)))
+                        .isFalse();
             }
 
             cluster.text("a").put("k", "one", Context.none(), Option.retryOf(ID));

@@ -103,7 +103,7 @@ class BackgroundEventsTest {
     }
 
     @Test
-    void purge_isEmittedByEachOwner() {
+    void purge_isEmittedByEachPrimary() {
         try (TestCluster cluster = TestCluster.of(
                 3, "anti-entropy.interval", "1d", "tombstones.purge-interval", "5s", "session.lifetime", "1m")) {
             for (String id : List.of("a", "b", "c")) {
@@ -128,7 +128,7 @@ class BackgroundEventsTest {
     void throttle_emitsAnEventWhenTheShareGrows() {
         try (TestCluster cluster = TestCluster.of(3, "hints.rate", "100KiB")) {
             cluster.kill("c");
-            cluster.noticeSilence();
+            cluster.awaitFailureDetection();
             for (int i = 0; i < 500; i++) {
                 cluster.text("a").put("k" + i, "x".repeat(1_000), Context.none());
             }

@@ -55,7 +55,7 @@ class EventFeedTest {
 
     private static <E> List<E> all(Batch batch, Class<E> type) {
         return batch.getEventsList().stream()
-                .map(EventMapper::event)
+                .map(EventMapper::fromProto)
                 .filter(type::isInstance)
                 .map(type::cast)
                 .toList();
@@ -128,7 +128,7 @@ class EventFeedTest {
 
         cluster.time.run(Duration.ofSeconds(11));
 
-        assertThat(cluster.core("b").events().isHeard(RequestDone.class)).isFalse();
+        assertThat(cluster.core("b").events().hasSubscriber(RequestDone.class)).isFalse();
         assertThat(fetch(1).getNumber()).as("a new feed").isEqualTo(1);
     }
 

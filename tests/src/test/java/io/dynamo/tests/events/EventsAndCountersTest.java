@@ -15,8 +15,8 @@ import io.dynamo.api.inspect.NodeEvent.ReplicasCompared;
 import io.dynamo.api.inspect.NodeEvent.RequestDone;
 import io.dynamo.api.inspect.NodeEvent.TombstoneRemoved;
 import io.dynamo.core.metrics.NodeStats.Stats;
-import io.dynamo.core.wire.MembershipProtocol.Handshake;
-import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse;
+import io.dynamo.core.wire.MembershipProtocol.Heartbeat;
+import io.dynamo.core.wire.MembershipProtocol.HeartbeatResponse;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
@@ -61,7 +61,7 @@ class EventsAndCountersTest {
 
             loseAnswers(cluster);
             missWrite(cluster, cluster.preferenceList("k").get(1));
-            fallSilent(cluster, cluster.preferenceList("k").get(2));
+            becomeUnresponsive(cluster, cluster.preferenceList("k").get(2));
             replaceDisk(cluster, cluster.preferenceList("k").get(1));
 
             Map<String, Long> all = new TreeMap<>();
@@ -93,22 +93,22 @@ class EventsAndCountersTest {
         cluster.time.run(MINUTE);
     }
 
-    /** An owner misses a write, and gets it from the next read. */
-    private static void missWrite(TestCluster cluster, String owner) {
+    /** A primary misses a write, and gets it from the next read. */
+    private static void missWrite(TestCluster cluster, String primary) {
         String asked = cluster.preferenceList("k").get(0);
         cluster.network.lose(
-                message -> message.is(PutReplicaRequest.class) && message.to().equals(owner));
+                message -> message.is(PutReplicaRequest.class) && message.to().equals(primary));
         cluster.text(asked).put("k", "once more", Context.none(), Option.w(2));
         cluster.network.heal();
         cluster.text(asked).get("k", Option.askAll());
         cluster.time.run(MINUTE);
     }
 
-    /** An owner answers only heartbeats: it is suspected, and a read that needs its answer fails. */
-    private static void fallSilent(TestCluster cluster, String owner) {
+    /** A primary answers only heartbeats: it is suspected, and a read that needs its answer fails. */
+    private static void becomeUnresponsive(TestCluster cluster, String primary) {
         String asked = cluster.preferenceList("k").get(0);
         cluster.network.lose(message ->
-                message.from().equals(owner) && !message.is(HandshakeResponse.class) && !message.is(Handshake.class));
+                message.from().equals(primary) && !message.is(HeartbeatResponse.class) && !message.is(Heartbeat.class));
         cluster.text(asked).put("k", "again", Context.none(), Option.w(2));
         assertThatThrownBy(() -> cluster.text(asked).get("k", Option.pr(3))).isInstanceOf(QuorumException.class);
         cluster.time.run(MINUTE);
@@ -146,7 +146,7 @@ class EventsAndCountersTest {
                 "read repairs",
                 all(id, RequestDone.class).stream()
                         .flatMap(done -> done.trace().messages().stream())
-                        .filter(message -> message.what() == Trace.What.REPAIR)
+                        .filter(message -> message.kind() == Trace.Kind.REPAIR)
                         .count());
         counts.put("hints delivered", count(id, HintDelivered.class, hint -> true));
         counts.put("tombstones removed", count(id, TombstoneRemoved.class, tombstone -> true));

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 class InspectorTest {
 
     @Test
-    void placement_namesTheOwnerOfEachPartition() {
+    void placement_namesThePrimaryOfEachPartition() {
         try (TestCluster cluster = TestCluster.of(5)) {
             Placement placement = cluster.node("a").inspect().placement();
 
@@ -50,7 +50,7 @@ class InspectorTest {
         try (TestCluster cluster = TestCluster.of(4)) {
             List<String> list = cluster.preferenceList("k");
             cluster.kill(list.get(1));
-            cluster.noticeSilence();
+            cluster.awaitFailureDetection();
             cluster.text(list.get(0)).put("k", "one", Context.none(), Option.w(3));
 
             LocalRecord own = record(cluster, list.get(0));
@@ -80,7 +80,7 @@ class InspectorTest {
     }
 
     @Test
-    void postponeComparisons_keepsAStaleOwner_untilTheTimeIsOver() {
+    void postponeComparisons_keepsAStalePrimary_untilTheTimeIsOver() {
         try (TestCluster cluster = TestCluster.of(3, "anti-entropy.interval", "20s", "cluster.partitions", "8")) {
             int partition = cluster.node("a").inspect().place("notes", "k").partition();
             cluster.network.lose(message -> message.to().equals("c"));
@@ -99,7 +99,7 @@ class InspectorTest {
     }
 
     @Test
-    void compareNow_repairsAStaleOwner_andReportsThePath() {
+    void compareNow_repairsAStalePrimary_andReportsThePath() {
         try (TestCluster cluster = TestCluster.of(3)) {
             int partition = cluster.node("a").inspect().place("notes", "k").partition();
             cluster.network.lose(message -> message.to().equals("c"));
@@ -128,7 +128,7 @@ class InspectorTest {
     }
 
     @Test
-    void tree_withManyKeys_showsEqualHashesOnAllOwners() {
+    void tree_withManyKeys_showsEqualHashesOnAllPrimaries() {
         try (TestCluster cluster = TestCluster.of(3, "cluster.partitions", "4")) {
             for (int i = 0; i < 600; i++) {
                 cluster.text("a").put("k" + i, "one", Context.none(), Option.w(3));
@@ -184,11 +184,11 @@ class InspectorTest {
             assertThat(trace.preferenceList()).isEqualTo(list);
             assertThat(trace.n()).isEqualTo(3);
             assertThat(trace.messages())
-                    .filteredOn(message -> message.what() == Trace.What.WRITE)
+                    .filteredOn(message -> message.kind() == Trace.Kind.WRITE)
                     .extracting(Trace.Message::to)
                     .containsExactlyElementsOf(list.subList(0, 3));
             assertThat(trace.messages())
-                    .filteredOn(message -> message.what() == Trace.What.ACK)
+                    .filteredOn(message -> message.kind() == Trace.Kind.ACK)
                     .hasSize(3)
                     .allMatch(message -> message.to().equals(coordinator));
             assertThat(trace.quorumAt()).isPositive().isEqualTo(trace.doneAt());
@@ -206,9 +206,9 @@ class InspectorTest {
                     .trace();
 
             assertThat(trace.coordinator()).isEqualTo(list.get(0));
-            assertThat(trace.messages().get(0).what()).isEqualTo(Trace.What.FORWARD);
+            assertThat(trace.messages().get(0).kind()).isEqualTo(Trace.Kind.FORWARD);
             assertThat(trace.messages())
-                    .filteredOn(message -> message.what() == Trace.What.WRITE)
+                    .filteredOn(message -> message.kind() == Trace.Kind.WRITE)
                     .allMatch(message -> message.from().equals(list.get(0)))
                     .hasSize(3);
         }

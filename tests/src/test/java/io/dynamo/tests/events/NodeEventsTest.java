@@ -47,7 +47,7 @@ class NodeEventsTest {
             assertThat(put.writeId()).contains(result.id());
             assertThat(put.ok()).isTrue();
             assertThat(put.trace().messages())
-                    .filteredOn(message -> message.what() == Trace.What.ACK)
+                    .filteredOn(message -> message.kind() == Trace.Kind.ACK)
                     .hasSize(3);
             assertThat(told(RequestDone.class).get(1).operation()).isEqualTo(Operation.GET);
         }
@@ -65,7 +65,7 @@ class NodeEventsTest {
 
             assertThat(told(RequestDone.class)).hasSize(1);
             assertThat(told(RequestDone.class).get(0).trace().messages())
-                    .filteredOn(message -> message.what() == Trace.What.WRITE)
+                    .filteredOn(message -> message.kind() == Trace.Kind.WRITE)
                     .hasSize(3)
                     .noneMatch(Trace.Message::lost);
         }
@@ -129,7 +129,7 @@ class NodeEventsTest {
             List<String> list = cluster.preferenceList("k");
             cluster.node(list.get(3)).listen(told::add);
             cluster.kill(list.get(1));
-            cluster.noticeSilence();
+            cluster.awaitFailureDetection();
 
             cluster.text(list.get(0)).put("k", "one", Context.none(), Option.w(3));
             cluster.time.run(Duration.ofMillis(100));

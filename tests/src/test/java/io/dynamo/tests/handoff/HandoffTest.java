@@ -5,7 +5,7 @@ import static io.dynamo.tests.handoff.HintsTest.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.Context;
-import io.dynamo.api.admin.MemberChange;
+import io.dynamo.api.admin.MembershipChange;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
 import io.dynamo.spi.KeySpace;
@@ -18,14 +18,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Hints are delivered to their owners despite interruptions, and are deleted only then (Dynamo §4.6; traps T19, T20).
+ * Hints are delivered to their primaries despite interruptions, and are deleted only then (Dynamo §4.6; traps T19, T20).
  */
 class HandoffTest {
 
     private static final Duration SOON = Duration.ofSeconds(2);
     private static final Duration LATER = Duration.ofSeconds(20);
 
-    /** Gives fallback d a hint for the given owners, which are down. */
+    /** Gives fallback d a hint for the given primaries, which are down. */
     private static String held(TestCluster cluster, String... targets) {
         String key = cluster.keyNotOn("d", 3);
         cluster.kill(targets);
@@ -59,7 +59,7 @@ class HandoffTest {
 
     @Test
     @Tag("deep")
-    void overdueHint_goesToTheOtherOwners_andReachesItsTargetByAntiEntropy() {
+    void overdueHint_goesToTheOtherPrimaries_andReachesItsTargetByAntiEntropy() {
         try (TestCluster cluster = TestCluster.of(4, "hints.max-age", "1h", "anti-entropy.interval", "1m")) {
             String key = held(cluster, "c");
             cluster.time.run(Duration.ofMinutes(59));
@@ -81,7 +81,7 @@ class HandoffTest {
 
     @Test
     @Tag("nightly")
-    void overdueHint_isKeptUntilAnOwnerHasIt() {
+    void overdueHint_isKeptUntilAPrimaryHasIt() {
         try (TestCluster cluster = TestCluster.of(4, "hints.max-age", "1h", "anti-entropy.interval", "1m")) {
             String key = held(cluster, "c");
             cluster.kill("a", "b");
@@ -228,7 +228,7 @@ class HandoffTest {
     }
 
     @Test
-    void ownersChangeMidRound_nextOwnersGetTheRemainingHints() {
+    void primariesChangeMidRound_nextPrimariesGetTheRemainingHints() {
         try (TestCluster cluster = TestCluster.of(4, "hints.rate", "1KiB")) {
             held(cluster, "c");
             for (int i = 2; i <= 12; i++) {
@@ -239,7 +239,7 @@ class HandoffTest {
             cluster.link();
             cluster.time.run(SOON);
 
-            cluster.node("a").admin().change(MemberChange.replace("c", "x"));
+            cluster.node("a").admin().change(MembershipChange.replace("c", "x"));
             cluster.time.run(SOON);
             long left = cluster.hints("d").count();
             cluster.time.run(LATER);
@@ -323,7 +323,7 @@ class HandoffTest {
     void largeHints_toASlowTarget_stayWithinTheMemoryLimit() {
         try (TestCluster cluster = TestCluster.of(3, "advanced.background.bytes", "8MiB", "hints.rate", "1GiB")) {
             cluster.kill("c");
-            cluster.noticeSilence();
+            cluster.awaitFailureDetection();
             for (int i = 0; i < 40; i++) {
                 cluster.text("a").put("k" + i, "x".repeat(1_000_000), Context.none());
             }

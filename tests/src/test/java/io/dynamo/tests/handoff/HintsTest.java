@@ -115,7 +115,7 @@ public class HintsTest {
             assertThat(cluster.network.sent(Rejection.class)).hasSize(2);
             cluster.inject("a", "d", hint(key, write(1, "one"), "c", "d"));
             assertThat(cluster.network.sent(Rejection.class))
-                    .as("d is no owner")
+                    .as("d is no primary")
                     .hasSize(3);
             assertThat(cluster.network.sent(PutReplicaResponse.class)).isEmpty();
             for (String id : List.of("b", "d")) {

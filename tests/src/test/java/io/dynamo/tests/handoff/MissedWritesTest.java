@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** If no fallback is available, an owner records which other owners missed a write (Dynamo §4.6; traps T19, T20). */
+/** If no fallback is available, a primary records which other primaries missed a write (Dynamo §4.6; traps T19, T20). */
 class MissedWritesTest {
 
     private static final Duration SOON = Duration.ofSeconds(2);
@@ -33,13 +33,13 @@ class MissedWritesTest {
     private static TestCluster owing(String... settings) {
         TestCluster cluster = TestCluster.of(3, settings);
         cluster.kill("c");
-        cluster.noticeSilence();
+        cluster.awaitFailureDetection();
         cluster.text("a").put("k", "one", Context.none());
         return cluster;
     }
 
     @Test
-    void missedWrite_isDeliveredWhenItsOwnerReturns() {
+    void missedWrite_isDeliveredWhenItsPrimaryReturns() {
         try (TestCluster cluster = owing()) {
             assertThat(missedWrites(cluster, "a", "c")).isEqualTo(1);
             assertThat(missedWrites(cluster, "b", "c"))
@@ -242,7 +242,7 @@ class MissedWritesTest {
         try (TestCluster cluster = TestCluster.of(4)) {
             String key = cluster.keyNotOn("d", 3);
             cluster.kill("c");
-            cluster.noticeSilence();
+            cluster.awaitFailureDetection();
             String other = cluster.preferenceList(key).stream()
                     .filter(id -> !id.equals("c") && !id.equals("d"))
                     .findFirst()

@@ -128,7 +128,7 @@ class FaultTableTest {
     private static String describe(ClusterStatus status) {
         return (status.getHealthy() ? "0, " : "1, ")
                 + Stream.concat(status.getProblemsList().stream(), status.getNotesList().stream())
-                        .map(finding -> finding.getWhat())
+                        .map(finding -> finding.getDescription())
                         .toList();
     }
 

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.Context;
 import io.dynamo.api.Option;
-import io.dynamo.core.wire.MembershipProtocol.Handshake;
-import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse;
+import io.dynamo.core.wire.MembershipProtocol.Heartbeat;
+import io.dynamo.core.wire.MembershipProtocol.HeartbeatResponse;
 import io.dynamo.core.wire.MembershipProtocol.ProbeRequest;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
 import io.dynamo.metrics.NodeMetrics;
@@ -33,19 +33,19 @@ class ClusterViewTest {
             assertThat(states(cluster, "a")).containsExactly(State.SELF, State.UP, State.UP);
             assertThat(cluster.network.sent(ProbeRequest.class)).isEmpty();
             MemberStatus b = status(cluster, "a", "b");
-            assertThat(b.getWhy()).isEmpty();
+            assertThat(b.getReason()).isEmpty();
             assertThat(b.hasLastHeardNanos()).isTrue();
             assertThat(Duration.ofNanos(b.getLastHeardNanos())).isLessThan(TestCluster.SECOND.multipliedBy(2));
-            assertThat(b.getAnswersWithinNanos()).isPositive();
+            assertThat(b.getOverdueAfterNanos()).isPositive();
         }
     }
 
     @Test
     void memberAnsweringOnlyHeartbeats_isSuspectedWithinTwoSeconds() {
-        try (TestCluster cluster = silent("c")) {
+        try (TestCluster cluster = unresponsive("c")) {
             MemberStatus c = status(cluster, "a", "c");
             assertThat(c.getState()).isEqualTo(State.SUSPECTED);
-            assertThat(c.getWhy()).startsWith("no answer for ").contains("probe");
+            assertThat(c.getReason()).startsWith("no answer for ").contains("probe");
             assertThat(cluster.node("a").stats().suspicions()).isEqualTo(1);
             assertThat(status(cluster, "b", "c").getState()).as("b did not ask").isEqualTo(State.UP);
             assertThat(cluster.node("a").health().missing()).as("it is linked").isEmpty();
@@ -54,7 +54,7 @@ class ClusterViewTest {
 
     @Test
     void suspectedMember_isSkippedByReads_ifOthersSuffice() {
-        try (TestCluster cluster = silent("c")) {
+        try (TestCluster cluster = unresponsive("c")) {
             int before = cluster.network.sent(GetReplicaRequest.class).size();
             for (int i = 0; i < 5; i++) {
                 cluster.text("a").get("k");
@@ -68,7 +68,7 @@ class ClusterViewTest {
 
     @Test
     void suspectedMember_isAskedByAWrite_thatNeedsIt() {
-        try (TestCluster cluster = silent("c")) {
+        try (TestCluster cluster = unresponsive("c")) {
             cluster.network.heal();
             assertThat(status(cluster, "a", "c").getState()).isEqualTo(State.SUSPECTED);
 
@@ -81,16 +81,16 @@ class ClusterViewTest {
 
     @Test
     void suspectedMember_thatIsBack_isFoundByAProbe() {
-        try (TestCluster cluster = silent("c")) {
+        try (TestCluster cluster = unresponsive("c")) {
             cluster.network.heal();
             cluster.time.runUntil(() -> status(cluster, "a", "c").getState() == State.UP, Duration.ofSeconds(3));
-            assertThat(status(cluster, "a", "c").getWhy()).isEmpty();
+            assertThat(status(cluster, "a", "c").getReason()).isEmpty();
         }
     }
 
     @Test
     void suspectedMember_isCounted() {
-        try (TestCluster cluster = silent("c")) {
+        try (TestCluster cluster = unresponsive("c")) {
             SimpleMeterRegistry meters = new SimpleMeterRegistry();
             new NodeMetrics(cluster.node("a")).bindTo(meters);
             assertThat(meters.get("dynamo.members.suspected").gauge().value()).isEqualTo(1);
@@ -104,10 +104,10 @@ class ClusterViewTest {
     void memberThatDoesNotLink_isUnlinked_andTheReasonIsShown() {
         try (TestCluster cluster = TestCluster.of(3)) {
             cluster.kill("b");
-            cluster.noticeSilence();
+            cluster.awaitFailureDetection();
             MemberStatus b = status(cluster, "a", "b");
             assertThat(b.getState()).isEqualTo(State.UNREACHABLE);
-            assertThat(b.getWhy()).startsWith("no answer for ");
+            assertThat(b.getReason()).startsWith("no answer for ");
             cluster.start("b");
             cluster.link();
             assertThat(status(cluster, "a", "b").getState())
@@ -118,7 +118,7 @@ class ClusterViewTest {
 
     @Test
     void restartedMember_isNoLongerSuspected() {
-        try (TestCluster cluster = silent("c")) {
+        try (TestCluster cluster = unresponsive("c")) {
             cluster.network.heal();
             cluster.restart("c");
             cluster.time.run(Duration.ofMillis(400));
@@ -127,10 +127,10 @@ class ClusterViewTest {
     }
 
     /** Starts a cluster in which one node answers only heartbeats, and a has sent it a request. */
-    private static TestCluster silent(String id) {
+    private static TestCluster unresponsive(String id) {
         TestCluster cluster = TestCluster.of(3);
         cluster.network.lose(message ->
-                message.from().equals(id) && !message.is(HandshakeResponse.class) && !message.is(Handshake.class));
+                message.from().equals(id) && !message.is(HeartbeatResponse.class) && !message.is(Heartbeat.class));
         cluster.text("a").put("k", "v", Context.none(), Option.w(2));
         cluster.time.run(HOLD);
         return cluster;

@@ -8,8 +8,8 @@ import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.wire.Envelope;
 import io.dynamo.core.wire.MembershipProtocol.DirectoryTableMessage;
 import io.dynamo.core.wire.MembershipProtocol.GossipMessage;
-import io.dynamo.core.wire.MembershipProtocol.Handshake;
-import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse;
+import io.dynamo.core.wire.MembershipProtocol.Heartbeat;
+import io.dynamo.core.wire.MembershipProtocol.HeartbeatResponse;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.tests.scripted.OtherMembers;
 import io.dynamo.tests.scripted.TestCluster;
@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Gossip (Dynamo §4.8.1) spreads which data directories are retired, so that members that were down or lost their data
- * refuse them too. {@link ClusterStatesTest} covers gossip of the cluster state.
+ * refuse them too. {@link ClusterStateServiceTest} covers gossip of the cluster state.
  */
 class GossipTest {
 
@@ -40,7 +40,7 @@ class GossipTest {
 
     private static List<Long> tables(TestCluster cluster, List<String> ids) {
         return ids.stream()
-                .map(id -> cluster.core(id).membership().table())
+                .map(id -> cluster.core(id).membership().directoryTableDigest())
                 .distinct()
                 .toList();
     }
@@ -164,7 +164,7 @@ class GossipTest {
     void replacementDirectory_isRecognizedFromGossipAlone() {
         try (TestCluster cluster = TestCluster.of(4, FEW)) {
             cluster.kill("a");
-            cluster.noticeSilence();
+            cluster.awaitFailureDetection();
             cluster.restartEmpty("d");
             cluster.time.run(Duration.ofSeconds(8));
             cluster.kill("b", "c");
@@ -172,12 +172,12 @@ class GossipTest {
             comeOn(cluster, "a", new TestEngine());
             cluster.time.run(Duration.ofSeconds(2));
 
-            assertThat(cluster.network.sent(HandshakeResponse.class))
+            assertThat(cluster.network.sent(HeartbeatResponse.class))
                     .filteredOn(sent -> sent.from().equals("d") && sent.to().equals("a"))
                     .isNotEmpty()
                     .last()
                     .matches(sent ->
-                            ((HandshakeResponse) sent.message()).verdict().dataLost());
+                            ((HeartbeatResponse) sent.message()).verdict().dataLost());
         }
     }
 
@@ -264,7 +264,7 @@ class GossipTest {
         try (TestCluster cluster = TestCluster.of(4, FEW)) {
             byte[] before = stored(cluster.engine("b"));
             cluster.kill("a", "c");
-            cluster.noticeSilence();
+            cluster.awaitFailureDetection();
             cluster.network.lose(message -> message.isBetween("a", "c") || message.is(GossipMessage.class));
             comeOn(cluster, "a", new TestEngine());
             comeOn(cluster, "c", new TestEngine());
@@ -279,7 +279,7 @@ class GossipTest {
             assertThat(cluster.node("a").health().missing()).isEmpty();
             assertThat(cluster.node("c").health().missing()).isEmpty();
             // Each node sends one heartbeat to each member per interval, and one more when its last link comes up.
-            assertThat(cluster.network.sent(Handshake.class)).hasSizeLessThan(60);
+            assertThat(cluster.network.sent(Heartbeat.class)).hasSizeLessThan(60);
             cluster.network.heal();
             cluster.time.run(THREE_ROUNDS);
             assertAlike(cluster, "a", "b", "c", "d");
@@ -292,7 +292,7 @@ class GossipTest {
             // Only d hears the running a; the others accept a replacement.
             TestEngine old = cluster.engine("a");
             cluster.network.lose(message -> message.touches("a"));
-            cluster.noticeSilence();
+            cluster.awaitFailureDetection();
             cluster.network.lose(message -> message.touches("d"));
             cluster.restartEmpty("a");
             cluster.time.run(Duration.ofSeconds(4));
@@ -329,7 +329,7 @@ class GossipTest {
     void damagedTables_andTablesOfStrangers_areRefused() {
         try (TestCluster cluster = TestCluster.of(4, FEW);
                 TestCluster other = TestCluster.of(4, FEW)) {
-            long before = cluster.core("b").membership().table();
+            long before = cluster.core("b").membership().directoryTableDigest();
             other.restartEmpty("a");
             other.link();
             byte[] strange = stored(other.engine("c"));
@@ -341,10 +341,10 @@ class GossipTest {
             cluster.network.repeat(new Sent("c", "b", forged));
             cluster.time.run(Duration.ofMillis(10));
 
-            assertThat(cluster.core("b").membership().table()).isEqualTo(before);
+            assertThat(cluster.core("b").membership().directoryTableDigest()).isEqualTo(before);
             assertThat(cluster.node("b").health().live()).isTrue();
             sendTable(cluster, "c", "b", strange);
-            assertThat(cluster.core("b").membership().table())
+            assertThat(cluster.core("b").membership().directoryTableDigest())
                     .as("it would be taken if nothing were wrong with it")
                     .isNotEqualTo(before);
         }
@@ -361,7 +361,7 @@ class GossipTest {
             cluster.start("c", "limits.value", "2MiB");
             cluster.time.run(Duration.ofSeconds(5));
 
-            assertThat(cluster.network.sent(Handshake.class)).isNotEmpty();
+            assertThat(cluster.network.sent(Heartbeat.class)).isNotEmpty();
             assertThat(tablesSent(cluster)).isEmpty();
         }
     }
@@ -400,7 +400,7 @@ class GossipTest {
             cluster.restartEmpty("c");
             cluster.link();
             cluster.kill("a");
-            cluster.noticeSilence();
+            cluster.awaitFailureDetection();
             cluster.network.lose(message -> message.is(GossipMessage.class));
             cluster.kill("b");
             cluster.start("d");

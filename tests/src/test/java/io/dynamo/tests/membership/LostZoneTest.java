@@ -9,13 +9,13 @@ import io.dynamo.tests.scripted.TestCluster;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The three owners of a key are in three zones, so that two of them survive the loss of any zone (Dynamo §4.6). */
+/** The three primaries of a key are in three zones, so that two of them survive the loss of any zone (Dynamo §4.6). */
 class LostZoneTest {
 
     private static final int KEYS = 100;
 
     @Test
-    void lostZone_leavesEveryKeyReadableAndWriteable_byTwoOwners() {
+    void lostZone_leavesEveryKeyReadableAndWriteable_byTwoPrimaries() {
         try (TestCluster cluster = TestCluster.unstarted(6)) {
             cluster.setZones("east", "west", "north", "east", "west", "north");
             List.of("a", "b", "c", "d", "e", "f").forEach(id -> cluster.start(id));

@@ -140,7 +140,7 @@ class HostileInputTest {
         Wire.Envelope addressed = frame.toBuilder()
                 .setFrom(from)
                 .setIncarnationId(receiver.incarnationId())
-                .setPlacement(receiver.placement())
+                .setPlacement(receiver.placementDigest())
                 .setHeard(1)
                 .build();
         cluster.network.deliver("a", addressed.toByteArray());

@@ -15,8 +15,8 @@ import io.dynamo.core.codec.proto.Wire;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.config.SettingsReader;
 import io.dynamo.core.ring.ClusterState;
-import io.dynamo.core.wire.MembershipProtocol.Handshake;
-import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse;
+import io.dynamo.core.wire.MembershipProtocol.Heartbeat;
+import io.dynamo.core.wire.MembershipProtocol.HeartbeatResponse;
 import io.dynamo.internal.Library;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.Frame;
@@ -35,16 +35,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node of another version is served or refused by name, and never stops this one (ADR 0054). */
 class OtherVersionTest {
-    private static final int OLDER = Handshake.PROTOCOL - 1;
-    private static final int NEWER = Handshake.PROTOCOL + 1;
+    private static final int OLDER = Heartbeat.PROTOCOL - 1;
+    private static final int NEWER = Heartbeat.PROTOCOL + 1;
 
     @ParameterizedTest
     @ValueSource(ints = {OLDER, NEWER})
     void member_ofAnotherProtocol_isNotLinked_andTheOthersServe(int protocol) {
         try (TestCluster cluster = TestCluster.of(3)) {
             cluster.network.lose(sent -> sent.from().equals("b"));
-            cluster.noticeSilence();
-            Sent heartbeat = cluster.network.sent(Handshake.class).stream()
+            cluster.awaitFailureDetection();
+            Sent heartbeat = cluster.network.sent(Heartbeat.class).stream()
                     .filter(sent -> sent.from().equals("b") && sent.to().equals("a"))
                     .reduce((earlier, later) -> later)
                     .orElseThrow();
@@ -55,7 +55,7 @@ class OtherVersionTest {
             cluster.time.run(Duration.ofMillis(50));
 
             assertThat(cluster.node("a").health().missing()).containsExactly("b");
-            assertThat(cluster.network.sent(HandshakeResponse.class))
+            assertThat(cluster.network.sent(HeartbeatResponse.class))
                     .anySatisfy(sent -> assertThat(sent.message().toString()).contains(refusal(protocol)));
             cluster.text("a").put("k", "v", Context.none());
             assertThat(cluster.values("c", "k")).containsExactly("v");
@@ -80,11 +80,12 @@ class OtherVersionTest {
     @ValueSource(ints = {OLDER, NEWER})
     void seeds_ofDifferentProtocols_foundNoCluster(int protocol) {
         try (TestCluster cluster = TestCluster.unstarted(0)) {
-            CompletableFuture<ClusterState> founded = start(cluster, "x", 98, Handshake.PROTOCOL, "test:98", "test:99");
+            CompletableFuture<ClusterState> bootstrapped =
+                    start(cluster, "x", 98, Heartbeat.PROTOCOL, "test:98", "test:99");
             start(cluster, "y", 99, protocol, "test:98", "test:99");
             cluster.time.run(Duration.ofSeconds(5));
 
-            assertThatThrownBy(() -> founded.getNow(null)).hasMessageContaining("node y: " + refusal(protocol));
+            assertThatThrownBy(() -> bootstrapped.getNow(null)).hasMessageContaining("node y: " + refusal(protocol));
         }
     }
 
@@ -115,7 +116,7 @@ class OtherVersionTest {
     }
 
     private static String refusal(int protocol) {
-        return "message version " + Handshake.PROTOCOL + " here, " + protocol + " there: update the older node";
+        return "message version " + Heartbeat.PROTOCOL + " here, " + protocol + " there: update the older node";
     }
 
     /** Starts a node without a cluster, whose frames name the given protocol. */
@@ -136,7 +137,7 @@ class OtherVersionTest {
         try {
             Wire.Envelope.Builder changed = Wire.Envelope.parseFrom(frame.bytes()).toBuilder();
             switch (changed.getMessageCase()) {
-                case HANDSHAKE -> changed.getHandshakeBuilder().setProtocol(protocol);
+                case HEARTBEAT -> changed.getHeartbeatBuilder().setProtocol(protocol);
                 case JOIN -> changed.getJoinBuilder().setProtocol(protocol);
                 case SEED_PROBE ->
                     changed.getSeedProbeBuilder().getNodeBuilder().setProtocol(protocol);

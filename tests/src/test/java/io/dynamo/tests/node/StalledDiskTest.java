@@ -9,7 +9,7 @@ import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.api.admin.ClusterAdmin.Member;
 import io.dynamo.api.admin.Health;
-import io.dynamo.api.admin.MemberChange;
+import io.dynamo.api.admin.MembershipChange;
 import io.dynamo.testkit.internal.VirtualCluster;
 import java.time.Duration;
 import java.util.List;
@@ -104,7 +104,7 @@ class StalledDiskTest {
 
         assertThat(cluster.await(cluster.open("b").admin().status(), NOTICED_WITHIN)
                         .getProblemsList())
-                .anyMatch(problem -> problem.getWhat().startsWith("a refuses writes"));
+                .anyMatch(problem -> problem.getDescription().startsWith("a refuses writes"));
         assertThat(frames.get() / cluster.now().toSeconds())
                 .as("messages per second")
                 .isLessThan(1_000);
@@ -119,7 +119,7 @@ class StalledDiskTest {
         cluster.fillDisk("a", !hangs);
         cluster.run(NOTICED_WITHIN);
 
-        var replaced = cluster.open("b").admin().change(MemberChange.replace("a", "e"));
+        var replaced = cluster.open("b").admin().change(MembershipChange.replace("a", "e"));
         cluster.run(Duration.ofSeconds(5));
         cluster.join();
 
@@ -144,7 +144,7 @@ class StalledDiskTest {
         }
 
         var members =
-                cluster.await(cluster.open("b").admin().change(MemberChange.remove(failed)), Duration.ofMinutes(2));
+                cluster.await(cluster.open("b").admin().change(MembershipChange.remove(failed)), Duration.ofMinutes(2));
 
         assertThat(members.members())
                 .extracting(Member::id)

@@ -34,7 +34,7 @@ class StatusTest {
     }
 
     private static List<String> problems(ClusterStatus status) {
-        return status.getProblemsList().stream().map(Finding::getWhat).toList();
+        return status.getProblemsList().stream().map(Finding::getDescription).toList();
     }
 
     @Test
@@ -59,7 +59,7 @@ class StatusTest {
             String key = cluster.keyNotOn("d", 3);
             cluster.kill("c");
             assertThat(problems(status(cluster, "a"))).first().asString().startsWith("c does not answer");
-            cluster.noticeSilence();
+            cluster.awaitFailureDetection();
             cluster.inject("a", "d", hint(key, write(1, "one"), "c"));
             cluster.time.run(Duration.ofSeconds(5));
 
@@ -68,9 +68,9 @@ class StatusTest {
             int owned = (int) IntStream.range(0, cluster.core("a").partitions())
                     .filter(partition -> Stream.of(cluster.core("a").routing().preferenceList(partition))
                             .limit(3)
-                            .anyMatch(owner -> owner.id().equals("c")))
+                            .anyMatch(primary -> primary.id().equals("c")))
                     .count();
-            assertThat(status.getSilentList()).containsExactly("c");
+            assertThat(status.getUnresponsiveList()).containsExactly("c");
             assertThat(problems(status)).first().asString().startsWith("c is down");
             assertThat(problems(status).subList(1, status.getProblemsList().size()))
                     .containsExactly(
@@ -84,7 +84,7 @@ class StatusTest {
             cluster.network.lose(sent -> sent.touches("b") && sent.touches("c"));
             cluster.time.run(Duration.ofSeconds(5));
 
-            assertThat(status(cluster, "a").getSilentList()).isEmpty();
+            assertThat(status(cluster, "a").getUnresponsiveList()).isEmpty();
             assertThat(problems(status(cluster, "a")))
                     .satisfiesExactly(
                             b -> assertThat(b).startsWith("b is reachable by a, but not by c"),
@@ -131,7 +131,7 @@ class StatusTest {
         try (TestCluster cluster = TestCluster.of(3)) {
             cluster.text("a").put("k", "one", Context.none());
             cluster.kill("c");
-            cluster.noticeSilence();
+            cluster.awaitFailureDetection();
             cluster.network.lose(sent -> sent.is(CompareTreesRequest.class) || sent.is(RangeRequest.class));
             cluster.changeEngine("c", new TestEngine());
             cluster.start("c");

@@ -15,9 +15,9 @@ import io.dynamo.core.wire.MembershipProtocol.BallotResponse;
 import io.dynamo.core.wire.MembershipProtocol.ClusterStateMessage;
 import io.dynamo.core.wire.MembershipProtocol.DirectoryTableMessage;
 import io.dynamo.core.wire.MembershipProtocol.GossipMessage;
-import io.dynamo.core.wire.MembershipProtocol.Handshake;
-import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse;
-import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse.Verdict;
+import io.dynamo.core.wire.MembershipProtocol.Heartbeat;
+import io.dynamo.core.wire.MembershipProtocol.HeartbeatResponse;
+import io.dynamo.core.wire.MembershipProtocol.HeartbeatResponse.Verdict;
 import io.dynamo.core.wire.MembershipProtocol.ProbeRequest;
 import io.dynamo.core.wire.MembershipProtocol.ProbeResponse;
 import io.dynamo.core.wire.Message;
@@ -64,7 +64,7 @@ class TrustTest {
         ClusterState later = a().state();
         ClusterState removed = removeC();
         while (later.number() <= removed.number()) {
-            later = later.moved("c", later.member("c").address());
+            later = later.withAddress("c", later.member("c").address());
         }
         cluster.kill("c");
         cluster.engine("c").write(StoredClusterState.put(later), Durability.SYNC, failure -> {});
@@ -81,14 +81,14 @@ class TrustTest {
 
     @Test
     void removedMember_sendsAFatalVerdict_isIgnored() {
-        Handshake ofC = cluster.network.sent(Handshake.class).stream()
+        Heartbeat ofC = cluster.network.sent(Heartbeat.class).stream()
                 .filter(sent -> sent.from().equals("c"))
-                .map(sent -> (Handshake) sent.message())
+                .map(sent -> (Heartbeat) sent.message())
                 .findFirst()
                 .orElseThrow();
         removeC();
 
-        sendToA("c", new HandshakeResponse(Verdict.fatal("stop"), ofC, a().incarnationId(), Long.MAX_VALUE, Map.of()));
+        sendToA("c", new HeartbeatResponse(Verdict.fatal("stop"), ofC, a().incarnationId(), Long.MAX_VALUE, Map.of()));
 
         assertThat(cluster.node("a").health().live()).isTrue();
     }
@@ -171,25 +171,26 @@ class TrustTest {
     void expectedName_withoutTheSecret_isNeitherBelievedNorAnswered(String name) {
         // Any process at the address of a seed would get heartbeats.
         List.of("a", "b").forEach(id -> cluster.restart(id, "cluster.seeds.0", "test:" + TestCluster.FIRST_PORT));
-        Handshake ofC = cluster.network.sent(Handshake.class).stream()
+        Heartbeat ofC = cluster.network.sent(Heartbeat.class).stream()
                 .filter(sent -> sent.from().equals("c"))
-                .map(sent -> (Handshake) sent.message())
+                .map(sent -> (Heartbeat) sent.message())
                 .findFirst()
                 .orElseThrow();
         Address address = removeC().member("c").address();
         cluster.kill("c");
         a().change(state -> state.replace("b", name));
         cluster.time.run(TestCluster.SECOND);
-        assertThat(a().state().member(name).isExpected()).isTrue();
+        assertThat(a().state().member(name).awaitsFirstStart()).isTrue();
         ClusterState before = a().state();
         List<Frame> received = new ArrayList<>();
         cluster.network.heal();
         cluster.network.transport(name, address.port()).start(received::add);
 
         sendToA(name, ofC);
-        sendToA(name, new HandshakeResponse(Verdict.fatal("stop"), ofC, a().incarnationId(), Long.MAX_VALUE, Map.of()));
+        sendToA(name, new HeartbeatResponse(Verdict.fatal("stop"), ofC, a().incarnationId(), Long.MAX_VALUE, Map.of()));
         sendToA("b", new GossipMessage(0, 0, Map.of(name, address)));
-        byte[] forged = ClusterStateCodec.encode(before.moved(name, address).overruling());
+        byte[] forged =
+                ClusterStateCodec.encode(before.withAddress(name, address).withForcedNumber());
         sendToA(name, new ClusterStateMessage("dynamo", forged, "", new byte[32], false));
         cluster.time.run(TestCluster.SECOND);
 
@@ -200,7 +201,7 @@ class TrustTest {
 
     private void assertThatAChangeIsChosen() {
         Address same = a().state().member("a").address();
-        CompletableFuture<ClusterState> change = a().change(state -> state.moved("a", same));
+        CompletableFuture<ClusterState> change = a().change(state -> state.withAddress("a", same));
         cluster.time.runUntil(change::isDone, Duration.ofMinutes(1));
         assertThat(change).isCompleted();
     }
@@ -217,7 +218,7 @@ class TrustTest {
 
     /** Sends a message with a header that passes all checks. */
     private void sendToA(String from, Message message) {
-        deliver(new Envelope(from, a().incarnationId(), a().placement(), 1, 1, 1_000_000, message));
+        deliver(new Envelope(from, a().incarnationId(), a().placementDigest(), 1, 1, 1_000_000, message));
     }
 
     private void deliver(Envelope envelope) {

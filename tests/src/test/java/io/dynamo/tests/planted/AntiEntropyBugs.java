@@ -25,8 +25,8 @@ final class AntiEntropyBugs {
             PlantedBug.named("an exchange pulls records but never pushes them")
                     .in(
                             "TreeRequestHandler",
-                            "boolean wanted = lacks(set, request.known());",
-                            "boolean wanted = false;")
+                            "boolean wantsPeerVersions = lacks(set, request.known());",
+                            "boolean wantsPeerVersions = false;")
                     .breaks("I4")
                     .inProfile("repair")
                     .failsTest("ExchangeTest", "responderBehind_getsTheMissingRecords_andSendsNone"));

@@ -13,7 +13,7 @@ final class BatchBugs {
     static final List<PlantedBug> ALL = List.of(
             named("a batch reads only its coordinator", "putAll_replacesAValueThatItsCoordinatorHasMissed")
                     .in("BatchRead", "store, plan.r()", "store, 1"),
-            named("an owner confirms any context of a batch", "putAll_replacesAValueThatItsCoordinatorHasMissed")
+            named("a primary confirms any context of a batch", "putAll_replacesAValueThatItsCoordinatorHasMissed")
                     .in("BatchDispatcher", "entry.set().context().equals(get.set().context())", "true"),
             named("a batch read accepts a stale replica", "getAll_repairsAStaleReplica_andReadsPastAStaleCoordinator")
                     .in("BatchDispatcher", "entry.set().context().equals(", "entry.set().context().covers("),
@@ -21,17 +21,19 @@ final class BatchBugs {
                     .in("BatchRead", "withValues ? own :", "withValues ? own.lastWriteOnly() :"),
             named("a batch creates a record that exists", "importOfRecords_keepsTheFieldsThatItsClassLacks")
                     .in("BatchWriter", "head.hasRecord()", "false"),
-            named("a batch is acknowledged by one owner", "batch_withoutAQuorum_leavesTheOutcomeUnknown")
+            named("a batch is acknowledged by one primary", "batch_withoutAQuorum_leavesTheOutcomeUnknown")
                     .in("BatchWrite", "Math.max(plan.w(), plan.durable())", "1"),
             named("a batch without a quorum counts as not applied", "batch_withoutAQuorum_leavesTheOutcomeUnknown")
                     .in("BatchWriter", "if (entry.fate != Fate.UNKNOWN)", "if (true)"),
-            named("a batch counts a rejection as an acknowledgement", "batch_doesNotCountAnOwnerWhoseStorageFails")
+            named("a batch counts a rejection as an acknowledgement", "batch_doesNotCountAPrimaryWhoseStorageFails")
                     .in("BatchDispatcher", "response instanceof PutReplicaResponse", "true"),
-            named("a batch counts an owner that has lost its data", "batch_doesNotCountAnOwnerThatHasLostItsDataSince")
-                    .in("BatchRequest", "call.isLost()", "false"),
+            named(
+                            "a batch counts a primary that has lost its data",
+                            "batch_doesNotCountAPrimaryThatHasLostItsDataSince")
+                    .in("BatchRequest", "call.hasLostData()", "false"),
             named("a late batch ignores its retry", "batch_thatIsServedAfterItsRetry_isNeverReportedAsNotApplied")
-                    .in("BatchWrite", "coordinator.replica().remembered(key, command.id()) != null", "false"),
-            named("a batch records no missed writes", "batch_thatAnOwnerMisses_isDeliveredLater")
+                    .in("BatchWrite", "coordinator.replica().findEarlierAttempt(key, command.id()) != null", "false"),
+            named("a batch records no missed writes", "batch_thatAPrimaryMisses_isDeliveredLater")
                     .in("BatchWrite", "!missing.isEmpty()", "false"),
             named("a batch skips the checks of a write", "batch_withAChangeFromBelowTheLowWatermark_isNotApplied")
                     .in("BatchWrite", "coordinator.checkMint(store, key, command);", ""),

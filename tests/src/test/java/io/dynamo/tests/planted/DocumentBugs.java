@@ -17,32 +17,32 @@ final class DocumentBugs {
             named("a writer keeps its actor after a stale read")
                     .in("Document", " && previous.equals(stored.lastDot(previous.actor))", ""),
             named("a writer of a document starts an actor for each update")
-                    .in("Document", "previous != null && continues(", "false && continues("),
+                    .in("Document", "previous != null && canReuseActor(", "false && canReuseActor("),
             named("a writer of a document keeps an actor from below the low watermark")
                     .in("Document", "previous.millis >= lowWatermarkMillis && ", "")
                     .in("Document", "draft.finish(), from.millis)", "draft.finish(), millis)")
                     .failsTest("LowWatermarkTest", "add_onACopyThatMissedCompaction_countsOnce"),
-            named("a shared write has the stamp of its last change")
+            named("a coalesced write has the stamp of its last change")
                     .in("update/Mutation", "before.sinceMillis()", "UNSTAMPED")
-                    .failsTest("SharedWriteTest", "group_whoseFirstChangeFallsBelowTheLowWatermark_countsOnce"),
+                    .failsTest("CoalescedWriteTest", "group_whoseFirstChangeFallsBelowTheLowWatermark_countsOnce"),
             named("updates that share a write report one id")
                     .in(
                             "CoalescingUpdate",
                             "markUnconfirmed(environment.newWriteId())",
                             "markUnconfirmed(before.write().id())")
-                    .failsTest("SharedWriteTest", "unknownWrite_givesEachUpdateItsOwnId_whoseRetryCountsOnce"),
+                    .failsTest("CoalescedWriteTest", "unknownWrite_givesEachUpdateItsOwnId_whoseRetryCountsOnce"),
             named("an update shares a read that began before its call")
                     .in("UpdateQueue", " && other.arrival < arrivals", "")
-                    .failsTest("SharedWriteTest", "updateThatArrivesDuringARead_seesWhatWasAcknowledgedBeforeIt"),
+                    .failsTest("CoalescedWriteTest", "updateThatArrivesDuringARead_seesWhatWasAcknowledgedBeforeIt"),
             named("a delete trusts a read that only fallbacks have answered")
                     .in("RequestOptionResolver", "options.needsPrimary() ? 1 : 0", "0")
                     .inProfile("swarm")
-                    .failsTest("UnreachableOwnersTest", "deletePutAndUpdateIfPresent_withoutAnOwner_areNotApplied"),
+                    .failsTest("UnreachablePrimariesTest", "deletePutAndUpdateIfPresent_withoutAPrimary_areNotApplied"),
             named("a merge of documents ignores the context").in("document/Merge", "tree.hasSeen(cell.dot())", "false"),
             named("a document does not subtract its deductions")
-                    .in("document/Tree", "taken.isEmpty() ? 0 : taken.last().total()", "0"),
+                    .in("document/Tree", "deducted.isEmpty() ? 0 : deducted.last().total()", "0"),
             named("a merge of documents keeps a base that was removed")
-                    .in("document/Merge", " && !removed.contains(Deduction.hash(path))", ""),
+                    .in("document/Merge", " && !removedPathHashes.contains(Deduction.hash(path))", ""),
             named("a read ignores the tombstone metadata of a deleted document")
                     .in("TombstoneMetadata", "!read.tombstoneMetadata().isEmpty() && ", "false && ")
                     .failsTest("TombstoneMetadataTest", "deleteByToken_ofATombstone_keepsItsTombstoneMetadata"),
@@ -67,16 +67,16 @@ final class DocumentBugs {
                     .in("Coordinator", "refuseBelowLowWatermark(key, command);", "")
                     .failsTest("LowWatermarkTest", "put_stampedBelowTheLowWatermark_isRefused_unlessItWasApplied"),
             named("a complete read ignores hints")
-                    .in("CompleteReadRequest", "askedNext : asked)", "askedNext : new ArrayList<Peer>())")
+                    .in("CompleteReadRequest", "nextRound : awaited)", "nextRound : new ArrayList<Peer>())")
                     .failsTest("CompactionTest", "addInAHintOnly_survivesCompaction"),
-            named("a complete read asks two of three owners")
+            named("a complete read asks two of three primaries")
                     .in(
                             "CompleteReadRequest",
-                            "asked.addAll(askedNext);",
-                            "asked.addAll(askedNext.stream().limit(2).toList());")
-                    .failsTest("CompactionTest", "addOnOneOwnerOnly_survivesCompaction"),
-            named("a complete read asks owners before fallbacks")
-                    .in("CompleteReadRequest", "askedNext : asked)", "asked : askedNext)")
+                            "awaited.addAll(nextRound);",
+                            "awaited.addAll(nextRound.stream().limit(2).toList());")
+                    .failsTest("CompactionTest", "addOnOnePrimaryOnly_survivesCompaction"),
+            named("a complete read asks primaries before fallbacks")
+                    .in("CompleteReadRequest", "nextRound : awaited)", "awaited : nextRound)")
                     .failsTest("CompactionTest", "addInAHint_thatIsHandedOffDuringTheRead_survivesCompaction"),
             named("a complete read does not allow for writes that are under way")
                     .in("LowWatermark", " + TimeUnit.MILLISECONDS.toNanos(flightMillis)", "")

@@ -18,8 +18,8 @@ final class DurabilityBugs {
             PlantedBug.named("a record that is staged but not durable is acknowledged at once")
                     .in(
                             "UncommittedRecords",
-                            "if (uncommitted == null || (uncommitted.isAhead() && uncommitted.batch().isAccepted)) {",
-                            "if (uncommitted == null || !uncommitted.batch().met.get()) {")
+                            "if (uncommitted == null || (uncommitted.isBuffered() && uncommitted.batch().isAccepted)) {",
+                            "if (uncommitted == null || !uncommitted.batch().rendezvous.get()) {")
                     .breaks("I1", "I6", "I8")
                     .inProfile("swarm")
                     .failsTest("MintingTest", "duplicateOfAStagedWrite_isNotAcknowledgedBeforeItIsDurable"),
@@ -39,7 +39,7 @@ final class DurabilityBugs {
                     .inProfile("swarm")
                     .failsTest("WriteBufferTest", "durableWrite_waitsForTheDisk"),
             PlantedBug.named("with one-of-n, the chosen replica is not asked to sync")
-                    .in("WriteRequest", "|| peer == syncing;", "|| peer == syncing && peer.isSelf();")
+                    .in("WriteRequest", "|| peer == syncReplica;", "|| peer == syncReplica && peer.isSelf();")
                     .breaks("I8")
                     .inProfile("swarm")
                     .failsTest("OneOfNTest", "write_isSyncedByOneReplica_andNotByItsCoordinator"));

@@ -9,10 +9,10 @@ final class HandoffBugs {
 
     static final List<PlantedBug> ALL = List.of(
             PlantedBug.named("a hint is deleted when it is sent")
-                    .in("Handoff", "open.add(request);", """
-                        open.add(request);
+                    .in("Handoff", "inFlight.add(request);", """
+                        inFlight.add(request);
                         if (!delivery.item().isMissedWrite()) {
-                            pending.handedOver(delivery.item(), delivery.target().id());
+                            pending.recordDelivery(delivery.item(), delivery.target().id());
                         }
                         """)
                     .breaks("HINT", "I1", "I6", "I8")
@@ -27,14 +27,15 @@ final class HandoffBugs {
                     .breaks("HINT", "I1", "I6", "I8")
                     .inProfile("swarm")
                     .failsTest("HandoffTest", "hintWithTwoTargets_isDeletedWhenBothHaveIt"),
-            PlantedBug.named("a hint is deleted when only next owners have it")
-                    .in("Handoff", "owners.isOrphaned(record.key())", "false")
+            PlantedBug.named("a hint is deleted when only next primaries have it")
+                    .in("Handoff", "primaries.isOrphaned(record.key())", "false")
                     .breaks("I1", "I8")
                     .inProfile("swarm")
                     .failsTest(
-                            "OverlappingChangesTest", "writeAfterRemovalOfItsOnlyOwner_survivesAChangeOfTheNextOwner"),
+                            "OverlappingChangesTest",
+                            "writeAfterRemovalOfItsOnlyPrimary_survivesAChangeOfTheNextPrimary"),
             PlantedBug.named("hints are not delivered after a restart")
-                    .in("PendingHandoffs", "hints.mayBeIn(partition);", "")
+                    .in("PendingHandoffs", "hints.addPartitionToRecount(partition);", "")
                     .breaks("HEAL", "I8")
                     .inProfile("swarm")
                     .failsTest("HandoffTest", "hint_survivesRestartOfItsFallback"),
@@ -42,12 +43,12 @@ final class HandoffBugs {
                     .in("WriteRequest", "if (!missed.isEmpty()) {", "if (missed.size() > 9) {")
                     .breaks("I4")
                     .inProfile("missed-writes")
-                    .failsTest("MissedWritesTest", "missedWrite_isDeliveredWhenItsOwnerReturns"),
+                    .failsTest("MissedWritesTest", "missedWrite_isDeliveredWhenItsPrimaryReturns"),
             PlantedBug.named("a missed write counts as delivered when it is sent")
-                    .in("Handoff", "open.add(request);", """
-                        open.add(request);
+                    .in("Handoff", "inFlight.add(request);", """
+                        inFlight.add(request);
                         if (delivery.item().isMissedWrite()) {
-                            pending.handedOver(delivery.item(), delivery.target().id());
+                            pending.recordDelivery(delivery.item(), delivery.target().id());
                         }
                         """)
                     .breaks("I4")

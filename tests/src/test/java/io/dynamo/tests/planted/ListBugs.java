@@ -21,7 +21,7 @@ final class ListBugs {
             named("a change of a list writes every position again")
                     .in("ListEdit", "item.position().compareTo(positions[i]) != 0", "true"),
             named("a change of a list renumbers the elements with ids")
-                    .in("ListEdit", "kept.add(sources[i] >= 0", "kept.add(id == null && sources[i] >= 0")
+                    .in("ListEdit", "kept.add(oldIndexes[i] >= 0", "kept.add(id == null && oldIndexes[i] >= 0")
                     .failsTest("ConcurrentListsTest", "laterEdit_doesNotUndoAMove"),
             named("a move in a list removes the element and inserts a copy")
                     .in(

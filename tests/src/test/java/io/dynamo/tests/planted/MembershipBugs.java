@@ -2,23 +2,26 @@ package io.dynamo.tests.planted;
 
 import java.util.List;
 
-/** Lists the planted bugs in failure detection, gossip, and changes of members and of N. */
+/** Lists the planted bugs in failure detection, gossip, and membership changes and of N. */
 final class MembershipBugs {
 
     private MembershipBugs() {}
 
     static final List<PlantedBug> ALL = List.of(
             PlantedBug.named("a response does not reset the failure detector")
-                    .in("ResponseTracker", "sinceNanos.set(NOTHING_WAITS);", "")
+                    .in("ResponseTracker", "sinceNanos.set(NO_PENDING_REQUEST);", "")
                     .breaks("VIEW")
                     .inProfile("swarm"),
             PlantedBug.named("a suspected node is never probed again")
-                    .in("DetectorState", "return observations.nowNanos() < dueNanos\n", "return dueNanos > 0\n")
+                    .in(
+                            "DetectorState",
+                            "return observations.nowNanos() < dueNanos\n                ? this",
+                            "return dueNanos > 0 ? this")
                     .breaks("VIEW")
                     .inProfile("swarm")
                     .failsTest("ClusterViewTest", "suspectedMember_thatIsBack_isFoundByAProbe"),
             PlantedBug.named("a gossiped table of data directories is not merged")
-                    .in("Gossip", "directories.learn(theirs.only(links::containsKey));", "")
+                    .in("Gossip", "directories.mergeGossip(theirs.only(links::containsKey));", "")
                     .breaks("I10")
                     .inProfile("returns")
                     .failsTest("GossipTest", "staleMember_catchesUp_whicheverSideInitiates"),
@@ -32,38 +35,38 @@ final class MembershipBugs {
                     .breaks("I10")
                     .inProfile("returns")
                     .failsTest("GossipTest", "wipedTwiceInQuickSuccession_bothAreRetiredEverywhere"),
-            PlantedBug.named("a write to a moving partition needs no quorum of the next owners")
-                    .in("Quorum", "isWrite() ? PreferenceList.moving(snapshot, store, partition) : null", "null")
+            PlantedBug.named("a write to a moving partition needs no quorum of the next primaries")
+                    .in("Quorum", "isWrite() ? PreferenceList.moving(lastRouting, store, partition) : null", "null")
                     .breaks("I4", "I6", "I8", "I1")
                     .inProfile("swarm")
-                    .failsTest("StoreQuorumTest", "largerN_whileRecordsAreCopied_writeNeedsTheNextOwners"),
-            PlantedBug.named("a new owner serves reads before it has its data")
+                    .failsTest("StoreQuorumTest", "largerN_whileRecordsAreCopied_writeNeedsTheNextPrimaries"),
+            PlantedBug.named("a new primary serves reads before it has its data")
                     .in(
-                            "ClusterStates",
-                            "recovery().ownersChange(both, gained)",
-                            "recovery().ownersChange(both, new BitSet())")
+                            "ClusterStateService",
+                            "recovery().recordOwnershipChange(ownedOrGained, gained)",
+                            "recovery().recordOwnershipChange(ownedOrGained, new BitSet())")
                     .in(
-                            "ClusterStates",
-                            "recovery().ownersChange(owned, moving)",
-                            "recovery().ownersChange(owned, new BitSet())")
+                            "ClusterStateService",
+                            "recovery().recordOwnershipChange(owned, moving)",
+                            "recovery().recordOwnershipChange(owned, new BitSet())")
                     .breaks("I4", "I6", "I8", "I1")
                     .inProfile("swarm")
-                    .failsTest("StoreQuorumTest", "largerN_copiesExistingData_beforeNewOwnersServeReads"),
+                    .failsTest("StoreQuorumTest", "largerN_copiesExistingData_beforeNewPrimariesServeReads"),
             PlantedBug.named("after N is raised, empty replicas answer reads")
                     .in(
-                            "ClusterStates",
-                            "recovery().ownersChange(both, gained)",
-                            "recovery().ownersChange(both, next.changesN() ? new BitSet() : gained)")
+                            "ClusterStateService",
+                            "recovery().recordOwnershipChange(ownedOrGained, gained)",
+                            "recovery().recordOwnershipChange(ownedOrGained, next.changesN() ? new BitSet() : gained)")
                     .in(
-                            "ClusterStates",
-                            "recovery().ownersChange(owned, moving)",
-                            "recovery().ownersChange(owned, state.changesN() ? new BitSet() : moving)")
+                            "ClusterStateService",
+                            "recovery().recordOwnershipChange(owned, moving)",
+                            "recovery().recordOwnershipChange(owned, state.changesN() ? new BitSet() : moving)")
                     .breaks("I4", "I6", "I8")
                     .inProfile("swarm")
-                    .failsTest("StoreQuorumTest", "largerN_copiesExistingData_beforeNewOwnersServeReads"),
-            PlantedBug.named("a former owner keeps its records")
-                    .in("FormerRecords", "if (!data.replica().owns(key)) {", "if (partition < 0) {")
+                    .failsTest("StoreQuorumTest", "largerN_copiesExistingData_beforeNewPrimariesServeReads"),
+            PlantedBug.named("a former primary keeps its records")
+                    .in("PartitionCleanup", "if (!data.replica().owns(key)) {", "if (partition < 0) {")
                     .breaks("PURGE")
                     .inProfile("swarm")
-                    .failsTest("StoreQuorumTest", "smallerN_formerOwnersDeleteTheirRecords"));
+                    .failsTest("StoreQuorumTest", "smallerN_formerPrimariesDeleteTheirRecords"));
 }

@@ -37,7 +37,7 @@ class PatchedProductTest {
 
     @Test
     void patch_ofANestedClass_affectsASimulation() {
-        PatchedProduct withoutEvents = new PatchedProduct(List.of(new Patch("VirtualScheduler", "what.run();", "")));
+        PatchedProduct withoutEvents = new PatchedProduct(List.of(new Patch("VirtualScheduler", "action.run();", "")));
 
         assertThat(withoutEvents.simulate(1, "calm")).anyMatch(violation -> violation.startsWith("START"));
     }

@@ -25,7 +25,7 @@ final class QuorumBugs {
             PlantedBug.named("\"not found\" outvotes a value")
                     .in(
                             "ReadRequest",
-                            "result.complete(new CoordinatedRead(merged, quorum.answered(), isConverged(), trace(), isGivenUp));",
+                            "result.complete(new CoordinatedRead(merged, quorum.answered(), isConverged(), trace(), sessionExpired));",
                             """
                             int missing = 0;
                             for (ReplicaCall call : calls) {
@@ -50,7 +50,7 @@ final class QuorumBugs {
             PlantedBug.named("read repair skips stale replicas")
                     .in(
                             "ReadRequest",
-                            "known == null || !call.isOwner || known.merge(merged) == known",
+                            "known == null || !call.isPrimary || known.merge(merged) == known",
                             "known == null || !known.isEmpty()")
                     .breaks("I4")
                     .inProfile("swarm")
@@ -66,9 +66,9 @@ final class QuorumBugs {
             PlantedBug.named("a suspected replica is never asked")
                     .in(
                             "ReplicaPlan",
-                            "return new ReplicaPlan(ordered.toArray(Peer[]::new), preferences.owners());",
+                            "return new ReplicaPlan(ordered.toArray(Peer[]::new), preferences.primaryCount());",
                             "ordered.removeIf(Peer::isSuspected);return new ReplicaPlan(ordered.toArray(Peer[]::new),"
-                                    + " Math.min(preferences.owners(), ordered.size()));")
+                                    + " Math.min(preferences.primaryCount(), ordered.size()));")
                     .breaks("WRITEABLE")
                     .inProfile("swarm")
                     .failsTest("ClusterViewTest", "suspectedMember_isAskedByAWrite_thatNeedsIt"));

@@ -16,14 +16,14 @@ final class RecoveryBugs {
                     .breaks("I6")
                     .inProfile("returns")
                     .failsTest("DiskLossRecoveryTest", "wipedNode_acceptsWrites_andRefusesReadsUntilRecovered"),
-            PlantedBug.named("a recovering node copies from only one owner")
+            PlantedBug.named("a recovering node copies from only one primary")
                     .in(
                             "PartitionRecovery",
-                            "stopAwaiting(partition, with.peer());",
-                            "List.copyOf(others(partition)).forEach(any -> stopAwaiting(partition, any));")
+                            "stopAwaiting(partition, attempt.peer());",
+                            "List.copyOf(awaitedPeersOf(partition)).forEach(any -> stopAwaiting(partition, any));")
                     .breaks("I1", "I6")
                     .inProfile("returns")
-                    .failsTest("DiskLossRecoveryTest", "recovery_whileExchangesWithOneOwnerFail_waitsForThatOwner"),
+                    .failsTest("DiskLossRecoveryTest", "recovery_whileExchangesWithOnePrimaryFail_waitsForThatPrimary"),
             PlantedBug.named("a failed exchange counts towards recovery")
                     .in(
                             "ExchangeResult",
@@ -31,7 +31,7 @@ final class RecoveryBugs {
                             "return true;")
                     .breaks("I1", "I6")
                     .inProfile("returns")
-                    .failsTest("DiskLossRecoveryTest", "recovery_whileExchangesWithOneOwnerFail_waitsForThatOwner"),
+                    .failsTest("DiskLossRecoveryTest", "recovery_whileExchangesWithOnePrimaryFail_waitsForThatPrimary"),
             PlantedBug.named("a crash ends the recovery")
                     .in("RecoveryState", "put(next.bytes())", "put(Progress.DONE.bytes())")
                     .breaks("I1", "I6")
@@ -40,8 +40,8 @@ final class RecoveryBugs {
             PlantedBug.named("a rollback that the engine has detected is ignored")
                     .in(
                             "RolledBackStorage",
-                            "String found = engine.detectedRollback().orElse(\"\");",
-                            "engine.acknowledgeRollback(); String found = \"\";")
+                            "String rollback = engine.detectedRollback().orElse(\"\");",
+                            "engine.acknowledgeRollback(); String rollback = \"\";")
                     .in("DirectoryHighWaterMarks", "known == null", "true")
                     .breaks("I1", "I6")
                     .inProfile("swarm")

@@ -11,7 +11,7 @@ final class RetryBugs {
             PlantedBug.named("a retry mints a second version")
                     .in(
                             "Coordinator",
-                            "command.attempt() == Attempt.ANONYMOUS ? null : replica.remembered(key,"
+                            "command.attempt() == Attempt.ANONYMOUS ? null : replica.findEarlierAttempt(key,"
                                     + " command.id())",
                             "null")
                     .breaks("I3")
@@ -22,7 +22,7 @@ final class RetryBugs {
                     .in("ForwardRequest", "incarnationId != lastIncarnationId", "false")
                     .breaks("I3")
                     .inProfile("swarm")
-                    .failsTest("WriteIdTest", "forwardedPut_firstCoordinatorSilent_replacedValueStaysReplaced"),
+                    .failsTest("WriteIdTest", "forwardedPut_firstCoordinatorUnresponsive_replacedValueStaysReplaced"),
             PlantedBug.named("a warned coordinator mints without reading first")
                     .in(
                             "Coordinator",
@@ -55,7 +55,7 @@ final class RetryBugs {
                     .inProfile("forwarded")
                     .failsTest("WriteIdTest", "firstAttempt_thatArrivesAfterItsRetryWasReplaced_doesNotComeBack"),
             PlantedBug.named("a late last-write-wins write removes newer versions")
-                    .in("VersionSet", "Math.min(named, newest.timestamp())", "newest.timestamp()")
+                    .in("VersionSet", "Math.min(beganAt, newest.timestamp())", "newest.timestamp()")
                     .breaks("I12")
                     .inProfile("forwarded")
                     .failsTest("LastWriteWinsTest", "lww_firstAttemptArrivesLate_doesNotRemoveANewerWrite"));

@@ -9,7 +9,7 @@ final class VersionBugs {
 
     static final List<PlantedBug> ALL = List.of(
             PlantedBug.named("an actor is used again after a restart")
-                    .in("Replica", "own == null || !incarnation.drew(own) || record", "own == null || record")
+                    .in("Replica", "own == null || !incarnation.hasCreated(own) || record", "own == null || record")
                     .breaks("I9")
                     .inProfile("swarm")
                     .failsTest("MintingTest", "restartedNode_neverReusesAnActor"),
@@ -22,7 +22,7 @@ final class VersionBugs {
                     .inProfile("swarm")
                     .failsTest("MintingTest", "cleanStop_nextStartStillDrawsANewIncarnation"),
             PlantedBug.named("a failed commit does not end the incarnation")
-                    .in("Replica", "incarnations.end(failure);", "")
+                    .in("Replica", "incarnations.endCurrent(failure);", "")
                     .breaks("I9")
                     .inProfile("swarm")
                     .failsTest("MintingTest", "failedCommit_endsTheIncarnation_andNothingUnsavedIsAcknowledged"),
@@ -45,7 +45,7 @@ final class VersionBugs {
             PlantedBug.named("a version vector is truncated to three entries")
                     .in("Truncation", "if (after.context().entries() <= entriesMax) {", """
                         if (after.context().entries() > 3) {
-                            return excess(after, 3, actor -> true);
+                            return oldestExcessEntries(after, 3, actor -> true);
                         }
                         if (after.context().entries() <= entriesMax) {
                         """)

@@ -12,7 +12,10 @@ final class WatchBugs {
                     .breaks("WATCH")
                     .inProfile("regions"),
             PlantedBug.named("a watch passes on no delete")
-                    .in("KeyWatch", "hash.equals(shown)", "read.values().isEmpty() || hash.equals(shown)")
+                    .in(
+                            "KeyWatch",
+                            "hash.equals(deliveredHash)",
+                            "read.values().isEmpty() || hash.equals(deliveredHash)")
                     .breaks("WATCH")
                     .inProfile("swarm"),
             PlantedBug.named("a watch reads one replica, without a session")
@@ -21,7 +24,7 @@ final class WatchBugs {
                     .inProfile("regions")
                     .failsTest("MovingWatcherTest", "deletedValue_staysAway_afterASiteThatNeverHadIt"),
             PlantedBug.named("a group watch ignores the keys that a rescan lacks")
-                    .in("GroupLoop", "missing.forEach(keys::check);", "")
+                    .in("GroupLoop", "keysNotYetFound.forEach(keys::rereadIfActive);", "")
                     .breaks("WATCH")
                     .failsTest("MovingWatcherTest", "deletedKeyOfAGroup_withoutWakeUps_goesAndStaysAway"),
             PlantedBug.named("a group watch forgets deleted keys")
@@ -29,7 +32,7 @@ final class WatchBugs {
                     .breaks("BACK")
                     .failsTest("MovingWatcherTest", "deletedKeyOfAGroup_withoutWakeUps_goesAndStaysAway"),
             PlantedBug.named("a group watch believes every rescan")
-                    .in("GroupKeys", "key.isReading || !isBelieved", "key.isReading")
+                    .in("GroupKeys", "key.isReading || !isTrusted", "key.isReading")
                     .breaks("BACK")
                     .failsTest("MovingWatcherTest", "deletedKeyOfAGroup_withoutWakeUps_goesAndStaysAway"));
 }

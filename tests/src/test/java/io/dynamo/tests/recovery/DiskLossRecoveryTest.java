@@ -12,8 +12,8 @@ import io.dynamo.api.Option;
 import io.dynamo.api.QuorumException;
 import io.dynamo.api.ReplicaAnswer;
 import io.dynamo.core.datadir.MetaKey;
-import io.dynamo.core.wire.MembershipProtocol.Handshake;
-import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse;
+import io.dynamo.core.wire.MembershipProtocol.Heartbeat;
+import io.dynamo.core.wire.MembershipProtocol.HeartbeatResponse;
 import io.dynamo.core.wire.MerkleProtocol.CompareTreesRequest;
 import io.dynamo.proto.RecoveryProgress;
 import io.dynamo.spi.KeySpace;
@@ -164,10 +164,10 @@ class DiskLossRecoveryTest {
             cluster.start("a");
             cluster.time.run(Duration.ofMillis(500));
 
-            assertThat(cluster.network.sent(HandshakeResponse.class))
+            assertThat(cluster.network.sent(HeartbeatResponse.class))
                     .filteredOn(sent -> sent.isBetween("b", "a") && sent.from().equals("b"))
                     .isNotEmpty()
-                    .allMatch(sent -> ((HandshakeResponse) sent.message())
+                    .allMatch(sent -> ((HeartbeatResponse) sent.message())
                             .verdict()
                             .reason()
                             .contains("may still be in use"));
@@ -187,7 +187,7 @@ class DiskLossRecoveryTest {
             cluster.network.lose(message -> message.touches("b"));
             cluster.start("a");
             cluster.time.run(TestCluster.SECOND);
-            Sent old = cluster.network.sent(Handshake.class).stream()
+            Sent old = cluster.network.sent(Heartbeat.class).stream()
                     .filter(sent -> sent.from().equals("a") && sent.to().equals("b"))
                     .reduce((first, second) -> second)
                     .orElseThrow();
@@ -195,7 +195,7 @@ class DiskLossRecoveryTest {
             cluster.restartEmpty("a");
             letIn(cluster, "a");
             cluster.network.lose(message -> message.isBetween("a", "b"));
-            cluster.noticeSilence();
+            cluster.awaitFailureDetection();
 
             cluster.network.repeat(old);
             cluster.time.run(TestCluster.SECOND);
@@ -212,7 +212,7 @@ class DiskLossRecoveryTest {
         try (TestCluster cluster = TestCluster.of(3, FEW)) {
             cluster.text("b").put("k", "one", Context.none(), Option.w(3));
             cluster.kill("a", "c");
-            cluster.noticeSilence();
+            cluster.awaitFailureDetection();
             cluster.engine("b").showsHeldWrites = true;
             cluster.engine("b").holdsWrites = true;
             cluster.changeEngine("a", new TestEngine());
@@ -220,11 +220,11 @@ class DiskLossRecoveryTest {
             cluster.start("a");
             cluster.time.run(TestCluster.SECOND.multipliedBy(3));
 
-            assertThat(cluster.network.sent(HandshakeResponse.class))
+            assertThat(cluster.network.sent(HeartbeatResponse.class))
                     .filteredOn(sent -> sent.from().equals("b"))
                     .isNotEmpty()
                     .noneMatch(sent ->
-                            ((HandshakeResponse) sent.message()).verdict().accepted());
+                            ((HeartbeatResponse) sent.message()).verdict().accepted());
             cluster.engine("b").releaseWrites();
             cluster.time.run(TestCluster.SECOND);
             assertThat(recoveryProgress(cluster, "a").map(RecoveryProgress::getPartitions))
@@ -238,11 +238,11 @@ class DiskLossRecoveryTest {
         try (TestCluster cluster = TestCluster.of(3, FEW)) {
             cluster.text("b").put("k", "one", Context.none(), Option.w(3));
             cluster.kill("a");
-            cluster.noticeSilence();
+            cluster.awaitFailureDetection();
             cluster.changeEngine("a", new TestEngine());
             assertThatThrownBy(() -> cluster.start("a", "limits.value", "2MiB"))
                     .hasMessageContaining("was refused: different configuration");
-            // Its settings change after a seed has admitted it, and before its first handshake.
+            // Its settings change after a seed has admitted it, and before its first heartbeat.
             cluster.network.lose(message -> message.touches("a") && !message.isOfJoin());
             cluster.start("a");
             cluster.kill("a");
@@ -281,7 +281,7 @@ class DiskLossRecoveryTest {
     }
 
     @Test
-    void readOnlyOwner_doesNotBlockRecovery() {
+    void readOnlyPrimary_doesNotBlockRecovery() {
         try (TestCluster cluster = TestCluster.of(3, FEW)) {
             cluster.text("b").put("k", "one", Context.none(), Option.w(3));
             cluster.network.lose(message -> message.is(CompareTreesRequest.class));
@@ -390,7 +390,7 @@ class DiskLossRecoveryTest {
     }
 
     @Test
-    void recovery_whileExchangesWithOneOwnerFail_waitsForThatOwner() {
+    void recovery_whileExchangesWithOnePrimaryFail_waitsForThatPrimary() {
         try (TestCluster cluster = TestCluster.of(3, FEW)) {
             cluster.network.lose(message -> message.is(CompareTreesRequest.class) && message.touches("b"));
             cluster.restartEmpty("a");
@@ -424,7 +424,7 @@ class DiskLossRecoveryTest {
         try (TestCluster cluster = TestCluster.of(4, FEW)) {
             String key = cluster.keyNotOn("d", 3);
             cluster.kill("a");
-            cluster.noticeSilence();
+            cluster.awaitFailureDetection();
             cluster.text("b").put(key, "one", Context.none(), Option.w(3));
             assertThat(cluster.engine("d").entries(KeySpace.HINTS)).hasSize(1);
             cluster.network.lose(message -> message.is(CompareTreesRequest.class));

@@ -12,8 +12,8 @@ import io.dynamo.api.Outcome;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.core.datadir.MetaKey;
-import io.dynamo.core.wire.MembershipProtocol.Handshake;
-import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse;
+import io.dynamo.core.wire.MembershipProtocol.Heartbeat;
+import io.dynamo.core.wire.MembershipProtocol.HeartbeatResponse;
 import io.dynamo.spi.Durability;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageException;
@@ -57,7 +57,7 @@ class IdentityTest {
         }
     }
 
-    /** A larger N means other owners: two new ones would outvote the one that has the data. */
+    /** A larger N means other primaries: two new ones would outvote the one that has the data. */
     @Test
     void changedDefaultN_refusesTheStart_andThatOfAStoreOnlyItsOpening() {
         try (TestCluster cluster = TestCluster.of(3, "stores.notes.n", "1")) {
@@ -192,7 +192,7 @@ class IdentityTest {
     @Test
     void lateHeartbeatOfAnEarlierIncarnation_keepsTheCurrentLink() {
         try (TestCluster cluster = TestCluster.of(2)) {
-            Sent old = cluster.network.sent(Handshake.class).stream()
+            Sent old = cluster.network.sent(Heartbeat.class).stream()
                     .filter(sent -> sent.to().equals("a"))
                     .reduce((first, second) -> second)
                     .orElseThrow();
@@ -221,9 +221,9 @@ class IdentityTest {
         }
     }
 
-    private static Sent lastAnswer(TestCluster cluster, String to, Predicate<HandshakeResponse> which) {
-        List<Sent> answers = cluster.network.sent(HandshakeResponse.class).stream()
-                .filter(sent -> sent.to().equals(to) && which.test((HandshakeResponse) sent.message()))
+    private static Sent lastAnswer(TestCluster cluster, String to, Predicate<HeartbeatResponse> which) {
+        List<Sent> answers = cluster.network.sent(HeartbeatResponse.class).stream()
+                .filter(sent -> sent.to().equals(to) && which.test((HeartbeatResponse) sent.message()))
                 .toList();
         assertThat(answers).isNotEmpty();
         return answers.get(answers.size() - 1);

@@ -20,16 +20,17 @@ class RedundancyTest {
     private static final Duration A_WHILE = Duration.ofSeconds(30);
 
     private final TestCluster cluster = TestCluster.of(4, "quorum.n", "2", "cluster.partitions", "8");
-    private final String owner = cluster.preferenceList(KEY).get(0);
-    private final String otherOwner = cluster.preferenceList(KEY).get(1);
+    private final String primary = cluster.preferenceList(KEY).get(0);
+    private final String otherPrimary = cluster.preferenceList(KEY).get(1);
     private final String fallback = cluster.preferenceList(KEY).get(2);
 
-    /** The other owner misses the write, but keeps its links. */
+    /** The other primary misses the write, but keeps its links. */
     @BeforeEach
-    void writeToOneOwnerAndAFallback() {
-        cluster.network.lose(message -> message.touches(otherOwner)
+    void writeToOnePrimaryAndAFallback() {
+        cluster.network.lose(message -> message.touches(otherPrimary)
                 && (message.is(PutReplicaRequest.class) || message.is(CompareRecordRequest.class)));
-        assertThat(cluster.text(owner).put(KEY, "one", Context.none()).hinted()).hasSize(1);
+        assertThat(cluster.text(primary).put(KEY, "one", Context.none()).hinted())
+                .hasSize(1);
         cluster.time.run(A_WHILE);
     }
 
@@ -39,7 +40,7 @@ class RedundancyTest {
     }
 
     @Test
-    void fallbackLosesItsHint_noNodeIsReadyUntilTheOwnersHaveCompared() {
+    void fallbackLosesItsHint_noNodeIsReadyUntilThePrimariesHaveCompared() {
         cluster.restartEmpty(fallback);
         cluster.time.run(A_WHILE);
         assertThat(cluster.core(fallback).recovery()).isEmpty();
@@ -47,26 +48,26 @@ class RedundancyTest {
 
         cluster.network.heal();
 
-        assertBothOwnersHaveTheWriteOnceReady();
+        assertBothPrimariesHaveTheWriteOnceReady();
     }
 
     @Test
-    void ownerLosesItsCopy_hintArrivesAfterItsRecovery_ownersCompareAgain() {
-        cluster.restartEmpty(owner);
+    void primaryLosesItsCopy_hintArrivesAfterItsRecovery_primariesCompareAgain() {
+        cluster.restartEmpty(primary);
         cluster.time.run(A_WHILE);
-        assertThat(cluster.core(owner).recovery()).isEmpty();
+        assertThat(cluster.core(primary).recovery()).isEmpty();
         assertThat(readyNodes()).isEmpty();
 
         cluster.network.heal();
 
-        assertBothOwnersHaveTheWriteOnceReady();
+        assertBothPrimariesHaveTheWriteOnceReady();
     }
 
-    private void assertBothOwnersHaveTheWriteOnceReady() {
+    private void assertBothPrimariesHaveTheWriteOnceReady() {
         cluster.time.runUntil(() -> !readyNodes().isEmpty(), A_WHILE);
         assertThat(readyNodes()).isNotEmpty();
-        assertThat(cluster.engine(owner).entries(KeySpace.RECORDS)).hasSize(1);
-        assertThat(cluster.engine(otherOwner).entries(KeySpace.RECORDS)).hasSize(1);
+        assertThat(cluster.engine(primary).entries(KeySpace.RECORDS)).hasSize(1);
+        assertThat(cluster.engine(otherPrimary).entries(KeySpace.RECORDS)).hasSize(1);
     }
 
     private List<String> readyNodes() {

@@ -208,7 +208,7 @@ class RestoredDirectoryTest {
             TestEngine older = cluster.engine("a").copy();
             older.detectedRollback = "3 synced changes are missing";
             cluster.kill("a");
-            cluster.noticeSilence();
+            cluster.awaitFailureDetection();
             cluster.text("b").put(key, "v", Context.none(), Option.w(3));
             assertThat(cluster.engine("d").entries(KeySpace.HINTS)).hasSize(1);
             cluster.network.lose(message -> message.is(CompareTreesRequest.class));

@@ -125,9 +125,9 @@ class SnapshotTest {
         }
     }
 
-    /** Read repair through that member would bring the deleted value to the other owners. */
+    /** Read repair through that member would bring the deleted value to the other primaries. */
     @Test
-    void snapshot_thatReachesNoOtherOwner_refuses() {
+    void snapshot_thatReachesNoOtherPrimary_refuses() {
         try (TestCluster cluster = purging(4)) {
             List<String> nodes = cluster.preferenceList("k");
             TestEngine snapshot = snapshotBeforeAPurge(cluster, nodes.get(2));
@@ -141,7 +141,7 @@ class SnapshotTest {
     }
 
     @Test
-    void snapshot_thatReachesOnlyAnOwnerThatMissedTheCommit_refuses() {
+    void snapshot_thatReachesOnlyAPrimaryThatMissedTheCommit_refuses() {
         try (TestCluster cluster = purging(3)) {
             List<String> nodes = cluster.preferenceList("k");
             loseStep(cluster, Step.COMMIT, nodes.get(1));
@@ -187,7 +187,7 @@ class SnapshotTest {
         try (TestCluster cluster = purging(4)) {
             String key = cluster.keyNotOn("d", 3);
             cluster.kill("b");
-            cluster.noticeSilence();
+            cluster.awaitFailureDetection();
             put(cluster, key);
             TestEngine snapshot = cluster.engine("d").copy();
             cluster.start("b");

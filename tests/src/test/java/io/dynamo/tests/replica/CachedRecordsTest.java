@@ -53,7 +53,7 @@ class CachedRecordsTest {
     }
 
     private void inspected() {
-        replica.inspect(KEY, (set, failure) -> assertThat(set).isNotNull());
+        replica.readUncached(KEY, (set, failure) -> assertThat(set).isNotNull());
     }
 
     @Test

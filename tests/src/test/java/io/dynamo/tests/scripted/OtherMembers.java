@@ -12,10 +12,10 @@ public final class OtherMembers {
 
     /** Returns a batch that stores a first state with only some of its members. */
     public static WriteBatch of(ClusterState first, List<String> ids) {
-        return StoredClusterState.put(ClusterState.founded(
-                first.origin(),
+        return StoredClusterState.put(ClusterState.bootstrapped(
+                first.clusterIdentity(),
                 ids.stream().sorted().map(first::member).toList(),
-                first.owners().partitions(),
+                first.placement().partitions(),
                 first.firstN()));
     }
 }

@@ -15,7 +15,7 @@ import io.dynamo.core.embedded.Readiness;
 import io.dynamo.core.handoff.HintQuota;
 import io.dynamo.core.link.PeerLink;
 import io.dynamo.core.node.BoundTransport;
-import io.dynamo.core.node.Founders;
+import io.dynamo.core.node.InitialMembers;
 import io.dynamo.core.node.NodeCore;
 import io.dynamo.core.ring.Placement;
 import io.dynamo.core.ring.Ring;
@@ -128,7 +128,7 @@ public final class TestCluster implements AutoCloseable {
         BoundTransport endpoint = new BoundTransport(transport);
         // Only the first disk is prepared: on any later empty one, the node asks its seeds.
         if (hasStarted.add(id) && engines.get(id).entries(KeySpace.META).isEmpty()) {
-            engines.get(id).prepare(new Founders(members, new SplittableRandom(0)).firstBatch(read));
+            engines.get(id).prepare(new InitialMembers(members, new SplittableRandom(0)).firstBatch(read));
         }
         NodeSettings.Member self = members.get(ids.indexOf(id));
         List<Address> others = members.stream()
@@ -166,7 +166,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /** Lets time pass until the others know that a killed or cut off node does not answer. */
-    public void noticeSilence() {
+    public void awaitFailureDetection() {
         time.run(Duration.ofSeconds(5));
     }
 

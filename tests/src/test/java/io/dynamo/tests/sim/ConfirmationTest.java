@@ -33,7 +33,7 @@ class ConfirmationTest extends GrowingCluster {
         write("k");
         Map<Integer, PartitionSummary> given = onDisk("a");
         List<PartitionSummary> told = new ArrayList<>();
-        cluster.network().lose((from, to, frame) -> {
+        cluster.network().setLossRule((from, to, frame) -> {
             if (from == RECEIVER && MessageFrame.open(frame).message() instanceof CompareTreesResponse response) {
                 told.add(response.summary());
             }
@@ -54,7 +54,7 @@ class ConfirmationTest extends GrowingCluster {
         Map<Integer, PartitionSummary> before = onDisk("a");
         Duration until = cluster.now().plusSeconds(60);
         cluster.network()
-                .lose((from, to, frame) -> from == RECEIVER
+                .setLossRule((from, to, frame) -> from == RECEIVER
                         && cluster.now().compareTo(until) < 0
                         && MessageFrame.open(frame).message() instanceof CompareTreesResponse response
                         && before.containsValue(response.summary()));
@@ -101,7 +101,7 @@ class ConfirmationTest extends GrowingCluster {
         disk.write(damage, true);
         Duration until = cluster.now().plusSeconds(30);
         cluster.network()
-                .lose((from, to, frame) -> cluster.now().compareTo(until) < 0
+                .setLossRule((from, to, frame) -> cluster.now().compareTo(until) < 0
                         && MessageFrame.open(frame).message() instanceof CompareTreesResponse);
         cluster.join();
         cluster.run(Duration.ofSeconds(20));

@@ -9,7 +9,7 @@ import io.dynamo.api.Option;
 import io.dynamo.api.admin.ClusterAdmin.Member;
 import io.dynamo.api.admin.ClusterAdmin.Membership;
 import io.dynamo.api.admin.ClusterAdmin.Phase;
-import io.dynamo.api.admin.MemberChange;
+import io.dynamo.api.admin.MembershipChange;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.tests.scripted.TestCluster;
 import java.util.ArrayList;
@@ -24,15 +24,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** A departure that would do harm shows it in its plan, and is refused unless it is forced. */
 class ConsequencesTest extends GrowingCluster {
 
-    private CompletionStage<Membership> ask(MemberChange change) {
+    private CompletionStage<Membership> ask(MembershipChange change) {
         return cluster.node("a").admin().change(change);
     }
 
-    private List<String> consequences(MemberChange change) {
+    private List<String> consequences(MembershipChange change) {
         return cluster.await(cluster.node("a").admin().plan(change), LIMIT).consequences();
     }
 
-    private void assertRefused(MemberChange change, String consequence) {
+    private void assertRefused(MembershipChange change, String consequence) {
         long before = cluster.node("a").admin().members().number();
         assertThat(consequences(change)).anyMatch(sentence -> sentence.contains(consequence));
         assertThatThrownBy(() -> cluster.await(ask(change), LIMIT))
@@ -48,11 +48,11 @@ class ConsequencesTest extends GrowingCluster {
     @Test
     void remove_ofAMemberThatIsUp_isRefused_butNotOfOneThatHasJustDied() {
         open(4, 3);
-        assertRefused(MemberChange.remove("d"), "node d is up");
+        assertRefused(MembershipChange.remove("d"), "node d is up");
 
         cluster.crash("d");
 
-        assertThat(cluster.await(ask(MemberChange.remove("d")), LIMIT).members())
+        assertThat(cluster.await(ask(MembershipChange.remove("d")), LIMIT).members())
                 .hasSize(3);
         assertThat(lostPartitions()).isZero();
     }
@@ -63,48 +63,51 @@ class ConsequencesTest extends GrowingCluster {
         long owned = lists().stream().filter(list -> list.startsWith("c")).count();
         cluster.crash("c");
         assertRefused(
-                MemberChange.remove("c"), owned + " of " + lists().size() + " partitions would lose their last copy");
+                MembershipChange.remove("c"),
+                owned + " of " + lists().size() + " partitions would lose their last copy");
 
-        cluster.await(ask(MemberChange.remove("c").forced()), LIMIT);
+        cluster.await(ask(MembershipChange.remove("c").forced()), LIMIT);
 
         assertThat(lostPartitions()).isEqualTo(owned);
     }
 
     @Test
-    void remove_whileTheOtherOwnersAreDown_isRefused() {
+    void remove_whileTheOtherPrimariesAreDown_isRefused() {
         open(5, 2);
-        String owners = lists().stream()
+        String primaries = lists().stream()
                 .map(list -> list.substring(0, 2))
                 .filter(two -> !two.contains("a"))
                 .findFirst()
                 .orElseThrow();
-        cluster.crash(owners.substring(0, 1));
-        cluster.crash(owners.substring(1));
+        cluster.crash(primaries.substring(0, 1));
+        cluster.crash(primaries.substring(1));
 
-        assertRefused(MemberChange.remove(owners.substring(0, 1)), "replicas [" + owners.substring(1) + "] are down");
+        assertRefused(
+                MembershipChange.remove(primaries.substring(0, 1)),
+                "replicas [" + primaries.substring(1) + "] are down");
     }
 
     @Test
     void twoLeavesAtOnce_thatTogetherGoBelowN_oneIsRefused() {
         open(4, 3);
         List<CompletableFuture<Membership>> ends = Stream.of("c", "d")
-                .map(id -> ask(MemberChange.leave(id)).toCompletableFuture())
+                .map(id -> ask(MembershipChange.leave(id)).toCompletableFuture())
                 .toList();
         cluster.runUntil(() -> ends.stream().allMatch(CompletableFuture::isDone), LIMIT);
 
         assertThat(ends).filteredOn(CompletableFuture::isCompletedExceptionally).hasSize(1);
         assertThat(cluster.members().latest().currentIds()).hasSize(3);
-        assertRefused(MemberChange.leave("b"), "only 2 of N = 3 copies");
+        assertRefused(MembershipChange.leave("b"), "only 2 of N = 3 copies");
     }
 
     @Test
-    void leave_whileReadsSwitchToOtherOwners_waitsForTheEndOfThat() {
+    void leave_whileReadsSwitchToOtherPrimaries_waitsForTheEndOfThat() {
         open(4, 3);
         cluster.join();
         assertThat(cluster.runUntil(() -> cluster.node("a").admin().members().phase() == Phase.SWITCHING, LIMIT))
                 .isTrue();
 
-        assertThat(cluster.await(ask(MemberChange.leave("d")), LIMIT).members())
+        assertThat(cluster.await(ask(MembershipChange.leave("d")), LIMIT).members())
                 .extracting(Member::id)
                 .containsExactly("a", "b", "c", "e");
     }
@@ -113,7 +116,7 @@ class ConsequencesTest extends GrowingCluster {
     void members_showWhoIsDown_andWhomAChangeWaitsFor() {
         open(4, 3);
         cluster.crash("c");
-        var unused = ask(MemberChange.leave("d"));
+        var unused = ask(MembershipChange.leave("d"));
         cluster.run(SECOND.multipliedBy(15));
 
         Membership now = cluster.node("b").admin().members();
@@ -131,11 +134,11 @@ class ConsequencesTest extends GrowingCluster {
         cluster.run(SECOND);
         cluster.crash("b");
         cluster.crash("c");
-        assertRefused(MemberChange.remove("b", "c"), "writes stored only on [b, c] would be lost");
-        assertThatThrownBy(() -> cluster.await(ask(MemberChange.remove("b").forced()), LIMIT))
+        assertRefused(MembershipChange.remove("b", "c"), "writes stored only on [b, c] would be lost");
+        assertThatThrownBy(() -> cluster.await(ask(MembershipChange.remove("b").forced()), LIMIT))
                 .hasMessageContaining("remove all members that are down");
 
-        cluster.await(ask(MemberChange.remove("b", "c").forced()), LIMIT);
+        cluster.await(ask(MembershipChange.remove("b", "c").forced()), LIMIT);
 
         assertHas("before");
         cluster.join();
@@ -161,14 +164,14 @@ class ConsequencesTest extends GrowingCluster {
         Throwable refusal = catchThrowable(() -> cluster.await(
                 cluster.node("d")
                         .admin()
-                        .change(MemberChange.remove("a", "b", "c").forced()),
+                        .change(MembershipChange.remove("a", "b", "c").forced()),
                 LIMIT));
         cluster.restart("a");
         cluster.run(SECOND.multipliedBy(15));
         Membership after = cluster.await(
                 cluster.node(through)
                         .admin()
-                        .change(MemberChange.remove("b", "c").forced()),
+                        .change(MembershipChange.remove("b", "c").forced()),
                 LIMIT);
 
         assertThat(after.members()).extracting(Member::id).isEqualTo(survivors);
@@ -187,12 +190,13 @@ class ConsequencesTest extends GrowingCluster {
             for (int i = 0; i < 10; i++) {
                 var unused = five.core("c")
                         .membership()
-                        .change(state -> state.moved("c", state.member("c").address()));
+                        .change(state ->
+                                state.withAddress("c", state.member("c").address()));
                 five.time.run(SECOND);
             }
             CompletableFuture<Membership> removed = five.node("a")
                     .admin()
-                    .change(MemberChange.remove("c", "d", "e").forced())
+                    .change(MembershipChange.remove("c", "d", "e").forced())
                     .toCompletableFuture();
             five.time.runUntil(removed::isDone, LIMIT);
             assertThat(removed).isCompleted();

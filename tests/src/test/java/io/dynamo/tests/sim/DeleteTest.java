@@ -34,12 +34,12 @@ class DeleteTest {
     private static final Duration LONG_ENOUGH = Duration.ofSeconds(40);
 
     private final Transcript story = Transcript.purging(4);
-    private final List<String> owners = story.owners(KEY);
-    private final String first = owners.get(0);
-    private final String second = owners.get(1);
-    private final String third = owners.get(2);
+    private final List<String> primaries = story.primaries(KEY);
+    private final String first = primaries.get(0);
+    private final String second = primaries.get(1);
+    private final String third = primaries.get(2);
     private final String fallback = story.cluster.ids().stream()
-            .filter(id -> !owners.contains(id))
+            .filter(id -> !primaries.contains(id))
             .findFirst()
             .orElseThrow();
 
@@ -49,13 +49,13 @@ class DeleteTest {
     }
 
     private VersionSet onDisk(String id) {
-        byte[] record = story.cluster.machine(id).disk.shown(KeySpace.RECORDS, place());
+        byte[] record = story.cluster.machine(id).disk.visibleValue(KeySpace.RECORDS, place());
         return record == null ? VersionSet.EMPTY : DotLedger.setIn(record);
     }
 
     private void disks() {
         List<String> contents = new ArrayList<>();
-        for (String id : owners) {
+        for (String id : primaries) {
             contents.add(id + ": " + (onDisk(id).isEmpty() ? "nothing" : Transcript.describe(onDisk(id))));
         }
         story.narrate("On the disks of its replicas: " + String.join(", ", contents) + ".");
@@ -74,12 +74,12 @@ class DeleteTest {
         story.cluster.run(LONG_ENOUGH);
         disks();
         story.get(third, KEY);
-        owners.forEach(id -> assertThat(onDisk(id).isEmpty()).isTrue());
+        primaries.forEach(id -> assertThat(onDisk(id).isEmpty()).isTrue());
         isAsWritten("purge");
     }
 
     @Test
-    void crashedOwner_blocksPurge_andResurrectsNothing() {
+    void crashedPrimary_blocksPurge_andResurrectsNothing() {
         Context seen = story.put(first, KEY, "book", Context.none(), Option.w(3));
         story.narrate(third + " crashes with the book on its disk, and the book is deleted.");
         story.cluster.crash(third);
@@ -94,12 +94,12 @@ class DeleteTest {
         story.cluster.run(LONG_ENOUGH);
         disks();
         story.get(third, KEY, Option.r(1));
-        owners.forEach(id -> assertThat(onDisk(id).isEmpty()).isTrue());
+        primaries.forEach(id -> assertThat(onDisk(id).isEmpty()).isTrue());
         isAsWritten("purge-waits-for-a-crashed-owner");
     }
 
     @Test
-    void ownerDownLongerThanAnyGracePeriod_resurrectsNothing() {
+    void primaryDownLongerThanAnyGracePeriod_resurrectsNothing() {
         Context seen = story.put(first, KEY, "book", Context.none(), Option.w(3));
         story.narrate(third + " is cut off, and the book is deleted.");
         story.cluster.isolate(third);
@@ -114,7 +114,7 @@ class DeleteTest {
         story.silently(() -> story.cluster.run(Duration.ofSeconds(60)));
         disks();
         story.get(third, KEY, Option.r(1));
-        owners.forEach(id -> assertThat(onDisk(id).isEmpty()).isTrue());
+        primaries.forEach(id -> assertThat(onDisk(id).isEmpty()).isTrue());
         isAsWritten("purge-waits-a-year");
     }
 
@@ -168,12 +168,12 @@ class DeleteTest {
         story.cluster.run(LONG_ENOUGH);
         disks();
         story.get(third, KEY, Option.r(1));
-        owners.forEach(id -> assertThat(onDisk(id).isEmpty()).isTrue());
+        primaries.forEach(id -> assertThat(onDisk(id).isEmpty()).isTrue());
         isAsWritten("purge-waits-for-a-hint");
     }
 
     @Test
-    void ownerThatMissedThePurge_resurrectsNothingByAntiEntropy() {
+    void primaryThatMissedThePurge_resurrectsNothingByAntiEntropy() {
         Context seen = story.put(first, KEY, "book", Context.none(), Option.w(3));
         story.delete(first, KEY, seen, Option.w(3));
         story.narrate("The request to purge does not reach " + third + ".");
@@ -185,7 +185,7 @@ class DeleteTest {
         disks();
         story.narrate("The next comparison finds no difference.");
         story.compare(third, KEY);
-        owners.forEach(id -> assertThat(onDisk(id).isEmpty()).isTrue());
+        primaries.forEach(id -> assertThat(onDisk(id).isEmpty()).isTrue());
         isAsWritten("purge-and-a-comparison");
     }
 
@@ -209,7 +209,7 @@ class DeleteTest {
         assertThat(story.cluster.hasRefusedSnapshot(third)).isTrue();
         disks();
         story.get(first, KEY, Option.askAll());
-        story.narrate("The other owners are intact, so the operator starts it on an empty directory.");
+        story.narrate("The other primaries are intact, so the operator starts it on an empty directory.");
         story.silently(() -> {
             story.cluster.wipe(third);
             story.cluster.restart(third);
@@ -217,7 +217,7 @@ class DeleteTest {
         });
         story.lacks(third);
         story.get(third, KEY, Option.r(1));
-        owners.forEach(id -> assertThat(onDisk(id).isEmpty()).isTrue());
+        primaries.forEach(id -> assertThat(onDisk(id).isEmpty()).isTrue());
         isAsWritten("purge-and-an-old-copy");
     }
 
@@ -228,7 +228,7 @@ class DeleteTest {
             // A clean stop loses nothing.
             story.cluster.ids().forEach(id -> story.cluster.machine(id).disk.syncAll());
             story.cluster.ids().forEach(story.cluster::crash);
-            members.forEach(id -> story.cluster.machine(id).disk.prepare(OtherMembers.of(all, members)));
+            members.forEach(id -> story.cluster.machine(id).disk.writeInitialBatch(OtherMembers.of(all, members)));
             members.forEach(story.cluster::restart);
             story.cluster.run(Duration.ofSeconds(10));
         });
@@ -298,7 +298,7 @@ class DeleteTest {
     }
 
     private void isAsWritten(String name) {
-        String text = "# The replicas of " + KEY + " are " + String.join(", ", owners) + ".\n" + story.text();
+        String text = "# The replicas of " + KEY + " are " + String.join(", ", primaries) + ".\n" + story.text();
         Golden.check("transcripts/" + name, text);
     }
 }

@@ -41,11 +41,11 @@ class DisksTest {
         VirtualCluster cluster = VirtualCluster.start(
                 1, 5, DynamoConfig.empty().with("cluster.partitions", SimulatedSettings.partitions(shape)));
         Disks disks = new Disks(cluster, SimulationProfile.calm().with(shape));
-        List<String> owners = disks.owners("notes/k");
-        Store<String> notes = cluster.open(owners.get(0)).store("notes", Codec.utf8(), Reconciler.siblings());
-        cluster.crash(owners.get(1));
+        List<String> primaries = disks.primaries("notes/k");
+        Store<String> notes = cluster.open(primaries.get(0)).store("notes", Codec.utf8(), Reconciler.siblings());
+        cluster.crash(primaries.get(1));
         notes.put("k", "v", Option.w(3));
-        owners.forEach(cluster::wipe);
+        primaries.forEach(cluster::wipe);
 
         disks.lostData(List.of());
         WriteBatch delete =

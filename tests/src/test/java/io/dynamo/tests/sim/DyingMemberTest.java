@@ -48,7 +48,7 @@ class DyingMemberTest extends GrowingCluster {
         repeat("lose a machine", () -> {
             List<String> before = lists();
             cluster.wipe("c");
-            cluster.members().move("c");
+            cluster.members().changeAddress("c");
             cluster.restart("c");
             awaitAllReady();
             awaitSettled();
@@ -89,7 +89,7 @@ class DyingMemberTest extends GrowingCluster {
         assertThat(cluster.members().latest().currentIds()).containsExactly("a", "b", "c", "d");
     }
 
-    /** A next owner copies a partition and dies. Meanwhile the change is aborted, and restarted after more writes. */
+    /** A next primary copies a partition and dies. Meanwhile the change is aborted, and restarted after more writes. */
     @Test
     void node_thatMissedAnAbort_copiesAgain() {
         open(4, 1);
@@ -113,7 +113,7 @@ class DyingMemberTest extends GrowingCluster {
     void changeThatIsRestartedOften_amongDistantMembers_stopsNoNode() {
         cluster = new VirtualCluster(7, profile(6, 3), new TreeMap<>(Map.of("east", 3, "west", 3)), null, false);
         cluster.distance("east", "west", Duration.ofMillis(80));
-        cluster.members().begin();
+        cluster.members().enableChanges();
         assertThat(cluster.settle()).isTrue();
         write("old");
         cluster.crash("b");
@@ -133,7 +133,7 @@ class DyingMemberTest extends GrowingCluster {
     void oneOfNWrite_duringAChange_isSyncedByAMemberThatStays() {
         Shape shape = new Shape(5, 3, 2, 2, 4, false, 0);
         SimulationProfile profile = profile(5, 3).with(shape);
-        open(profile.with(profile.bounds().promising(new SimulationProfile.Promise(true, 0))));
+        open(profile.with(profile.bounds().withDurability(new SimulationProfile.Promise(true, 0))));
         cluster.crash("b");
         change("a", state -> state.leave("d"));
         cluster.run(Duration.ofSeconds(10));
@@ -144,12 +144,13 @@ class DyingMemberTest extends GrowingCluster {
                     .bytes();
             assertThat(cluster.ids())
                     .as("k%d is synced", i)
-                    .anyMatch(id -> cluster.machine(id).disk.synced(KeySpace.HINTS, key) != null
-                            || (!id.equals("d") && cluster.machine(id).disk.synced(KeySpace.RECORDS, key) != null));
+                    .anyMatch(id -> cluster.machine(id).disk.syncedValue(KeySpace.HINTS, key) != null
+                            || (!id.equals("d")
+                                    && cluster.machine(id).disk.syncedValue(KeySpace.RECORDS, key) != null));
         }
     }
 
-    /** The next owners answer reads already, and one of them dies for good. */
+    /** The next primaries answer reads already, and one of them dies for good. */
     @Test
     void memberThatDiesWhileReadsMove_isRemoved() {
         start(5, 3);
@@ -173,7 +174,7 @@ class DyingMemberTest extends GrowingCluster {
         cluster.join();
         awaitSettled();
         cluster.crash("a");
-        cluster.members().move("a");
+        cluster.members().changeAddress("a");
         cluster.restart("a");
         assertThat(cluster.runUntil(cluster.members()::areAddressesKnown, LIMIT))
                 .isTrue();
@@ -185,13 +186,13 @@ class DyingMemberTest extends GrowingCluster {
 
     /** With N = 1 only the leaving member still has the data. */
     @Test
-    void onlyNextOwner_thatDiesWhileReadsMove_losesNothing() {
+    void onlyNextPrimary_thatDiesWhileReadsMove_losesNothing() {
         open(4, 1);
         successorsDieWhileReadsMove("d");
     }
 
     @Test
-    void bothNextOwners_thatDieWhileReadsMove_loseNothing() {
+    void bothNextPrimaries_thatDieWhileReadsMove_loseNothing() {
         open(4, 2);
         successorsDieWhileReadsMove("c", "d");
     }

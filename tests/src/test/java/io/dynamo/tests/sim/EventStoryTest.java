@@ -35,8 +35,8 @@ class EventStoryTest {
 
     @Test
     void hintedHandoff_emitsTheGoldenEvents() {
-        String coordinator = story.owners(KEY).get(0);
-        String victim = story.owners(KEY).get(2);
+        String coordinator = story.primaries(KEY).get(0);
+        String victim = story.primaries(KEY).get(2);
         story.cluster.ids().forEach(this::listen);
 
         narrate("A put while all nodes are up");
@@ -91,7 +91,7 @@ class EventStoryTest {
                     + done.trace().preferenceList());
             for (Trace.Message message : done.trace().messages()) {
                 lines.append("\n     ")
-                        .append(message.from() + " -> " + message.to() + " " + message.what())
+                        .append(message.from() + " -> " + message.to() + " " + message.kind())
                         .append(message.hintFor().isEmpty() ? "" : ", hint for " + message.hintFor())
                         .append(message.lost() ? ", lost" : "");
             }

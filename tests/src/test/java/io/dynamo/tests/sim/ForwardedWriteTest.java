@@ -31,7 +31,7 @@ class ForwardedWriteTest {
 
     private static final Duration SOON = Duration.ofSeconds(20);
     private static final int SEEDS = 4;
-    private static final Shape ONE_OWNER = new Shape(2, 1, 1, 1, 1, true, 0);
+    private static final Shape ONE_PRIMARY = new Shape(2, 1, 1, 1, 1, true, 0);
 
     @ParameterizedTest
     @CsvSource({
@@ -44,7 +44,8 @@ class ForwardedWriteTest {
     })
     @Tag("deep")
     void pausedCoordinator_resurrectsNoReplacedValue(String store, int w, int millis) {
-        assertTakesEffectOnce(store, w, (cluster, client, owner) -> cluster.pause(owner, Duration.ofMillis(millis)));
+        assertTakesEffectOnce(
+                store, w, (cluster, client, primary) -> cluster.pause(primary, Duration.ofMillis(millis)));
     }
 
     @ParameterizedTest
@@ -52,17 +53,17 @@ class ForwardedWriteTest {
     @Tag("deep")
     void lateFrame_resurrectsNoReplacedValue(String store, int w, int millis) {
         assertTakesEffectOnce(
-                store, w, (cluster, client, owner) -> cluster.clog(client, owner, Duration.ofMillis(millis)));
+                store, w, (cluster, client, primary) -> cluster.clog(client, primary, Duration.ofMillis(millis)));
     }
 
     @ParameterizedTest
     @CsvSource({"things, 1", "things, 2", "latest, 1", "latest, 2"})
     @Tag("deep")
     void isolatedCoordinator_resurrectsNoReplacedValue(String store, int w) {
-        assertTakesEffectOnce(store, w, (cluster, client, owner) -> {
+        assertTakesEffectOnce(store, w, (cluster, client, primary) -> {
             for (String other : cluster.ids()) {
-                if (!other.equals(owner)) {
-                    cluster.disconnect(owner, other);
+                if (!other.equals(primary)) {
+                    cluster.disconnect(primary, other);
                 }
             }
             cluster.after(Duration.ofSeconds(30), cluster::reconnectAll);
@@ -74,33 +75,33 @@ class ForwardedWriteTest {
     @Tag("deep")
     void lateCopy_doesNotWinOverANewerBlindWrite() {
         Shape shape = new Shape(5, 3, 2, 2, 4, true, 0);
-        List<String> owners = FirstOwners.of(shape, VirtualCluster.LWW_STORE, "k");
+        List<String> primaries = FirstPrimaries.of(shape, VirtualCluster.LWW_STORE, "k");
         for (int seed = 0; seed < SEEDS; seed++) {
             for (int place = 0; place < 3; place++) {
                 VirtualCluster cluster =
                         new VirtualCluster(seed, SimulationProfile.calm().with(shape));
                 cluster.settle();
                 List<String> others = new ArrayList<>(cluster.ids());
-                others.removeAll(owners);
-                cluster.pause(owners.get(place), Duration.ofSeconds(2));
+                others.removeAll(primaries);
+                cluster.pause(primaries.get(place), Duration.ofSeconds(2));
                 cluster.await(lastWriteWins(cluster, others.get(0)).put("k", "old", Context.none()), SOON);
-                String next = owners.get((place + 1) % 3);
+                String next = primaries.get((place + 1) % 3);
                 cluster.await(lastWriteWins(cluster, next).put("k", "new", Context.none()), SOON);
                 cluster.run(Duration.ofSeconds(60));
 
                 ReadResult<String> read =
-                        cluster.await(lastWriteWins(cluster, owners.get(0)).get("k", Option.r(3)), SOON);
-                assertThat(read.value()).as("seed %d, owner %d", seed, place).contains("new");
+                        cluster.await(lastWriteWins(cluster, primaries.get(0)).get("k", Option.r(3)), SOON);
+                assertThat(read.value()).as("seed %d, primary %d", seed, place).contains("new");
             }
         }
     }
 
     /**
-     * The owner is out of reach when the value is replaced, so only the receipt can say that the retry is replaced too.
+     * The primary is out of reach when the value is replaced, so only the write result can say that the retry is replaced too.
      */
     @Test
-    void lateSuccess_whileTheSenderRetriesTheWrite_givesAReceiptThatReplacesTheRetry() {
-        VirtualCluster cluster = new VirtualCluster(1, SimulationProfile.calm().with(ONE_OWNER));
+    void lateSuccess_whileTheSenderRetriesTheWrite_givesAWriteResultThatReplacesTheRetry() {
+        VirtualCluster cluster = new VirtualCluster(1, SimulationProfile.calm().with(ONE_PRIMARY));
         AsyncStore<String> sender = senderWithLateAnswer(cluster);
 
         WriteResult old =
@@ -113,7 +114,7 @@ class ForwardedWriteTest {
 
     @Test
     void lateSuccess_countsIfTheSendersOwnAttemptFails() {
-        VirtualCluster cluster = new VirtualCluster(1, SimulationProfile.calm().with(ONE_OWNER));
+        VirtualCluster cluster = new VirtualCluster(1, SimulationProfile.calm().with(ONE_PRIMARY));
         AsyncStore<String> sender = senderWithLateAnswer(cluster);
         cluster.after(Duration.ofMillis(650), () -> cluster.ids().forEach(id -> cluster.fillDisk(id, true)));
 
@@ -130,7 +131,7 @@ class ForwardedWriteTest {
         VirtualCluster cluster = new VirtualCluster(1, SimulationProfile.calm().with(shape));
         cluster.settle();
         List<String> others = new ArrayList<>(cluster.ids());
-        others.removeAll(FirstOwners.of(shape, VirtualCluster.SIBLINGS_STORE, "k"));
+        others.removeAll(FirstPrimaries.of(shape, VirtualCluster.SIBLINGS_STORE, "k"));
         AsyncStore<String> sender = store(cluster, others.get(0), VirtualCluster.SIBLINGS_STORE);
         List<String> writers = new ArrayList<>();
         cluster.tapDisks((id, batch) -> {
@@ -143,30 +144,31 @@ class ForwardedWriteTest {
             }
         });
 
-        // The other owners get the write, but neither the coordinator's disk nor the sender learns of it.
+        // The other primaries get the write, but neither the coordinator's disk nor the sender learns of it.
         var old = sender.put("k", "old", Context.none(), Option.timeout(SOON));
         cluster.run(Duration.ofMillis(100));
         String coordinator = writers.get(0);
         cluster.crash(coordinator);
         cluster.fillDisk(coordinator, false);
         cluster.reconnectAll();
-        AsyncStore<String> owner = store(cluster, writers.get(1), VirtualCluster.SIBLINGS_STORE);
-        ReadResult<String> read = cluster.await(owner.get("k"), SOON);
-        cluster.await(owner.put("k", "new", read.context()), SOON);
+        AsyncStore<String> primary = store(cluster, writers.get(1), VirtualCluster.SIBLINGS_STORE);
+        ReadResult<String> read = cluster.await(primary.get("k"), SOON);
+        cluster.await(primary.put("k", "new", read.context()), SOON);
         cluster.restart(coordinator);
         cluster.await(old, SOON);
 
-        assertThat(cluster.await(owner.get("k", Option.r(3)), SOON).siblings()).containsExactly("new");
+        assertThat(cluster.await(primary.get("k", Option.r(3)), SOON).siblings())
+                .containsExactly("new");
     }
 
-    /** The owner gets the next write, and nothing after it. Its answer comes 100 ms after the sender has taken over. */
+    /** The primary gets the next write, and nothing after it. Its answer comes 100 ms after the sender has taken over. */
     private static AsyncStore<String> senderWithLateAnswer(VirtualCluster cluster) {
         cluster.settle();
-        String owner =
-                FirstOwners.of(ONE_OWNER, VirtualCluster.SIBLINGS_STORE, "k").get(0);
-        String sender = owner.equals("a") ? "b" : "a";
-        cluster.clog(owner, sender, Duration.ofMillis(600));
-        cluster.after(Duration.ofMillis(100), () -> cluster.clog(sender, owner, Duration.ofSeconds(10)));
+        String primary = FirstPrimaries.of(ONE_PRIMARY, VirtualCluster.SIBLINGS_STORE, "k")
+                .get(0);
+        String sender = primary.equals("a") ? "b" : "a";
+        cluster.clog(primary, sender, Duration.ofMillis(600));
+        cluster.after(Duration.ofMillis(100), () -> cluster.clog(sender, primary, Duration.ofSeconds(10)));
         return store(cluster, sender, VirtualCluster.SIBLINGS_STORE);
     }
 
@@ -178,7 +180,7 @@ class ForwardedWriteTest {
 
     /** Injects a fault into the link or the node that a write is forwarded to. */
     private interface Fault {
-        void strike(VirtualCluster cluster, String client, String owner);
+        void strike(VirtualCluster cluster, String client, String primary);
     }
 
     private static void assertTakesEffectOnce(String store, int w, Fault fault) {
@@ -187,30 +189,30 @@ class ForwardedWriteTest {
                 for (boolean isDelete : new boolean[] {false, true}) {
                     List<String> found = replaced(seed, place, isDelete, store, w, fault);
                     assertThat(found)
-                            .as("seed %d, owner %d, deleted %s", seed, place, isDelete)
+                            .as("seed %d, primary %d, deleted %s", seed, place, isDelete)
                             .isEqualTo(isDelete ? List.of() : List.of("new"));
                 }
             }
         }
     }
 
-    /** Writes a value through a non-owner, replaces it, and reads it after all faults have ended. */
+    /** Writes a value through a non-primary, replaces it, and reads it after all faults have ended. */
     private static List<String> replaced(int seed, int place, boolean isDelete, String store, int w, Fault fault) {
         Shape shape = new Shape(5, 3, w, w, 4, true, 0);
         VirtualCluster cluster =
                 new VirtualCluster(seed, SimulationProfile.calm().with(shape));
         cluster.settle();
-        List<String> owners = FirstOwners.of(shape, store, "k");
+        List<String> primaries = FirstPrimaries.of(shape, store, "k");
         List<String> others = new ArrayList<>(cluster.ids());
-        others.removeAll(owners);
-        fault.strike(cluster, others.get(0), owners.get(place));
+        others.removeAll(primaries);
+        fault.strike(cluster, others.get(0), primaries.get(place));
         AsyncStore<String> client = store(cluster, others.get(0), store);
         WriteResult old = cluster.await(client.put("k", "old", Context.none()), SOON);
         // Where the last write wins, the next write need not have seen this one.
         Context seen = store.equals(VirtualCluster.LWW_STORE) ? Context.none() : old.context();
         cluster.await(isDelete ? client.delete("k", seen) : client.put("k", "new", seen), SOON);
         cluster.run(Duration.ofSeconds(60));
-        return cluster.await(store(cluster, owners.get(0), store).get("k", Option.r(3)), SOON)
+        return cluster.await(store(cluster, primaries.get(0), store).get("k", Option.r(3)), SOON)
                 .siblings();
     }
 

@@ -43,7 +43,7 @@ abstract class GrowingCluster {
     /** One member with the default quorums, which only a larger cluster can fill. */
     void startAlone() {
         open(1, 1);
-        change("a", state -> state.quorum(new StoreQuorum("notes", 1, 1, 1), new StoreQuorum("notes", 3, 2, 2)));
+        change("a", state -> state.withQuorum(new StoreQuorum("notes", 1, 1, 1), new StoreQuorum("notes", 3, 2, 2)));
         awaitSettled();
         load = new SteadyLoad(cluster);
         cluster.run(Duration.ofSeconds(5));
@@ -62,7 +62,7 @@ abstract class GrowingCluster {
 
     void open(SimulationProfile profile) {
         cluster = new VirtualCluster(7 + clusters++, profile);
-        cluster.members().begin();
+        cluster.members().enableChanges();
         assertThat(cluster.settle()).isTrue();
     }
 
@@ -156,10 +156,10 @@ abstract class GrowingCluster {
 
     /** Returns the preference list of each partition; ids are single letters. */
     List<String> lists() {
-        Placement owners = cluster.members().latest().owners();
-        return IntStream.range(0, owners.partitions())
-                .mapToObj(partition -> Arrays.stream(owners.preferenceList(partition))
-                        .mapToObj(member -> owners.members().get(member).id())
+        Placement placement = cluster.members().latest().placement();
+        return IntStream.range(0, placement.partitions())
+                .mapToObj(partition -> Arrays.stream(placement.preferenceList(partition))
+                        .mapToObj(member -> placement.members().get(member).id())
                         .collect(Collectors.joining()))
                 .collect(Collectors.toCollection(ArrayList::new));
     }

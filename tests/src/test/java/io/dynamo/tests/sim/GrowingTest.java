@@ -80,7 +80,7 @@ class GrowingTest extends GrowingCluster {
         repeat("new address", () -> {
             for (String id : cluster.ids()) {
                 cluster.crash(id);
-                cluster.members().move(id);
+                cluster.members().changeAddress(id);
                 cluster.restart(id);
                 awaitAllReady();
             }
@@ -135,7 +135,7 @@ class GrowingTest extends GrowingCluster {
         SimulatedMachine original = cluster.machine("d");
         NodeSettings.Member elsewhere = new NodeSettings.Member("d", new Address("virtual", 100), 1, "");
         VirtualDisk disk = new VirtualDisk(cluster.scheduler(), "copy", MEMORY);
-        disk.copy(original.disk);
+        disk.copyFrom(original.disk);
         SimulatedMachine copy = new SimulatedMachine(elsewhere, disk, original.clock);
         copy.runs = original.runs;
         NodeSettings own = SimulatedSettings.of(elsewhere, SimulationProfile.calm(), false);
@@ -233,7 +233,7 @@ class GrowingTest extends GrowingCluster {
                 LIMIT);
         Duration until = cluster.now().plusSeconds(5);
         cluster.network()
-                .lose((from, to, frame) -> from == 1
+                .setLossRule((from, to, frame) -> from == 1
                         && cluster.now().compareTo(until) < 0
                         && MessageFrame.open(frame).message() instanceof ClusterStateMessage);
         awaitSettled();
@@ -256,11 +256,11 @@ class GrowingTest extends GrowingCluster {
 
     private void setN(int n) {
         StoreQuorum now = new StoreQuorum("notes", 2, 2, 2);
-        change(anyOther(""), state -> state.quorum(now, new StoreQuorum("notes", n, 2, 2)));
+        change(anyOther(""), state -> state.withQuorum(now, new StoreQuorum("notes", n, 2, 2)));
         awaitSettled();
     }
 
-    /** Then only a forgotten copy has the old values. Owners that get their partitions back would show it. */
+    /** Then only a forgotten copy has the old values. Primaries that get their partitions back would show it. */
     @Test
     void deletedValues_stayDeleted_wheneverPartitionsMove() {
         SimulationProfile base = profile(4, 3);
@@ -318,18 +318,18 @@ class GrowingTest extends GrowingCluster {
     void manyPartitionsOfOneLane_areLostTogether() {
         open(SimulationProfile.calm().with(new SimulationProfile.Shape(8, 8, 5, 5, 1, true, 0.1)));
         for (String store : List.of("", VirtualCluster.LWW_STORE)) {
-            change("a", state -> state.quorum(new StoreQuorum(store, 8, 5, 5), new StoreQuorum(store, 1, 1, 1)));
+            change("a", state -> state.withQuorum(new StoreQuorum(store, 8, 5, 5), new StoreQuorum(store, 1, 1, 1)));
             awaitSettled();
         }
         cluster.join();
         awaitSettled();
     }
 
-    /** Another store has N = 2, so all members are owners of all partitions, but not of all keys. */
+    /** Another store has N = 2, so all members are primaries of all partitions, but not of all keys. */
     @Test
     void keysWithOneReplica_moveToo() {
         open(2, 2);
-        change("a", state -> state.quorum(new StoreQuorum("notes", 2, 2, 2), new StoreQuorum("notes", 1, 1, 1)));
+        change("a", state -> state.withQuorum(new StoreQuorum("notes", 2, 2, 2), new StoreQuorum("notes", 1, 1, 1)));
         awaitSettled();
         load = new SteadyLoad(cluster);
         cluster.run(Duration.ofSeconds(5));
@@ -341,7 +341,7 @@ class GrowingTest extends GrowingCluster {
     }
 
     @Test
-    void formerOwner_emitsTheDeletionOfAWatchedKey() {
+    void formerPrimary_emitsTheDeletionOfAWatchedKey() {
         open(3, 3);
         write("k");
         Map<String, Boolean> isStored = new TreeMap<>();
@@ -360,7 +360,7 @@ class GrowingTest extends GrowingCluster {
                 .containsValue(false)
                 .allSatisfy((key, is) -> assertThat(is)
                         .as(key)
-                        .isEqualTo(cluster.members().owners("notes", key, 3).contains("a")));
+                        .isEqualTo(cluster.members().primaries("notes", key, 3).contains("a")));
     }
 
     /** A new cluster each time: the load never ends, and changes take longer with more data. */

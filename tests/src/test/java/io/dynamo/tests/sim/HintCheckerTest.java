@@ -67,7 +67,7 @@ class HintCheckerTest {
 
     private static void write(VirtualCluster cluster, String id, WriteBatch batch) {
         VirtualDisk disk = cluster.machine(id).disk;
-        disk.accept(batch, 0);
+        disk.enqueue(batch, 0);
         assertThat(disk.write(batch, true)).isNull();
     }
 
@@ -114,7 +114,7 @@ class HintCheckerTest {
             for (String id : cluster.ids()) {
                 cluster.machine(id)
                         .disk
-                        .become(new SimulationProfile.Disk(
+                        .setProfile(new SimulationProfile.Disk(
                                 Duration.ofNanos(50_000), Duration.ofMillis(5), 0.05, 0.05, 0.02, 0));
             }
             cluster.restart("d");
@@ -138,24 +138,25 @@ class HintCheckerTest {
                     .isEmpty();
             assertThat(checker.judge()).as("seed " + seed).noneMatch(found -> found.matches("(HINT|I9|BROKEN).*"));
             for (int number = 0; number < names.size(); number++) {
-                for (String owner : FirstOwners.of(SHAPE, Plan.SIBLINGS, names.get(number))) {
-                    byte[] record = cluster.machine(owner)
+                for (String primary : FirstPrimaries.of(SHAPE, Plan.SIBLINGS, names.get(number))) {
+                    byte[] record = cluster.machine(primary)
                             .disk
-                            .synced(KeySpace.RECORDS, key(names.get(number)).bytes());
+                            .syncedValue(
+                                    KeySpace.RECORDS, key(names.get(number)).bytes());
                     assertThat(DotLedger.setIn(record)).as("seed " + seed).isEqualTo(set(number));
                 }
             }
         }
     }
 
-    /** Stores hints of an earlier incarnation of d for all owners of some keys. */
+    /** Stores hints of an earlier incarnation of d for all primaries of some keys. */
     private static List<String> leave(VirtualCluster cluster) {
         List<String> names = new ArrayList<>();
         WriteBatch batch = new WriteBatch();
         for (int i = 0; names.size() < HINTS; i++) {
-            List<String> owners = FirstOwners.of(SHAPE, Plan.SIBLINGS, "k" + i);
-            if (!owners.contains("d")) {
-                batch.put(KeySpace.HINTS, key("k" + i).bytes(), hint(set(names.size()), owners));
+            List<String> primaries = FirstPrimaries.of(SHAPE, Plan.SIBLINGS, "k" + i);
+            if (!primaries.contains("d")) {
+                batch.put(KeySpace.HINTS, key("k" + i).bytes(), hint(set(names.size()), primaries));
                 names.add("k" + i);
             }
         }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.api.admin.ClusterAdmin.Membership;
 import io.dynamo.api.admin.ClusterChange;
-import io.dynamo.api.admin.MemberChange;
+import io.dynamo.api.admin.MembershipChange;
 import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.core.codec.MessageFrame;
 import io.dynamo.core.ring.ClusterState.Phase;
@@ -30,11 +30,11 @@ class InterruptedChangeTest extends GrowingCluster {
     @Test
     void abortedChange_failsForItsCaller() {
         open(4, 3);
-        for (ClusterChange change :
-                List.of(MemberChange.leave("d"), MemberChange.replace("d", "x"), new StoreQuorum("notes", 4, 2, 3))) {
+        for (ClusterChange change : List.of(
+                MembershipChange.leave("d"), MembershipChange.replace("d", "x"), new StoreQuorum("notes", 4, 2, 3))) {
             CompletionStage<Membership> end = ask("a", change);
             cluster.runUntil(() -> cluster.core("b").membership().state().phase() == Phase.COPYING, LIMIT);
-            cluster.await(ask("b", MemberChange.abort()), LIMIT);
+            cluster.await(ask("b", MembershipChange.abort()), LIMIT);
 
             assertThatThrownBy(() -> cluster.await(end, LIMIT))
                     .as("%s", change)
@@ -45,7 +45,7 @@ class InterruptedChangeTest extends GrowingCluster {
     @Test
     void nodeThatIsRemoved_doesNotReportTheEndOfAnotherChange() {
         open(4, 3);
-        CompletionStage<Membership> end = ask("a", MemberChange.replace("d", "x"));
+        CompletionStage<Membership> end = ask("a", MembershipChange.replace("d", "x"));
         cluster.run(SECOND);
         change("b", state -> state.remove("a"));
 
@@ -57,12 +57,12 @@ class InterruptedChangeTest extends GrowingCluster {
     void voteThatLostItsMajority_endsWhenTheMajorityIsBack() {
         open(4, 3);
         cluster.network()
-                .lose((from, to, frame) ->
+                .setLossRule((from, to, frame) ->
                         MessageFrame.open(frame).message() instanceof Ballot ballot && ballot.hasState());
-        CompletionStage<Membership> end = ask("b", MemberChange.leave("d"));
+        CompletionStage<Membership> end = ask("b", MembershipChange.leave("d"));
         cluster.run(SECOND.multipliedBy(30));
         cluster.crash("b");
-        cluster.network().lose((from, to, frame) -> false);
+        cluster.network().setLossRule((from, to, frame) -> false);
         cluster.restart("b");
         cluster.run(SECOND.multipliedBy(10));
         awaitSettled();
@@ -85,7 +85,7 @@ class InterruptedChangeTest extends GrowingCluster {
             }
             cluster.run(SECOND.multipliedBy(5));
             List<CompletionStage<Membership>> ends =
-                    List.of(ask("a", MemberChange.leave("e")), ask("c", MemberChange.leave("b")));
+                    List.of(ask("a", MembershipChange.leave("e")), ask("c", MembershipChange.leave("b")));
             write("a", "few");
             write("c", "most");
             assertThat(cluster.core("a").membership().state().phase()).isEqualTo(Phase.STABLE);
@@ -106,8 +106,8 @@ class InterruptedChangeTest extends GrowingCluster {
     void replace_thatWaitsForItsSuccessor_isAborted() {
         open(2, 2);
         CompletableFuture<Membership> end =
-                ask("a", MemberChange.replace("a", "c")).toCompletableFuture();
-        cluster.await(ask("b", MemberChange.abort()), LIMIT);
+                ask("a", MembershipChange.replace("a", "c")).toCompletableFuture();
+        cluster.await(ask("b", MembershipChange.abort()), LIMIT);
         cluster.run(SECOND);
         assertThat(end).isCompletedExceptionally();
 
@@ -134,7 +134,7 @@ class InterruptedChangeTest extends GrowingCluster {
     void replace_whoseSuccessorIsRemoved_keepsTheOldMember() {
         open(profile(3, 3).with(new SimulationProfile.Shape(3, 3, 1, 3, 4, true, 0.1)));
         CompletableFuture<Membership> end =
-                ask("a", MemberChange.replace("a", "d")).toCompletableFuture();
+                ask("a", MembershipChange.replace("a", "d")).toCompletableFuture();
         cluster.join();
         cluster.runUntil(
                 () -> Stream.of("a", "b")

@@ -77,12 +77,13 @@ class InvariantCheckerTest {
     }
 
     @Test
-    void acknowledgedWrite_thatTooFewOwnersHoldInTheEnd_isFound() {
+    void acknowledgedWrite_thatTooFewPrimariesHoldInTheEnd_isFound() {
         WriteEvent write = checker.history.begin(KEY, false, "client", 0, new TreeSet<>());
         checker.durability.acknowledged(write, tokens.context("things", new byte[] {1}, context(1), 0));
         checker.history.destroyed("a", 1);
         checker.durability.checkReplicas();
-        assertThat(checker.judge()).anyMatch(found -> found.contains("is stored on 0 of its owners after the faults"));
+        assertThat(checker.judge())
+                .anyMatch(found -> found.contains("is stored on 0 of its primaries after the faults"));
     }
 
     @Test

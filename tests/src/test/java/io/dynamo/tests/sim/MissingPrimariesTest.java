@@ -22,16 +22,16 @@ class MissingPrimariesTest {
     private static final Duration MAX_WAIT = Duration.ofSeconds(5);
 
     @Test
-    void unmetPrimaryQuorum_exceptionCountsOwners_andNamesTheOption() {
+    void unmetPrimaryQuorum_exceptionCountsPrimaries_andNamesTheOption() {
         VirtualCluster cluster =
                 new VirtualCluster(1, SimulationProfile.calm().with(new Shape(5, 3, 2, 2, 4, true, 0)));
         cluster.settle();
-        List<String> owners = cluster.await(
+        List<String> primaries = cluster.await(
                         store(cluster, "a", "probe").put("k", "x", Context.none(), Option.w(3)), MAX_WAIT)
                 .acknowledged();
-        owners.subList(1, 3).forEach(cluster::crash);
+        primaries.subList(1, 3).forEach(cluster::crash);
         cluster.run(MAX_WAIT);
-        AsyncStore<String> store = store(cluster, owners.get(0), "s");
+        AsyncStore<String> store = store(cluster, primaries.get(0), "s");
 
         QuorumException write = catchThrowableOfType(
                 QuorumException.class,
@@ -42,7 +42,8 @@ class MissingPrimariesTest {
         assertThat(List.of(write.required(), write.acknowledged())).containsExactly(2, 0);
         assertThat(List.of(read.required(), read.acknowledged())).containsExactly(2, 1);
         assertThat(write)
-                .hasMessageStartingWith("put s/k with pw = 2 was not started, as only 1 of its owners can be reached");
+                .hasMessageStartingWith(
+                        "put s/k with pw = 2 was not started, as only 1 of its primaries can be reached");
         assertThat(read).hasMessageStartingWith("get s/k with pr = 2: 1 of 2 needed answers");
     }
 

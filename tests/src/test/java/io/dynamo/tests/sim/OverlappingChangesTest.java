@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class OverlappingChangesTest extends GrowingCluster {
 
     @Test
-    void writeAfterRemovalOfItsOnlyOwner_survivesAChangeOfTheNextOwner() {
+    void writeAfterRemovalOfItsOnlyPrimary_survivesAChangeOfTheNextPrimary() {
         open(5, 1);
         cluster.wipe("e");
         // A member that is down keeps the change from ending.

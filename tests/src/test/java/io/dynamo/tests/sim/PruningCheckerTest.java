@@ -32,9 +32,9 @@ class PruningCheckerTest {
     private static final CausalContext BOTH = CausalContext.of(List.of(new Dot(OLD, 1), new Dot(NEW, 1)), List.of());
 
     private final VirtualCluster cluster = new VirtualCluster(1, CALM);
-    private final List<String> owners = FirstOwners.of(SHAPE, Plan.SIBLINGS, "k");
+    private final List<String> primaries = FirstPrimaries.of(SHAPE, Plan.SIBLINGS, "k");
     private final String fallback = cluster.ids().stream()
-            .filter(id -> !owners.contains(id))
+            .filter(id -> !primaries.contains(id))
             .findFirst()
             .orElseThrow();
     private final InvariantChecker checker = new InvariantChecker(cluster, CALM);
@@ -64,14 +64,14 @@ class PruningCheckerTest {
 
     private void write(String id, WriteBatch batch) {
         VirtualDisk disk = cluster.machine(id).disk;
-        disk.accept(batch, 0);
+        disk.enqueue(batch, 0);
         assertThat(disk.write(batch, true)).isNull();
     }
 
     private void keep(VersionSet set) {
         ByteBuffer hint = ByteBuffer.allocate(15 + 2 + set.encoded().length);
         hint.put((byte) 1).putInt(0).putLong(5).put((byte) 1);
-        hint.put((byte) 1).put(owners.get(0).getBytes(StandardCharsets.UTF_8));
+        hint.put((byte) 1).put(primaries.get(0).getBytes(StandardCharsets.UTF_8));
         hint.put((byte) 0).put(set.encoded());
         write(fallback, new WriteBatch().put(KeySpace.HINTS, KEY.bytes(), hint.array()));
     }
@@ -87,64 +87,64 @@ class PruningCheckerTest {
     }
 
     @Test
-    void entriesKnownToEveryOwner_mayBePruned() {
-        owners.forEach(id -> write(id, set(BOTH, NEW)));
-        owners.forEach(this::forget);
+    void entriesKnownToEveryPrimary_mayBePruned() {
+        primaries.forEach(id -> write(id, set(BOTH, NEW)));
+        primaries.forEach(this::forget);
         assertThat(found()).isEmpty();
         assertThat(checker.pruned()).isEqualTo(3);
     }
 
     @Test
     void recordRewrittenDuringItsPurge_countsAsNew() {
-        owners.forEach(id -> write(id, set(BOTH, OLD)));
-        cluster.machine(owners.get(0)).disk.accept(new WriteBatch().delete(KeySpace.RECORDS, KEY.bytes()), 0);
-        cluster.machine(owners.get(0)).disk.accept(batch(set(CausalContext.EMPTY, NEW)), 0);
-        forget(owners.get(0));
+        primaries.forEach(id -> write(id, set(BOTH, OLD)));
+        cluster.machine(primaries.get(0)).disk.enqueue(new WriteBatch().delete(KeySpace.RECORDS, KEY.bytes()), 0);
+        cluster.machine(primaries.get(0)).disk.enqueue(batch(set(CausalContext.EMPTY, NEW)), 0);
+        forget(primaries.get(0));
         assertThat(found()).noneMatch(one -> one.contains(" prunes "));
         assertThat(checker.pruned()).isZero();
     }
 
     @Test
-    void pruningEntriesUnknownToAnOwner_isFound() {
-        write(owners.get(0), set(BOTH, NEW));
-        write(owners.get(1), set(BOTH, NEW));
-        forget(owners.get(0));
-        assertThat(found()).singleElement().asString().contains("the disk of " + owners.get(2) + " does not cover");
+    void pruningEntriesUnknownToAPrimary_isFound() {
+        write(primaries.get(0), set(BOTH, NEW));
+        write(primaries.get(1), set(BOTH, NEW));
+        forget(primaries.get(0));
+        assertThat(found()).singleElement().asString().contains("the disk of " + primaries.get(2) + " does not cover");
     }
 
     @Test
     void pruningEntriesOfALiveVersion_isFound() {
-        write(owners.get(0), set(BOTH, NEW));
-        write(owners.get(1), set(BOTH, NEW));
-        write(owners.get(2), set(BOTH, OLD));
-        forget(owners.get(0));
-        assertThat(found()).singleElement().asString().contains("still exists on " + owners.get(2));
+        write(primaries.get(0), set(BOTH, NEW));
+        write(primaries.get(1), set(BOTH, NEW));
+        write(primaries.get(2), set(BOTH, OLD));
+        forget(primaries.get(0));
+        assertThat(found()).singleElement().asString().contains("still exists on " + primaries.get(2));
     }
 
     @Test
     void pruningEntriesOfAHintedVersion_isFound() {
-        owners.forEach(id -> write(id, set(BOTH, NEW)));
+        primaries.forEach(id -> write(id, set(BOTH, NEW)));
         keep(set(CausalContext.EMPTY, OLD));
-        forget(owners.get(0));
+        forget(primaries.get(0));
         assertThat(found()).singleElement().asString().contains(fallback + " has a hint with");
     }
 
     @Test
     void resurrectedVersionOfAPrunedEntry_isFound() {
-        owners.forEach(id -> write(id, set(BOTH, NEW)));
-        owners.forEach(this::forget);
-        write(owners.get(1), set(BOTH, OLD));
-        assertThat(found()).isNotEmpty().allMatch(one -> one.contains(owners.get(1) + " stores"));
+        primaries.forEach(id -> write(id, set(BOTH, NEW)));
+        primaries.forEach(this::forget);
+        write(primaries.get(1), set(BOTH, OLD));
+        assertThat(found()).isNotEmpty().allMatch(one -> one.contains(primaries.get(1) + " stores"));
     }
 
     @Test
     void pruningEntriesOfARetryableWrite_isFound() {
-        long now = cluster.machine(owners.get(0))
+        long now = cluster.machine(primaries.get(0))
                 .clock
                 .wallMillis(cluster.scheduler().nowNanos());
-        write(owners.get(0), set(BOTH, OLD, now));
-        owners.forEach(id -> write(id, set(BOTH, NEW)));
-        forget(owners.get(0));
+        write(primaries.get(0), set(BOTH, OLD, now));
+        primaries.forEach(id -> write(id, set(BOTH, NEW)));
+        forget(primaries.get(0));
         assertThat(found()).singleElement().asString().startsWith("I3").contains("may still be retried");
     }
 }

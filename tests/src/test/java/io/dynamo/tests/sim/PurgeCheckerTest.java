@@ -56,7 +56,7 @@ class PurgeCheckerTest {
 
     private void write(String id, WriteBatch batch) {
         VirtualDisk disk = cluster.machine(id).disk;
-        disk.accept(batch, 0);
+        disk.enqueue(batch, 0);
         assertThat(disk.write(batch, true)).isNull();
     }
 }

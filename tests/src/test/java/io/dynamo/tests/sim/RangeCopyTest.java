@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A new owner copies its partitions in ranges, and then compares them with all owners (Dynamo §4.9, traps T28). */
+/** A new primary copies its partitions in ranges, and then compares them with all primaries (Dynamo §4.9, traps T28). */
 @Tag("deep")
 class RangeCopyTest extends GrowingCluster {
 
@@ -41,7 +41,7 @@ class RangeCopyTest extends GrowingCluster {
     }
 
     private void watch(Predicate<Message> isLost) {
-        cluster.network().lose((from, to, frame) -> {
+        cluster.network().setLossRule((from, to, frame) -> {
             Message message = MessageFrame.open(frame).message();
             if (isLost.test(message)) {
                 return true;
@@ -83,7 +83,7 @@ class RangeCopyTest extends GrowingCluster {
     }
 
     @Test
-    void newOwners_afterALeaveOrALargerN_copyRangesToo() {
+    void newPrimaries_afterALeaveOrALargerN_copyRangesToo() {
         open(5, 3);
         fill(1_000, 10, 3);
         int ofLeaving = recordsOn("e");
@@ -92,7 +92,7 @@ class RangeCopyTest extends GrowingCluster {
         assertThat(inRanges()).isGreaterThanOrEqualTo(ofLeaving);
 
         ranges.clear();
-        change("a", state -> state.quorum(new StoreQuorum("notes", 3, 2, 2), new StoreQuorum("notes", 4, 2, 2)));
+        change("a", state -> state.withQuorum(new StoreQuorum("notes", 3, 2, 2), new StoreQuorum("notes", 4, 2, 2)));
         awaitSettled();
         assertThat(inRanges()).isEqualTo(1_000);
         assertThat(singleRecords).isZero();
@@ -196,7 +196,7 @@ class RangeCopyTest extends GrowingCluster {
     }
 
     @Test
-    void recordsThatTheSenderLacks_comeFromTheOtherOwners() {
+    void recordsThatTheSenderLacks_comeFromTheOtherPrimaries() {
         open(3, 3);
         fill(300, 10, 3);
         for (int key = 0; key < 300; key += 2) {

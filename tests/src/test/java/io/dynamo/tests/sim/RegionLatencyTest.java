@@ -162,7 +162,7 @@ class RegionLatencyTest {
 
     @ParameterizedTest
     @ValueSource(ints = {20, 80, 200})
-    void write_crossesOnceForEachDistantOwner_evenIfItsTimeoutIsShorterThanTheTrip(int trip) {
+    void write_crossesOnceForEachDistantPrimary_evenIfItsTimeoutIsShorterThanTheTrip(int trip) {
         start(TWO, 6, 2, trip);
         AtomicInteger copies = countCrossingCopies();
         for (String id : cluster.ids()) {
@@ -190,7 +190,7 @@ class RegionLatencyTest {
     @MethodSource("trips")
     @Tag("deep")
     @Tag("nightly")
-    void threeRegions_forwardAcross_whenTheNearOwnerIsDown(int trip) {
+    void threeRegions_forwardAcross_whenTheNearPrimaryIsDown(int trip) {
         start(THREE, 3, 2, trip);
         cluster.crash("b");
         cluster.run(ofSeconds(4));

@@ -11,7 +11,7 @@ import io.dynamo.api.Outcome;
 import io.dynamo.api.QuorumException;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
-import io.dynamo.api.admin.MemberChange;
+import io.dynamo.api.admin.MembershipChange;
 import io.dynamo.api.inspect.NodeInspector;
 import io.dynamo.json.Counters;
 import io.dynamo.testkit.internal.VirtualCluster;
@@ -249,10 +249,10 @@ class RegionOutageTest {
         assertThat(cluster.open("a").health().serving()).isTrue();
         kept.addAll(put("eu", "lowered", Option.w(2), Option.pw(0)));
 
-        MemberChange removal = MemberChange.remove("d", "e", "f");
+        MembershipChange removal = MembershipChange.remove("d", "e", "f");
         assertThatThrownBy(() -> cluster.await(cluster.open("a").admin().change(removal), LIMIT))
                 .hasMessageContaining("no majority");
-        cluster.members().begin();
+        cluster.members().enableChanges();
         cluster.await(cluster.open("a").admin().change(removal.forced()), LIMIT);
         kept.addAll(put("eu", "three-copies"));
         assertRefused("eu", 4);
@@ -272,7 +272,7 @@ class RegionOutageTest {
 
     /** Takes the steps of the page under writes. A new node must find the old keys once it has its links. */
     private void rebuild(List<String> kept) {
-        cluster.ids("us").forEach(cluster.members()::move);
+        cluster.ids("us").forEach(cluster.members()::changeAddress);
         cluster.ids("us").forEach(cluster::restart);
         Duration end = cluster.now().plus(LIMIT);
         List<String> old = List.copyOf(kept);
@@ -318,14 +318,14 @@ class RegionOutageTest {
     }
 
     private boolean hasEqualCopies(String store, String key) {
-        List<String> owners = cluster.members().owners(store, key, layout.n);
-        assertThat(owners)
+        List<String> primaries = cluster.members().primaries(store, key, layout.n);
+        assertThat(primaries)
                 .hasSize(layout.n)
                 .filteredOn(cluster.ids("eu")::contains)
                 .hasSize(layout.n / layout.zones.size());
-        List<String> first = versions(owners.get(0), store, key);
+        List<String> first = versions(primaries.get(0), store, key);
         return !first.isEmpty()
-                && owners.stream().allMatch(id -> versions(id, store, key).equals(first));
+                && primaries.stream().allMatch(id -> versions(id, store, key).equals(first));
     }
 
     private List<String> versions(String id, String store, String key) {

@@ -1,6 +1,6 @@
 package io.dynamo.tests.sim;
 
-import io.dynamo.api.admin.MemberChange;
+import io.dynamo.api.admin.MembershipChange;
 import io.dynamo.testkit.internal.FaultKind;
 import io.dynamo.testkit.internal.SeededRandom;
 import io.dynamo.testkit.internal.SimulationProfile;
@@ -46,7 +46,7 @@ final class Regions {
                 seed, profile(zones.values().stream().mapToInt(nodes -> nodes).sum()));
         plan = drawn.with(
                 drawn.steps().stream().filter(Step.Operation.class::isInstance).toList(), seed);
-        cluster = new VirtualCluster(seed, plan.profile(), zones, null, plan.isFoundedBySeeds());
+        cluster = new VirtualCluster(seed, plan.profile(), zones, null, plan.isBootstrappedBySeeds());
         note(zones + " " + plan.profile());
         List<String> names = cluster.zones();
         for (int i = 0; i < names.size(); i++) {
@@ -148,7 +148,7 @@ final class Regions {
         others.remove(id);
         note(id + " leaves");
         long before = cluster.members().latest().number();
-        var unused = cluster.open(any(others)).admin().change(MemberChange.leave(id));
+        var unused = cluster.open(any(others)).admin().change(MembershipChange.leave(id));
         await("the leave has begun", () -> cluster.members().latest().number() > before);
         sometimesCut();
         await(id + " has left", () -> !cluster.ids().contains(id));

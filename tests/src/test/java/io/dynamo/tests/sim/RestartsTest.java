@@ -34,7 +34,7 @@ class RestartsTest {
     /** The default number of ended incarnations that a record may have before they are pruned. */
     private static final int FORGETTING = 8;
 
-    /** Two incarnations of each owner, plus the ended ones below the threshold for pruning. */
+    /** Two incarnations of each primary, plus the ended ones below the threshold for pruning. */
     private static final int ENTRIES_MAX = 2 * N + FORGETTING;
 
     private static final String KEY = "k";

@@ -58,7 +58,7 @@ class ScanModelTest extends GrowingCluster {
     void scans_whileMembersChange_agreeWithTheModel(long seed) {
         random = new SplittableRandom(seed);
         cluster = new VirtualCluster(seed, profile(4, 3));
-        cluster.members().begin();
+        cluster.members().enableChanges();
         assertThat(cluster.settle()).isTrue();
         IntStream.range(0, 900).forEach(i -> model.put(anyKey(), "first"));
         assertThat(cluster.await(notes("a").putAll(model.entrySet().stream(), PRIMARIES), LIMIT)

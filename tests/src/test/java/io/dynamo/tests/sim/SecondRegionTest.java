@@ -33,14 +33,14 @@ class SecondRegionTest {
     void raisingNFirst_keepsReadsLocal_andTheNewRegionGetsEverything(String first, int nodes) {
         start(first, nodes);
 
-        cluster.members().begin();
+        cluster.members().enableChanges();
         cluster.await(cluster.open("a").admin().change(new StoreQuorum("", 6, 2, 2)), LIMIT);
         addRegion(first);
 
         assertThat(remoteReads).isZero();
         assertThat(keys)
                 .allSatisfy(key ->
-                        assertThat(cluster.members().owners("notes", key, 6)).containsAll(cluster.ids("us")));
+                        assertThat(cluster.members().primaries("notes", key, 6)).containsAll(cluster.ids("us")));
         write(Option.pw(4));
         cluster.isolateZone(first);
         cluster.ids(first).forEach(cluster::wipe);

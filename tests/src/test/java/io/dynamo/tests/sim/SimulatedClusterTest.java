@@ -57,12 +57,12 @@ class SimulatedClusterTest {
     void stop_writesTheBatchesThatWaitForTheDisk() {
         SimulatedMachine machine = cluster.machine("a");
         byte[] key = {1};
-        machine.disk.accept(
+        machine.disk.enqueue(
                 new WriteBatch().put(KeySpace.RECORDS, key, new byte[] {2}),
                 cluster.now().toNanos());
         cluster.stop("a");
         cluster.run(SOON);
-        assertThat(machine.disk.shown(KeySpace.RECORDS, key)).containsExactly(2);
+        assertThat(machine.disk.visibleValue(KeySpace.RECORDS, key)).containsExactly(2);
     }
 
     @Test
@@ -131,10 +131,10 @@ class SimulatedClusterTest {
     @Test
     void nodeWhoseDiskLostSyncedChanges_answersNoReads_untilRecovered() {
         SimulatedMachine machine = cluster.machine("b");
-        machine.disk.remember();
+        machine.disk.markRollbackPoint();
         cluster.await(store("a").put("k", "v", Context.none(), Option.w(3)), SOON);
         cluster.isolate("b");
-        cluster.goBack("b");
+        cluster.rollBackDisk("b");
         cluster.restart("b");
         cluster.run(SOON);
         assertThat(Objects.requireNonNull(cluster.core("b")).recovery())

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A write needs W of the next owners, which a cluster of one cannot give alone. So it waits until they have opened. */
+/** A write needs W of the next primaries, which a cluster of one cannot give alone. So it waits until they have opened. */
 @Tag("deep")
 class SlowJoinTest extends GrowingCluster {
 

@@ -31,7 +31,7 @@ final class SteadyLoad {
 
     final List<String> failed = new ArrayList<>();
     int operations;
-    /** The writes that the next read did not see, because a fallback held them for an owner. */
+    /** The writes that the next read did not see, because a fallback held them for a primary. */
     int missed;
 
     private final VirtualCluster cluster;
@@ -125,17 +125,17 @@ final class SteadyLoad {
         return cluster.await(stage, LIMIT);
     }
 
-    /** Applications use the nodes that reach most owners, and avoid one that is about to leave or stop. */
+    /** Applications use the nodes that reach most primaries, and avoid one that is about to leave or stop. */
     private List<String> nodes() {
         Map<Long, List<String>> byMissing = cluster.members().latest().members().stream()
-                .filter(member -> member.standing() == Standing.JOINED && !member.isExpected())
+                .filter(member -> member.standing() == Standing.JOINED && !member.awaitsFirstStart())
                 .map(Member::id)
                 .filter(id -> cluster.node(id) != null && !cluster.machine(id).isStopping())
-                .collect(Collectors.groupingBy(this::missingOwners, TreeMap::new, Collectors.toList()));
+                .collect(Collectors.groupingBy(this::missingPrimaries, TreeMap::new, Collectors.toList()));
         return byMissing.values().iterator().next();
     }
 
-    private long missingOwners(String id) {
+    private long missingPrimaries(String id) {
         return cluster.node(id).health().missing().stream()
                 .filter(other -> cluster.members().latest().voters().contains(other) && cluster.node(other) != null)
                 .count();

@@ -85,12 +85,12 @@ final class Transcript {
                         .with(new SimulationProfile.Disk(
                                 Duration.ofNanos(200_000), Duration.ofNanos(200_000), 0, 0, 0, 0)));
         for (String id : cluster.ids()) {
-            cluster.network().slow(port(id), port(id));
+            cluster.network().setDelayFactor(port(id), port(id));
         }
         cluster.settle();
         cluster.run(SOON);
         cluster.network().tap((from, to, frame) -> hear(from, to, MessageFrame.open(frame)));
-        cluster.network().lose((from, to, frame) -> isLost);
+        cluster.network().setLossRule((from, to, frame) -> isLost);
     }
 
     /** Adds a line of narration. */
@@ -154,7 +154,7 @@ final class Transcript {
         }
     }
 
-    /** A node compares the partition of a key with its other owners. */
+    /** A node compares the partition of a key with its other primaries. */
     void compare(String id, String key) {
         say(id + " compares the partition of " + key + " with the other replicas");
         int partition = StoredKey.of("things", key.getBytes(StandardCharsets.UTF_8), SimulatedSettings.PARTITIONS)
@@ -172,7 +172,7 @@ final class Transcript {
                 Objects.requireNonNull(cluster.node(id)).status().getMembersList()) {
             if (one.getId().equals(member)) {
                 say(id + " sees " + member + ": " + one.getState()
-                        + (one.getWhy().isEmpty() ? "" : ", " + one.getWhy()));
+                        + (one.getReason().isEmpty() ? "" : ", " + one.getReason()));
             }
         }
     }
@@ -237,8 +237,8 @@ final class Transcript {
                 && lines.subList(start, start + size).equals(lines.subList(again, again + size));
     }
 
-    List<String> owners(String key) {
-        return FirstOwners.of(new SimulationProfile.Shape(cluster.ids().size(), 3, 2, 2, 4, true, 0), "things", key);
+    List<String> primaries(String key) {
+        return FirstPrimaries.of(new SimulationProfile.Shape(cluster.ids().size(), 3, 2, 2, 4, true, 0), "things", key);
     }
 
     private AsyncStore<String> store(String id) {

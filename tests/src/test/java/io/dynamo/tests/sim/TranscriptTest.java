@@ -2,7 +2,7 @@ package io.dynamo.tests.sim;
 
 import io.dynamo.api.Context;
 import io.dynamo.api.Option;
-import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse;
+import io.dynamo.core.wire.MembershipProtocol.HeartbeatResponse;
 import io.dynamo.core.wire.MerkleProtocol.CompareTreesRequest;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
@@ -22,11 +22,11 @@ class TranscriptTest {
 
     private final Transcript story = new Transcript(5);
     // The key's replicas in the order of its preference list, and a node outside it.
-    private final String first = story.owners(KEY).get(0);
-    private final String second = story.owners(KEY).get(1);
-    private final String third = story.owners(KEY).get(2);
+    private final String first = story.primaries(KEY).get(0);
+    private final String second = story.primaries(KEY).get(1);
+    private final String third = story.primaries(KEY).get(2);
     private final String outsider = story.cluster.ids().stream()
-            .filter(id -> !story.owners(KEY).contains(id))
+            .filter(id -> !story.primaries(KEY).contains(id))
             .findFirst()
             .orElseThrow();
 
@@ -242,7 +242,7 @@ class TranscriptTest {
         story.put(first, KEY, "book", Context.none());
         story.get(first, KEY);
         story.narrate(second + " answers only heartbeats. The first read waits for it, then reads another replica.");
-        story.lose((route, message) -> route.startsWith(second) && !(message instanceof HandshakeResponse));
+        story.lose((route, message) -> route.startsWith(second) && !(message instanceof HeartbeatResponse));
         story.get(first, KEY);
         story.cluster.run(Duration.ofMillis(700));
         story.narrate(
@@ -262,14 +262,14 @@ class TranscriptTest {
 
     @Test
     void storageThatRolledBack() {
-        story.cluster.machine(third).disk.remember();
+        story.cluster.machine(third).disk.markRollbackPoint();
         story.put(first, KEY, "book", Context.none(), Option.w(3));
         story.narrate(
                 third
                         + " crashes and restarts with an older state of its disk. Its storage engine detects this, so it does not answer that the book is missing.");
         story.lose((route, message) -> message instanceof CompareTreesRequest);
         story.silently(() -> {
-            story.cluster.goBack(third);
+            story.cluster.rollBackDisk(third);
             story.cluster.restart(third);
             story.cluster.settle();
             story.cluster.run(Duration.ofSeconds(1));
@@ -327,7 +327,7 @@ class TranscriptTest {
     }
 
     @Test
-    void allOwnersDown() {
+    void allPrimariesDown() {
         story.narrate("All replicas of the key are down. The remaining nodes are fallbacks and store the write.");
         List.of(first, second, third).forEach(story.cluster::crash);
         story.cluster.run(Duration.ofSeconds(6));
@@ -346,7 +346,7 @@ class TranscriptTest {
     @Test
     void latePrimaryAndItsFallback() {
         List<String> others = story.cluster.ids().stream()
-                .filter(id -> !story.owners(KEY).contains(id))
+                .filter(id -> !story.primaries(KEY).contains(id))
                 .toList();
         story.narrate(
                 "W = 3. Writes to " + third + " are lost, and so is the first acknowledgement of " + second + ".");

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class WatchOrderTest {
     private final VirtualCluster cluster = VirtualCluster.start(
             1, 5, DynamoConfig.empty().with("storage.engine", "rocksdb").with("cluster.partitions", 16));
-    // Three owners, then two fallbacks.
+    // Three primaries, then two fallbacks.
     private final List<String> nodes =
             NodeInspector.of(cluster.open("a")).place("notes", "k").preferenceList();
     private final List<String> calls = new ArrayList<>();
@@ -62,10 +62,10 @@ class WatchOrderTest {
         assertThat(calls).containsExactly("old", "new", "newer");
     }
 
-    /** Equal values prove nothing: with the stale owners' context, the watch would accept the state in between. */
+    /** Equal values prove nothing: with the stale primaries' context, the watch would accept the state in between. */
     @ParameterizedTest
     @CsvSource({"0, new", "3, new", "0, old"})
-    void ownersThatNeverHadTheLastState_areNotBelieved(int holder, String last) {
+    void primariesThatNeverHadTheLastState_areNotBelieved(int holder, String last) {
         var old = notes().put("k", "old", Option.w(3)).context();
         List<String> island = List.of(nodes.get(holder), site);
         nodes.stream()

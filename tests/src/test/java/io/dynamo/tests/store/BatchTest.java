@@ -236,7 +236,7 @@ class BatchTest {
     }
 
     @Test
-    void batch_thatAnOwnerMisses_isDeliveredLater() {
+    void batch_thatAPrimaryMisses_isDeliveredLater() {
         cluster.network.lose(
                 sent -> (isBatchWrite(sent) && sent.to().equals("c")) || sent.is(CompareTreesRequest.class));
         store.putAll(entries(1, "v"));
@@ -297,7 +297,7 @@ class BatchTest {
         var handle = new StoreHandle<>(real.environment(), denying, real.name(), real.codec(), real.reconciler());
         cluster.network.lose(BatchTest::isBatchWrite);
 
-        var stored = new BatchWriter<>(writer.of(handle))
+        var stored = new BatchWriter<>(writer.forView(handle))
                 .put("k0", new byte[1], null, head -> true)
                 .orElseThrow();
 
@@ -306,14 +306,14 @@ class BatchTest {
     }
 
     @Test
-    void batch_doesNotCountAnOwnerWhoseStorageFails() {
+    void batch_doesNotCountAPrimaryWhoseStorageFails() {
         cluster.engine("b").failsWrites = true;
 
         assertThat(await(send(prepare(0), Option.w(3)))).containsExactly(Fate.UNKNOWN);
     }
 
     @Test
-    void batch_doesNotCountAnOwnerThatHasLostItsDataSince() {
+    void batch_doesNotCountAPrimaryThatHasLostItsDataSince() {
         Write write = prepare(0);
         cluster.network.hold(
                 sent -> sent.is(BatchReplicaResponse.class) && sent.from().equals("c"));

@@ -85,7 +85,7 @@ class BulkTest {
     }
 
     @Test
-    void getAll_onASilentNetwork_endsWithinFourTimeouts_andReportsEveryKey() {
+    void getAll_onAnUnresponsiveNetwork_endsWithinFourTimeouts_andReportsEveryKey() {
         try (TestCluster cluster = TestCluster.of(3, "request.timeout", "1s")) {
             List<String> keys = entries(100).map(Map.Entry::getKey).toList();
             cluster.network.lose(sent -> sent.is(GetReplicaRequest.class));
@@ -337,7 +337,7 @@ class BulkTest {
     }
 
     @Test
-    void putAll_ofASlowStream_onASilentNetwork_endsAfterAFewTimeouts() {
+    void putAll_ofASlowStream_onAnUnresponsiveNetwork_endsAfterAFewTimeouts() {
         try (TestCluster cluster = TestCluster.of(3, "request.timeout", "1s")) {
             var store = cluster.text("a");
             store.put("first", "value");

@@ -11,7 +11,7 @@ import io.dynamo.api.Outcome;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.Store;
 import io.dynamo.api.UnavailableException;
-import io.dynamo.api.admin.MemberChange;
+import io.dynamo.api.admin.MembershipChange;
 import io.dynamo.api.inspect.EventSubscription;
 import io.dynamo.api.inspect.NodeInspector;
 import io.dynamo.tests.scripted.TestCluster;
@@ -45,7 +45,7 @@ class CallerErrorTest {
             "show record", (on, key) -> NodeInspector.of(on.node).record("notes", key),
             "show tree", (on, key) -> NodeInspector.of(on.node).tree("notes", key.hashCode() & 0xff, ""),
             "watch", (on, key) -> on.events.watch("notes", key),
-            "change members", (on, key) -> on.node.admin().change(MemberChange.remove("nobody")));
+            "change members", (on, key) -> on.node.admin().change(MembershipChange.remove("nobody")));
 
     @ParameterizedTest
     @ValueSource(

@@ -95,7 +95,7 @@ class CompactionTest {
             String fallback = cluster.preferenceList(KEY).get(3);
             String other = cluster.preferenceList(KEY).get(4);
             cluster.network.lose(sent -> sent.touches(fallback));
-            cluster.noticeSilence();
+            cluster.awaitFailureDetection();
             add(cluster, fallback, 1, Option.r(1), Option.w(1));
             cluster.network.heal();
             cluster.network.lose(sent -> sent.touches(fallback) && !sent.touches(other));
@@ -114,10 +114,10 @@ class CompactionTest {
     void addInAHint_thatIsHandedOffDuringTheRead_survivesCompaction() {
         try (TestCluster cluster = TestCluster.of(4, SETTINGS)) {
             litter(cluster, "a");
-            String owner = cluster.preferenceList(KEY).get(0);
+            String primary = cluster.preferenceList(KEY).get(0);
             String fallback = cluster.preferenceList(KEY).get(3);
             cluster.network.lose(sent -> sent.touches(fallback));
-            cluster.noticeSilence();
+            cluster.awaitFailureDetection();
             add(cluster, fallback, 1, Option.r(1), Option.w(1));
             cluster.network.heal();
             cluster.network.lose(sent -> sent.is(PutReplicaRequest.class));
@@ -127,8 +127,8 @@ class CompactionTest {
             cluster.network.hold(
                     sent -> sent.is(GetReplicaRequest.class) && sent.to().equals(fallback));
             assertThat(cluster.hints(fallback).count()).isOne();
-            CompletableFuture<CoordinatedRead> read = cluster.core(owner)
-                    .getComplete(
+            CompletableFuture<CoordinatedRead> read = cluster.core(primary)
+                    .getFromAll(
                             "text",
                             KEY.getBytes(StandardCharsets.UTF_8),
                             Duration.ofMinutes(1).toNanos());
@@ -143,13 +143,13 @@ class CompactionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"b", "c"})
-    void addOnOneOwnerOnly_survivesCompaction(String owner) {
+    void addOnOnePrimaryOnly_survivesCompaction(String primary) {
         try (TestCluster cluster = TestCluster.of(3, SETTINGS)) {
             litter(cluster, "a");
-            cluster.network.lose(sent -> sent.touches(owner));
-            add(cluster, owner, 1, Option.r(1), Option.w(1));
+            cluster.network.lose(sent -> sent.touches(primary));
+            add(cluster, primary, 1, Option.r(1), Option.w(1));
             cluster.network.heal();
-            cluster.restart(owner);
+            cluster.restart(primary);
             cluster.time.run(COMPACTED);
 
             assertThat(bytes(add(cluster, "a", 2, Option.r(1)))).isLessThan(80);
@@ -202,7 +202,7 @@ class CompactionTest {
             assertThat(bytes(add(cluster, "a", 1)))
                     .as("before the others have noticed")
                     .isGreaterThan(300);
-            cluster.noticeSilence();
+            cluster.awaitFailureDetection();
             assertThat(bytes(add(cluster, "a", 1))).isGreaterThan(300);
             cluster.start("d");
             cluster.time.run(Duration.ofSeconds(10));

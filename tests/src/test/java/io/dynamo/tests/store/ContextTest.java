@@ -16,7 +16,7 @@ import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A write replaces the versions in its context, and its receipt adds only its own dot (Dynamo §4.4). */
+/** A write replaces the versions in its context, and its write result adds only its own dot (Dynamo §4.4). */
 class ContextTest {
 
     @Test

@@ -111,11 +111,11 @@ class DeadlineTest {
 
     @Test
     void longTimeout_doesNotDelayFailover() {
-        for (int silent = 0; silent < 2; silent++) {
+        for (int unresponsive = 0; unresponsive < 2; unresponsive++) {
             try (TestCluster cluster = TestCluster.of(5, "request.timeout", "10s")) {
                 String key = cluster.keyNotOn("d", 3);
-                String owner = cluster.preferenceList(key).get(silent);
-                cluster.network.lose(message -> message.touches(owner));
+                String primary = cluster.preferenceList(key).get(unresponsive);
+                cluster.network.lose(message -> message.touches(primary));
                 long before = cluster.time.nowNanos();
 
                 cluster.text("d").put(key, "one", Context.none(), Option.w(3));

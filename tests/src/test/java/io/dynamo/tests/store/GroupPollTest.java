@@ -9,7 +9,7 @@ import io.dynamo.api.Option;
 import io.dynamo.api.RequestOptions;
 import io.dynamo.api.RequestOptions.Verb;
 import io.dynamo.api.Store;
-import io.dynamo.api.admin.MemberChange;
+import io.dynamo.api.admin.MembershipChange;
 import io.dynamo.api.admin.StoreDrop;
 import io.dynamo.api.admin.StoreMode;
 import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaRequest;
@@ -40,7 +40,7 @@ class GroupPollTest {
     private final String outsider = nodes.get(4);
     private final Store<String> notes = cluster.text(nodes.get(2));
 
-    /** Follows the change log of one owner. */
+    /** Follows the change log of one primary. */
     private final class Poller {
         private final ByteStore store;
         private final String prefix;
@@ -72,7 +72,7 @@ class GroupPollTest {
     }
 
     @Test
-    void forwardedPolls_waitAtTwoOwners_andAnnounceTheContextOfARead() {
+    void forwardedPolls_waitAtTwoPrimaries_andAnnounceTheContextOfARead() {
         var polls = List.of(new Poller(outsider, GROUP, 0).poll(), new Poller(outsider, GROUP, 1).poll());
         notes.put("{other}1", "v");
         cluster.time.run(Duration.ofSeconds(70));
@@ -137,7 +137,7 @@ class GroupPollTest {
     }
 
     @Test
-    void writeThatAnOwnerMissed_isAnnouncedByTheOther_andAfterRepairByItself() {
+    void writeThatAPrimaryMissed_isAnnouncedByTheOther_andAfterRepairByItself() {
         var missed = new Poller(outsider, GROUP, 0).poll();
         Poller other = new Poller(outsider, GROUP, 1);
         cluster.network.lose(
@@ -150,7 +150,7 @@ class GroupPollTest {
         cluster.core(first)
                 .compareNow(
                         cluster.core(first)
-                                .place("notes", TestCluster.TEXT.encode(GROUP))
+                                .storedKeyOf("notes", TestCluster.TEXT.encode(GROUP))
                                 .partition(),
                         result -> {});
 
@@ -158,7 +158,7 @@ class GroupPollTest {
     }
 
     @Test
-    void announcedRead_atAStaleOwner_includesTheAnnouncementAndItsSession() {
+    void announcedRead_atAStalePrimary_includesTheAnnouncementAndItsSession() {
         Poller poller = new Poller(second, GROUP, 0);
         cluster.network.lose(
                 sent -> sent.is(PutReplicaRequest.class) && sent.to().equals(first));
@@ -199,11 +199,11 @@ class GroupPollTest {
                 () -> await(admin.change(StoreDrop.of("notes").forced()).toCompletableFuture(), Duration.ofMinutes(1)));
         assertResets(
                 poller,
-                () -> await(admin.change(MemberChange.leave(first)).toCompletableFuture(), Duration.ofMinutes(1)));
+                () -> await(admin.change(MembershipChange.leave(first)).toCompletableFuture(), Duration.ofMinutes(1)));
     }
 
     @Test
-    void cursor_isReset_whenItsOwnerCrashes() {
+    void cursor_isReset_whenItsPrimaryCrashes() {
         assertResets(new Poller(outsider, GROUP, 0), () -> cluster.kill(first));
     }
 
@@ -211,7 +211,7 @@ class GroupPollTest {
         var held = poller.poll();
         cluster.time.run(AT_ONCE);
         event.run();
-        cluster.noticeSilence();
+        cluster.awaitFailureDetection();
         assertThat(held).isCompleted();
         assertThat(poller.next().isReset()).isTrue();
     }
@@ -276,7 +276,7 @@ class GroupPollTest {
     }
 
     private List<Integer> waitCounts() {
-        return nodes.stream().map(id -> cluster.core(id).waitCount()).toList();
+        return nodes.stream().map(id -> cluster.core(id).longPollCount()).toList();
     }
 
     private <T> T await(CompletableFuture<T> result, Duration limit) {

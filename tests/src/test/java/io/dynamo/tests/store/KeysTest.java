@@ -128,7 +128,7 @@ class KeysTest {
 
             assertUnreachable(() -> cluster.text("a").keys().toList());
             assertUnreachable(() -> async(cluster, "a"));
-            cluster.noticeSilence();
+            cluster.awaitFailureDetection();
             assertUnreachable(() -> cluster.text("a").keys().toList());
             cluster.start("c");
             cluster.link();

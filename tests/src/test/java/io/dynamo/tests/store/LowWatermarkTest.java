@@ -75,7 +75,7 @@ class LowWatermarkTest {
     void rareWriter_whileItsNodeCannotReachOneMember_keepsItsActor() {
         cluster.time.run(STEP);
         cluster.network.lose(sent -> sent.touches("a") && sent.touches("d"));
-        cluster.noticeSilence();
+        cluster.awaitFailureDetection();
         add("k");
         cluster.time.run(Duration.ofMinutes(2));
 
@@ -186,7 +186,7 @@ class LowWatermarkTest {
     void updateThatWasNotApplied_costsNoActor() {
         String key = cluster.keyOn("d", 3);
         cluster.kill("d");
-        cluster.noticeSilence();
+        cluster.awaitFailureDetection();
         add(key);
 
         assertThatThrownBy(() -> add(key, Option.w(3), Option.pw(3)))
@@ -206,7 +206,7 @@ class LowWatermarkTest {
         }
         store.put("k", grown, Context.none());
         cluster.kill("d");
-        cluster.noticeSilence();
+        cluster.awaitFailureDetection();
 
         assertThatThrownBy(() -> store.update("k", old -> old.map(document -> document.set("/x", "x".repeat(900)))))
                 .hasMessageContainingAll("limits.value", "compact its metadata", "member d is down");

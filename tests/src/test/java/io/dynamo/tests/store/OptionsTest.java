@@ -100,7 +100,7 @@ class OptionsTest {
     }
 
     @Test
-    void receipt_namesTheCoordinatorAndAcknowledgingReplicas() {
+    void writeResult_namesTheCoordinatorAndAcknowledgingReplicas() {
         try (TestCluster cluster = TestCluster.of(4)) {
             String key = cluster.keyNotOn("d", 3);
             WriteResult all = cluster.text("d").put(key, "one", Context.none(), Option.w(3));

@@ -27,25 +27,25 @@ class PartitionedWatchSimTest {
     }
 
     @Test
-    void owner_thatReachesOnlyTheWatcher_doesNotDelayChangesUntilThePoll() {
+    void primary_thatReachesOnlyTheWatcher_doesNotDelayChangesUntilThePoll() {
         assertChangesArrive(100, "c", List.of("b", "d", "e"), ofSeconds(2));
     }
 
     @Test
     @Tag("nightly")
-    void owner_thatReachesNoMember_delaysTenThousandWatchesByAtMostFiveSeconds() {
+    void primary_thatReachesNoMember_delaysTenThousandWatchesByAtMostFiveSeconds() {
         assertChangesArrive(10_000, "c", List.of("a", "b", "d", "e"), ofSeconds(5));
     }
 
     @Test
     @Tag("deep")
-    void watchingOwner_thatMissesWrites_hearsOfThemFromAnotherOwner() {
+    void watchingPrimary_thatMissesWrites_hearsOfThemFromAnotherPrimary() {
         assertChangesArrive(1_000, "a", List.of("b"), ofSeconds(4));
     }
 
     @Test
     @Tag("nightly")
-    void watchingOwner_partitionedFromTheWriter_delaysTenThousandWatchesByAtMostFiveSeconds() {
+    void watchingPrimary_partitionedFromTheWriter_delaysTenThousandWatchesByAtMostFiveSeconds() {
         assertChangesArrive(10_000, "a", List.of("b"), ofSeconds(5));
     }
 
@@ -65,6 +65,6 @@ class PartitionedWatchSimTest {
 
         watches.forEach(Watch::close);
         cluster.run(ofSeconds(2));
-        assertThat(cluster.core("a").waitCount()).isZero();
+        assertThat(cluster.core("a").longPollCount()).isZero();
     }
 }

@@ -25,7 +25,7 @@ class SessionTest {
     private static final Option R1 = Option.r(1);
     private static final Option W1 = Option.w(1);
 
-    /** Starts three owners, of which only a has the write. */
+    /** Starts three primaries, of which only a has the write. */
     private static Context writtenAtA(TestCluster cluster) {
         cluster.network.lose(sent -> sent.is(PutReplicaRequest.class));
         Context seen = cluster.text("a").put(KEY, "one", Context.none(), W1).context();
@@ -77,7 +77,7 @@ class SessionTest {
         try (TestCluster cluster = TestCluster.of(3)) {
             Context seen = writtenAtA(cluster);
             cluster.kill("a");
-            cluster.noticeSilence();
+            cluster.awaitFailureDetection();
 
             QuorumException failure = catchThrowableOfType(
                     QuorumException.class, () -> cluster.text("b").get(KEY, R1, Option.session(seen)));
@@ -109,7 +109,7 @@ class SessionTest {
         try (TestCluster cluster = TestCluster.of(3)) {
             Context seen = writtenAtA(cluster);
             cluster.kill("b", "c");
-            cluster.noticeSilence();
+            cluster.awaitFailureDetection();
             long before = cluster.time.nowNanos();
 
             assertThatThrownBy(() -> cluster.text("a").get(KEY, Option.r(2), Option.session(seen)))
@@ -120,20 +120,20 @@ class SessionTest {
     }
 
     @Test
-    void earlierAnswer_stillCounts_afterItsReplicaFallsSilent() {
+    void earlierAnswer_stillCounts_afterItsReplicaBecomesUnresponsive() {
         try (TestCluster cluster = TestCluster.of(4)) {
             String key = cluster.keyNotOn("d", 3);
-            String owner = cluster.preferenceList(key).get(0);
+            String primary = cluster.preferenceList(key).get(0);
             cluster.network.lose(sent -> sent.is(PutReplicaRequest.class));
             Context seen =
-                    cluster.text(owner).put(key, "one", Context.none(), W1).context();
+                    cluster.text(primary).put(key, "one", Context.none(), W1).context();
             cluster.time.run(TestCluster.SECOND);
             cluster.network.heal();
-            cluster.network.refuse(sent -> sent.touches(owner));
-            // By then the two others have answered once. They fall silent, and the up-to-date replica becomes
+            cluster.network.refuse(sent -> sent.touches(primary));
+            // By then the two others have answered once. They become unresponsive, and the up-to-date replica becomes
             // reachable.
             cluster.time.after(
-                    Duration.ofMillis(60).toNanos(), () -> cluster.network.lose(sent -> !sent.touches(owner)));
+                    Duration.ofMillis(60).toNanos(), () -> cluster.network.lose(sent -> !sent.touches(primary)));
             cluster.time.after(Duration.ofMillis(400).toNanos(), () -> cluster.network.refuse(sent -> false));
 
             ReadResult<String> result = cluster.text("d").get(key, Option.r(2), Option.session(seen));
@@ -146,13 +146,13 @@ class SessionTest {
     void fallbackWithoutTheKey_isAskedOnce() {
         try (TestCluster cluster = TestCluster.of(5)) {
             String key = cluster.keyNotOn("e", 4);
-            String owner = cluster.preferenceList(key).get(0);
+            String primary = cluster.preferenceList(key).get(0);
             cluster.network.lose(sent -> sent.is(PutReplicaRequest.class));
             Context seen =
-                    cluster.text(owner).put(key, "one", Context.none(), W1).context();
+                    cluster.text(primary).put(key, "one", Context.none(), W1).context();
             cluster.time.run(TestCluster.SECOND);
             cluster.network.heal();
-            cluster.network.refuse(sent -> sent.touches(owner));
+            cluster.network.refuse(sent -> sent.touches(primary));
             cluster.network.forget();
 
             assertThatThrownBy(() -> cluster.text("e").get(key, R1, Option.session(seen)))
@@ -169,7 +169,7 @@ class SessionTest {
     void hintedWrite_isFoundAtTheFallback() {
         try (TestCluster cluster = TestCluster.of(5)) {
             String key = cluster.keyNotOn("e", 4);
-            String owner = cluster.preferenceList(key).get(0);
+            String primary = cluster.preferenceList(key).get(0);
             String spare = cluster.preferenceList(key).get(3);
             cluster.network.lose(
                     sent -> sent.is(PutReplicaRequest.class) && !sent.to().equals(spare));
@@ -177,8 +177,8 @@ class SessionTest {
                     .put(key, "one", Context.none(), Option.w(2))
                     .context();
             cluster.kill(cluster.preferenceList(key).get(0));
-            cluster.noticeSilence();
-            assertThat(seen).as("minted by " + owner + ", kept by " + spare).isNotNull();
+            cluster.awaitFailureDetection();
+            assertThat(seen).as("minted by " + primary + ", kept by " + spare).isNotNull();
 
             ReadResult<String> result = cluster.text("e").get(key, R1, Option.session(seen));
 
@@ -219,7 +219,7 @@ class SessionTest {
         try (TestCluster cluster = TestCluster.of(3)) {
             Context seen = writtenAtA(cluster);
             cluster.kill("a");
-            cluster.noticeSilence();
+            cluster.awaitFailureDetection();
             advanceMostClocks(cluster);
 
             ReadResult<String> result = cluster.text("b").get(KEY, R1, Option.session(seen));

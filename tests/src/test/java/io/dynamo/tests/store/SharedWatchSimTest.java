@@ -59,7 +59,8 @@ class SharedWatchSimTest {
     void newWatch_thatIsAheadOfTheOthers_doesNotGoBack() {
         Context old = notes("b").put("k", "old", Option.w(3)).context();
         watch(Option.r(1));
-        cluster.network().lose((from, to, frame) -> MessageFrame.open(frame).message() instanceof PutReplicaRequest);
+        cluster.network()
+                .setLossRule((from, to, frame) -> MessageFrame.open(frame).message() instanceof PutReplicaRequest);
         Context newer = notes("b").put("k", "new", old, Option.w(1)).context();
         List<String> own = new ArrayList<>();
         notes("a").watch("k", read -> own.addAll(read.siblings()), Option.r(1), Option.session(newer));

@@ -59,12 +59,12 @@ class TombstoneMetadataTest {
 
     @Test
     void tombstoneMetadata_countTowardsTheRecordLimit_butTheKeyCanBeDeleted() {
-        List<Context> receipts = emptySiblings(5);
+        List<Context> writeResults = emptySiblings(5);
         for (int i = 0; i < 3; i++) {
-            delete(receipts.get(i), large(i));
+            delete(writeResults.get(i), large(i));
         }
 
-        assertThatThrownBy(() -> delete(receipts.get(3), large(3))).hasMessageContaining("limits.record");
+        assertThatThrownBy(() -> delete(writeResults.get(3), large(3))).hasMessageContaining("limits.record");
 
         bytes.delete("k");
         assertThat(bytes.get("k").siblings()).isEmpty();
@@ -100,9 +100,9 @@ class TombstoneMetadataTest {
         add(100);
         Context seen = documents.get("k").context();
         add(1);
-        Context receipt = documents.delete("k", seen).context();
+        Context writeResult = documents.delete("k", seen).context();
 
-        documents.delete("k", receipt);
+        documents.delete("k", writeResult);
 
         assertThat(documents.get("k").value().orElseThrow().sum("/count")).isEqualTo(1);
     }

@@ -51,7 +51,7 @@ class UpdateTest {
     void update_functionRunsAgainOnlyAfterNotApplied() {
         try (TestCluster cluster = TestCluster.of(3)) {
             cluster.kill("b", "c");
-            cluster.noticeSilence();
+            cluster.awaitFailureDetection();
             AtomicInteger calls = new AtomicInteger();
 
             Optional<AddWinsCart> written = carts(cluster, "a")
@@ -77,7 +77,7 @@ class UpdateTest {
     void update_neverApplied_givesUpAfterAFewAttempts() {
         try (TestCluster cluster = TestCluster.of(3)) {
             cluster.kill("b", "c");
-            cluster.noticeSilence();
+            cluster.awaitFailureDetection();
             AtomicInteger calls = new AtomicInteger();
 
             assertThatThrownBy(() -> carts(cluster, "a")
@@ -257,7 +257,7 @@ class UpdateTest {
     }
 
     @Test
-    void update_thatNeedsASilentReplica_endsAtItsTimeout() {
+    void update_thatNeedsAnUnresponsiveReplica_endsAtItsTimeout() {
         for (boolean async : new boolean[] {false, true}) {
             try (TestCluster cluster = TestCluster.of(3, "request.timeout", "900ms", "quorum.w", "3")) {
                 cluster.network.lose(message -> message.touches("c"));
@@ -292,7 +292,7 @@ class UpdateTest {
     void update_retriedAfterNotApplied_runsItsFunction_andCountsOnce() {
         try (TestCluster cluster = TestCluster.of(3, "quorum.r", "1")) {
             cluster.kill("b", "c");
-            cluster.noticeSilence();
+            cluster.awaitFailureDetection();
             Option retry = retryOfFailed(cluster);
             cluster.start("b");
             cluster.link();

@@ -15,7 +15,7 @@ import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.api.ValueException;
 import io.dynamo.api.Watch;
-import io.dynamo.api.admin.MemberChange;
+import io.dynamo.api.admin.MembershipChange;
 import io.dynamo.api.admin.StoreDrop;
 import io.dynamo.api.inspect.NodeInspector;
 import io.dynamo.core.codec.MessageFrame;
@@ -49,7 +49,7 @@ class WatchSimTest {
 
     private final List<String> calls = new ArrayList<>();
     private VirtualCluster cluster;
-    private List<String> owners;
+    private List<String> primaries;
     private String writer;
     private String watcher;
 
@@ -62,7 +62,7 @@ class WatchSimTest {
         settings.lines().map(line -> line.split(" = ")).forEach(pair -> all.put(pair[0], pair[1]));
         cluster = VirtualCluster.start(1, zones, DynamoConfig.of(all));
         var placed = NodeInspector.of(cluster.open("a")).place("notes", "k");
-        owners = placed.preferenceList().subList(0, placed.n());
+        primaries = placed.preferenceList().subList(0, placed.n());
         writer = placed.preferenceList().get(placed.n());
         watcher = placed.preferenceList().get(placed.n() + 1);
     }
@@ -98,8 +98,8 @@ class WatchSimTest {
     }
 
     private String holder() {
-        return owners.stream()
-                .filter(id -> cluster.core(id).waitCount() > 0)
+        return primaries.stream()
+                .filter(id -> cluster.core(id).longPollCount() > 0)
                 .findAny()
                 .orElseThrow();
     }
@@ -117,7 +117,7 @@ class WatchSimTest {
 
     private void awaitPurge() {
         assertThat(cluster.runUntil(
-                        () -> owners.stream()
+                        () -> primaries.stream()
                                 .allMatch(id -> cluster.core(id).stats().purged() > 0),
                         ofSeconds(300)))
                 .isTrue();
@@ -134,7 +134,7 @@ class WatchSimTest {
         List<Message> sent = new ArrayList<>();
         cluster.observeFrames(frame -> sent.add(MessageFrame.open(frame).message()));
 
-        notes(owners.get(owners.get(0).equals(holder()) ? 1 : 0)).async().put("k", "v", Context.none());
+        notes(primaries.get(primaries.get(0).equals(holder()) ? 1 : 0)).async().put("k", "v", Context.none());
 
         arrives("v", ofMillis(2 * 40).plus(AT_ONCE));
         assertThat(sent)
@@ -193,7 +193,8 @@ class WatchSimTest {
     @Test
     void lostWaits_delayAChangeUntilTheNextPoll() {
         start("");
-        cluster.network().lose((from, to, frame) -> MessageFrame.open(frame).message() instanceof PollKeyRequest);
+        cluster.network()
+                .setLossRule((from, to, frame) -> MessageFrame.open(frame).message() instanceof PollKeyRequest);
         watch();
         afterPoll();
         put("v");
@@ -209,7 +210,7 @@ class WatchSimTest {
         start("");
         IntStream.range(0, 300).forEach(i -> watch(Option.timeout(ofSeconds(1)), ownLoop(i)));
         Set<Long> begun = new HashSet<>();
-        cluster.network().lose((from, to, frame) -> {
+        cluster.network().setLossRule((from, to, frame) -> {
             var sent = MessageFrame.open(frame);
             if (sent.message() instanceof GetReplicaRequest) {
                 begun.add(sent.request());
@@ -223,7 +224,7 @@ class WatchSimTest {
         cluster.run(ofSeconds(10));
         assertThat(begun.size()).as("twelve at a time").isBetween(40, 12 * 11);
 
-        cluster.network().lose((from, to, frame) -> false);
+        cluster.network().setLossRule((from, to, frame) -> false);
         put("v");
         cluster.run(POLL);
         assertThat(calls).filteredOn("v"::equals).hasSize(300);
@@ -267,10 +268,10 @@ class WatchSimTest {
         start("");
         List<Watch> watches =
                 IntStream.range(0, 10).mapToObj(i -> watch(ownLoop(i % 3))).toList();
-        assertThat(cluster.core(watcher).waitCount()).isEqualTo(3);
+        assertThat(cluster.core(watcher).longPollCount()).isEqualTo(3);
         watches.forEach(Watch::close);
         cluster.run(ofMillis(110));
-        assertThat(cluster.ids()).allMatch(id -> cluster.core(id).waitCount() == 0);
+        assertThat(cluster.ids()).allMatch(id -> cluster.core(id).longPollCount() == 0);
 
         Watch reading = watch();
         long before = reads();
@@ -287,7 +288,7 @@ class WatchSimTest {
     void lastWriteWins_showsOnlyWinners() {
         start("stores.notes.mode = lww");
         cluster.open(watcher).store("notes", Codec.utf8()).watch("k", read -> calls.add("" + read.siblings()));
-        String late = owners.get(0);
+        String late = primaries.get(0);
         cluster.isolate(late);
         cluster.open(late).store("notes", Codec.utf8()).put("k", "loser", Context.none(), Option.w(1));
         cluster.run(ofSeconds(10));
@@ -303,7 +304,7 @@ class WatchSimTest {
 
     @Test
     @Tag("deep")
-    void wait_whoseOwnerDiesOrLeaves_movesToAnother() {
+    void wait_whosePrimaryDiesOrLeaves_movesToAnother() {
         start("");
         // With so many watches, each polls only every ten seconds.
         IntStream.range(0, 2_001)
@@ -318,7 +319,7 @@ class WatchSimTest {
 
         cluster.heal();
         cluster.settle();
-        cluster.await(cluster.open(writer).admin().change(MemberChange.leave(holder())), ofSeconds(60));
+        cluster.await(cluster.open(writer).admin().change(MembershipChange.leave(holder())), ofSeconds(60));
         cluster.run(ofSeconds(3));
         put("w");
         cluster.run(ofSeconds(1));
@@ -332,7 +333,7 @@ class WatchSimTest {
         put("v");
         Watch watch = watch();
         cluster.run(SESSION);
-        owners.forEach(cluster::crash);
+        primaries.forEach(cluster::crash);
         cluster.run(ofSeconds(20));
 
         assertThat(notes(watcher).get("k").value()).isEmpty();
@@ -350,7 +351,7 @@ class WatchSimTest {
         start("quorum.n = 1\nquorum.r = 1\nquorum.w = 1");
         put("lost");
         Watch watch = watch();
-        cluster.wipe(owners.get(0));
+        cluster.wipe(primaries.get(0));
         cluster.heal();
         cluster.settle();
         put("new");
@@ -371,7 +372,7 @@ class WatchSimTest {
         cluster.run(ofMillis(60));
         notes(writer).delete("k");
         awaitPurge();
-        cluster.crash(owners.get(0));
+        cluster.crash(primaries.get(0));
         cluster.run(ofSeconds(15));
         put("again");
 
@@ -436,7 +437,7 @@ class WatchSimTest {
 
         var node = cluster.core(watcher);
         cluster.await(node.drain(ofSeconds(1).toNanos()), ofMillis(20));
-        assertThat(node.waitCount()).isZero();
+        assertThat(node.longPollCount()).isZero();
     }
 
     @Test
@@ -459,15 +460,15 @@ class WatchSimTest {
     @Tag("nightly")
     void fullNode_refusesItsOwnWaits_andIgnoresThoseOfOthers() {
         start("quorum.n = 1\nquorum.r = 1\nquorum.w = 1");
-        var owner = cluster.core(owners.get(0));
+        var primary = cluster.core(primaries.get(0));
         byte[] key = Codec.utf8().encode("k");
         IntStream.range(0, 100_000)
-                .forEach(i -> owner.awaitChange("other", key, CausalContext.EMPTY, SESSION.toNanos(), false));
+                .forEach(i -> primary.awaitChange("other", key, CausalContext.EMPTY, SESSION.toNanos(), false));
         watch();
 
-        assertThat(owner.awaitChange("other", key, CausalContext.EMPTY, 1, false))
+        assertThat(primary.awaitChange("other", key, CausalContext.EMPTY, 1, false))
                 .isCompletedExceptionally();
-        assertThat(owner.waitCount()).isEqualTo(100_000);
+        assertThat(primary.longPollCount()).isEqualTo(100_000);
         put("v");
         arrives("v", POLL);
     }

@@ -135,7 +135,7 @@ class WatchedGroupSimTest {
     }
 
     @Test
-    void staleOwner_neitherRevivesNorRevertsNorHidesAKey() {
+    void stalePrimary_neitherRevivesNorRevertsNorHidesAKey() {
         fill("{g}", 2);
         Watch watch = watch(Option.r(1));
         String stale = nodes.get(0);
@@ -143,7 +143,7 @@ class WatchedGroupSimTest {
         assertCalls(ofSeconds(10), "0[0]", "1[0]");
         // The watcher's node must get no hints, as it would pass them on.
         cluster.network()
-                .lose((from, to, frame) -> to == cluster.machine(watcher).port()
+                .setLossRule((from, to, frame) -> to == cluster.machine(watcher).port()
                         && MessageFrame.open(frame).message() instanceof PutReplicaRequest);
         writer.delete("{g}0");
         assertCalls(SOON, "0[]");
@@ -167,9 +167,10 @@ class WatchedGroupSimTest {
     void keysThatCannotBeReadOrDecoded_delayNoOther_andAreProblemsUntilTheyRecover() {
         Watch watch = watch();
         cluster.network()
-                .lose((from, to, frame) -> from == cluster.machine(watcher).port()
-                        && MessageFrame.open(frame).message() instanceof GetReplicaRequest get
-                        && Codec.utf8().decode(get.key()).equals("{g}lost"));
+                .setLossRule(
+                        (from, to, frame) -> from == cluster.machine(watcher).port()
+                                && MessageFrame.open(frame).message() instanceof GetReplicaRequest get
+                                && Codec.utf8().decode(get.key()).equals("{g}lost"));
         writer.put("{g}odd", "no number");
         writer.put("{g}lost", "1");
         writer.put("{g}k", "1");
@@ -179,7 +180,7 @@ class WatchedGroupSimTest {
         writer.delete("{g}odd");
         assertCalls(ofSeconds(15));
         assertThat(watch.problem()).containsInstanceOf(QuorumException.class);
-        cluster.network().lose((from, to, frame) -> false);
+        cluster.network().setLossRule((from, to, frame) -> false);
         assertCalls(ofSeconds(15), "lost[1]");
         assertThat(watch.problem()).isEmpty();
     }
@@ -187,7 +188,7 @@ class WatchedGroupSimTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 2})
     @Tag("deep")
-    void purgedKeys_writtenAgainWhileAnOwnerIsDown_arrive(int owner) {
+    void purgedKeys_writtenAgainWhileAPrimaryIsDown_arrive(int primary) {
         fill("{g}", 20);
         Watch watch = watch();
         cluster.slow(nodes.get(0), 3);
@@ -196,7 +197,7 @@ class WatchedGroupSimTest {
             cluster.run(SOON);
         }
         cluster.run(ofSeconds(150));
-        cluster.crash(nodes.get(owner));
+        cluster.crash(nodes.get(primary));
         cluster.run(ofSeconds(10));
         calls.clear();
 
@@ -225,7 +226,7 @@ class WatchedGroupSimTest {
         watch.close();
         long before = reads();
         cluster.run(SOON);
-        assertThat(nodes).allMatch(id -> cluster.core(id).waitCount() == 0);
+        assertThat(nodes).allMatch(id -> cluster.core(id).longPollCount() == 0);
         writer.put("{g}k", "1");
         assertCalls(ofSeconds(6));
         assertThat(reads()).isEqualTo(before);

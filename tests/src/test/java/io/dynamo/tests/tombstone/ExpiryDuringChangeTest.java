@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Expired values are dropped even if the owners of their keys change meanwhile. */
+/** Expired values are dropped even if the primaries of their keys change meanwhile. */
 class ExpiryDuringChangeTest {
 
     private static final String STORE = VirtualCluster.SIBLINGS_STORE;
@@ -26,12 +26,12 @@ class ExpiryDuringChangeTest {
                     .with(calm.bounds().repairing(Duration.ofSeconds(10)).purging(Duration.ofSeconds(1))));
 
     @Test
-    void value_thatExpiresWhileANodeIsBrieflyNotItsOwner_isPurged() {
+    void value_thatExpiresWhileANodeIsBrieflyNotItsPrimary_isPurged() {
         cluster.settle();
-        List<String> nodes = cluster.members().owners(STORE, "k", 4);
+        List<String> nodes = cluster.members().primaries(STORE, "k", 4);
         String first = nodes.get(0);
         changeN(first, 2);
-        // No change ends while a member is down, so the third owner keeps its record throughout.
+        // No change ends while a member is down, so the third primary keeps its record throughout.
         cluster.crash(nodes.get(3));
         changeN(first, 3);
         cluster.open(first)
@@ -53,7 +53,9 @@ class ExpiryDuringChangeTest {
     private void changeN(String through, int n) {
         cluster.await(
                 cluster.members()
-                        .change(through, state -> state.quorum(Members.CONFIGURED, new StoreQuorum(STORE, n, 1, n))),
+                        .change(
+                                through,
+                                state -> state.withQuorum(Members.CONFIGURED_QUORUM, new StoreQuorum(STORE, n, 1, n))),
                 Duration.ofSeconds(10));
         cluster.run(Duration.ofSeconds(6));
     }

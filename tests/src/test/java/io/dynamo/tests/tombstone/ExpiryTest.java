@@ -55,19 +55,19 @@ class ExpiryTest {
     void expiry_isSetByTheCoordinator_andReplicatedUnchanged() {
         try (TestCluster cluster = TestCluster.of(4)) {
             String key = cluster.keyNotOn("a", 3);
-            String owner = cluster.preferenceList(key).get(2);
-            cluster.kill(owner);
-            cluster.noticeSilence();
+            String primary = cluster.preferenceList(key).get(2);
+            cluster.kill(primary);
+            cluster.awaitFailureDetection();
             long before = cluster.core("a").runtime().wallMillis();
             cluster.text("a").put(key, "v", Context.none(), BRIEF);
             String other = cluster.preferenceList(key).get(0);
             long instant = only(cluster, other, key).expiresAtMillis();
             assertThat(instant).isBetween(before + 10_000, before + 11_000);
             cluster.time.run(Duration.ofSeconds(5));
-            cluster.start(owner);
+            cluster.start(primary);
             cluster.link();
             cluster.time.run(Duration.ofSeconds(3));
-            assertThat(only(cluster, owner, key).expiresAtMillis()).isEqualTo(instant);
+            assertThat(only(cluster, primary, key).expiresAtMillis()).isEqualTo(instant);
         }
     }
 

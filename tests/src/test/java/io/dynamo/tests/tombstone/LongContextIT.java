@@ -75,10 +75,11 @@ class LongContextIT {
     /** Returns the context that so many starts would have left. */
     private static Context contextOf(NodeCore core, int starts) {
         List<Dot> entries = IntStream.rangeClosed(1, starts)
-                .mapToObj(start -> new Dot(Incarnation.of(start, 1, start).draw(), 1))
+                .mapToObj(start -> new Dot(Incarnation.of(start, 1, start).newActor(), 1))
                 .toList();
         return new ContextTokens(
-                        core.cluster(), core.membership().state().origin().tokenKey())
+                        core.cluster(),
+                        core.membership().state().clusterIdentity().tokenKey())
                 .context("flags", KEY.getBytes(UTF_8), CausalContext.of(entries, List.of()), 0);
     }
 

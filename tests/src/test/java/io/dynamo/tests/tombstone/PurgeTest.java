@@ -6,7 +6,7 @@ import io.dynamo.api.Context;
 import io.dynamo.api.Option;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
-import io.dynamo.api.admin.MemberChange;
+import io.dynamo.api.admin.MembershipChange;
 import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.core.merkle.Digest;
 import io.dynamo.core.ring.StoredKey;
@@ -63,12 +63,12 @@ class PurgeTest {
         return message -> message.message() instanceof PurgeRequest purge && purge.step() == step;
     }
 
-    private static String firstOwner(TestCluster cluster, String key) {
+    private static String firstPrimary(TestCluster cluster, String key) {
         return cluster.preferenceList(key).get(0);
     }
 
     @Test
-    void tombstone_isPurgedOnEveryOwner_onlyWhenOldEnough() {
+    void tombstone_isPurgedOnEveryPrimary_onlyWhenOldEnough() {
         try (TestCluster cluster = cluster(3)) {
             putAndDelete(cluster, "k");
             cluster.time.run(Duration.ofSeconds(59));
@@ -93,7 +93,7 @@ class PurgeTest {
                     () -> cluster.network.sent(PurgeRequest.class).stream().anyMatch(isStep(Step.QUIESCE)),
                     LONG_ENOUGH);
 
-            cluster.node("a").admin().change(MemberChange.replace("c", "x"));
+            cluster.node("a").admin().change(MembershipChange.replace("c", "x"));
             cluster.time.run(LONG_ENOUGH);
 
             assertThat(cluster.network.sent(PurgeRequest.class)).noneMatch(isStep(Step.CONFIRM));
@@ -128,7 +128,7 @@ class PurgeTest {
     }
 
     @Test
-    void expiredRecord_isPurgedOnEveryOwner_onlyAfterItsExpiry() {
+    void expiredRecord_isPurgedOnEveryPrimary_onlyAfterItsExpiry() {
         try (TestCluster cluster = cluster(3)) {
             Option hour = Option.expiresAfter(Duration.ofHours(1));
             cluster.text("a").put("k", "v", Context.none(), Option.w(3), hour);
@@ -240,13 +240,13 @@ class PurgeTest {
     @Test
     void downMember_blocksPurge_andIsNamed() {
         try (TestCluster cluster = cluster(3)) {
-            String asker = firstOwner(cluster, "k");
+            String asker = firstPrimary(cluster, "k");
             String down = cluster.preferenceList("k").get(2);
             Context seen = cluster.text(asker)
                     .put("k", "v", Context.none(), Option.w(3))
                     .context();
             cluster.kill(down);
-            cluster.noticeSilence();
+            cluster.awaitFailureDetection();
             cluster.text(asker).delete("k", seen);
             cluster.time.run(Duration.ofHours(1));
             assertThat(holders(cluster, "k")).containsExactlyInAnyOrder("a", "b", "c");
@@ -262,7 +262,7 @@ class PurgeTest {
     }
 
     @Test
-    void nonOwner_votesToo() {
+    void nonPrimary_votesToo() {
         try (TestCluster cluster = cluster(4)) {
             String key = cluster.keyNotOn("d", 3);
             putAndDelete(cluster, key);
@@ -281,7 +281,7 @@ class PurgeTest {
     @Test
     void requestOlderThanTheVote_blocksPurgeUntilItEnds() {
         try (TestCluster cluster = cluster(3)) {
-            String asker = firstOwner(cluster, "k");
+            String asker = firstPrimary(cluster, "k");
             String reader = cluster.preferenceList("k").get(1);
             String third = cluster.preferenceList("k").get(2);
             putAndDelete(cluster, "k");
@@ -325,7 +325,7 @@ class PurgeTest {
             assertThat(cluster.hints("d").count()).isEqualTo(1);
             cluster.time.run(LONG_ENOUGH);
             assertThat(holders(cluster, key)).hasSize(3);
-            assertThat(cluster.core(firstOwner(cluster, key)).purgeBlocked()).containsOnlyKeys("d");
+            assertThat(cluster.core(firstPrimary(cluster, key)).purgeBlocked()).containsOnlyKeys("d");
 
             cluster.network.heal();
             cluster.time.run(LONG_ENOUGH);
@@ -371,7 +371,7 @@ class PurgeTest {
     }
 
     @Test
-    void ownerThatMissesTheOrder_purgesAtTheNextExchange() {
+    void primaryThatMissesTheOrder_purgesAtTheNextExchange() {
         try (TestCluster cluster = cluster(3)) {
             for (String asker : List.of("first", "missing")) {
                 String key = cluster.keyNotOn("none", 0, asker);
@@ -398,7 +398,7 @@ class PurgeTest {
     @Test
     void writeBeforeTheOrder_isKept() {
         try (TestCluster cluster = cluster(3)) {
-            String asker = firstOwner(cluster, "k");
+            String asker = firstPrimary(cluster, "k");
             putAndDelete(cluster, "k");
             cluster.time.runUntil(
                     () -> cluster.network.sent(PurgeRequest.class).stream().anyMatch(isStep(Step.QUIESCE)),
@@ -453,16 +453,18 @@ class PurgeTest {
     void orderToPurgeALiveRecord_isIgnored() {
         try (TestCluster cluster = cluster(3)) {
             List<String> list = cluster.preferenceList("k");
-            String owner = list.get(1);
+            String primary = list.get(1);
             cluster.text(list.get(0)).put("k", "v", Context.none(), Option.w(3));
             for (long epoch : new long[] {0, 1, 99}) {
-                order(cluster, list.get(0), owner, "k", epoch);
-                assertThat(cluster.values(owner, "k")).containsExactly("v");
+                order(cluster, list.get(0), primary, "k", epoch);
+                assertThat(cluster.values(primary, "k")).containsExactly("v");
             }
             Context seen = cluster.text(list.get(0)).get("k").context();
             cluster.text(list.get(0)).delete("k", seen, Option.w(3));
-            order(cluster, list.get(0), owner, "k", 0);
-            assertThat(isOnDisk(cluster, owner, "k")).as("deleted a moment ago").isTrue();
+            order(cluster, list.get(0), primary, "k", 0);
+            assertThat(isOnDisk(cluster, primary, "k"))
+                    .as("deleted a moment ago")
+                    .isTrue();
         }
     }
 

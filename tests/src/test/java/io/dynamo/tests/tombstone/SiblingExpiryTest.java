@@ -25,7 +25,7 @@ class SiblingExpiryTest {
     private static final Option LONG = Option.expiresAfter(Duration.ofSeconds(60));
     private static final Duration PAST_BRIEF = Duration.ofSeconds(13);
 
-    /** Owners drop expired values, but anti-entropy runs only on demand. */
+    /** Primaries drop expired values, but anti-entropy runs only on demand. */
     private static TestCluster dropping() {
         return TestCluster.of(3, "anti-entropy.interval", "1d", "tombstones.purge-interval", "5s");
     }
@@ -117,7 +117,7 @@ class SiblingExpiryTest {
     }
 
     @Test
-    void ownerThatMissedTheLongerSibling_getsTheDroppedOneBack() {
+    void primaryThatMissedTheLongerSibling_getsTheDroppedOneBack() {
         try (TestCluster cluster = dropping()) {
             cluster.text("a").put("k", "brief", Context.none(), BRIEF, Option.w(3));
             cluster.network.lose(message -> message.touches("c"));
@@ -159,7 +159,7 @@ class SiblingExpiryTest {
         }
     }
 
-    /** Leaves all owners with the same dots, but c without the value of one. */
+    /** Leaves all primaries with the same dots, but c without the value of one. */
     private static void dropOnlyOnC(TestCluster cluster, String longLived) {
         cluster.network.lose(message -> message.is(PutReplicaRequest.class));
         cluster.text("a").put("k", "brief", Context.none(), BRIEF, Option.w(1));

@@ -72,7 +72,7 @@ class VectorPruningTest {
         return cluster.core(node).stats().pruned();
     }
 
-    private static String firstOwner(TestCluster cluster, String key) {
+    private static String firstPrimary(TestCluster cluster, String key) {
         return cluster.preferenceList(key).get(0);
     }
 
@@ -81,7 +81,7 @@ class VectorPruningTest {
     }
 
     @Test
-    void entriesOfEndedIncarnations_arePrunedOnEveryOwner_onlyWhenOldEnough() {
+    void entriesOfEndedIncarnations_arePrunedOnEveryPrimary_onlyWhenOldEnough() {
         try (TestCluster cluster = cluster(3)) {
             runs(cluster, "b", "k", 5);
             cluster.time.run(Duration.ofSeconds(50));
@@ -136,7 +136,7 @@ class VectorPruningTest {
             assertThat(cluster.held("a", "k").context().actors()).containsExactly(present);
 
             overwrite(cluster, "a", "k", "again");
-            assertThat(cluster.held("b", "k").context().highest(present)).isEqualTo(2);
+            assertThat(cluster.held("b", "k").context().highestCounter(present)).isEqualTo(2);
             cluster.restart("a");
             overwrite(cluster, "a", "k", "anew");
             assertThat(cluster.held("b", "k").context().actors())
@@ -157,7 +157,7 @@ class VectorPruningTest {
 
             overwrite(cluster, "a", "k", "again");
 
-            assertThat(cluster.held("a", "k").context().highest(running)).isEqualTo(2);
+            assertThat(cluster.held("a", "k").context().highestCounter(running)).isEqualTo(2);
         }
     }
 
@@ -180,7 +180,8 @@ class VectorPruningTest {
             for (String node : ALL) {
                 assertThatCode(() -> cluster.held(node, "k")).doesNotThrowAnyException();
                 assertThat(cluster.values(node, "k")).containsExactly("sibling", "w4");
-                assertThat(cluster.held(node, "k").context().highest(lives)).isEqualTo(1);
+                assertThat(cluster.held(node, "k").context().highestCounter(lives))
+                        .isEqualTo(1);
                 assertThat(entries(cluster, node, "k")).isEqualTo(2);
             }
         }
@@ -190,18 +191,18 @@ class VectorPruningTest {
     void downMember_blocksPruning_andIsNamed() {
         try (TestCluster cluster = cluster(4)) {
             String key = cluster.keyNotOn("d", 3);
-            runs(cluster, firstOwner(cluster, key), key, 5);
+            runs(cluster, firstPrimary(cluster, key), key, 5);
             cluster.kill("d");
             cluster.time.run(Duration.ofHours(1));
-            assertThat(entries(cluster, firstOwner(cluster, key), key)).isEqualTo(5);
-            assertThat(cluster.core(firstOwner(cluster, key)).purgeBlocked()).containsOnlyKeys("d");
+            assertThat(entries(cluster, firstPrimary(cluster, key), key)).isEqualTo(5);
+            assertThat(cluster.core(firstPrimary(cluster, key)).purgeBlocked()).containsOnlyKeys("d");
 
             cluster.start("d");
             cluster.link();
             cluster.time.run(LONG_ENOUGH);
 
-            assertThat(entries(cluster, firstOwner(cluster, key), key)).isEqualTo(1);
-            assertThat(cluster.core(firstOwner(cluster, key)).purgeBlocked()).isEmpty();
+            assertThat(entries(cluster, firstPrimary(cluster, key), key)).isEqualTo(1);
+            assertThat(cluster.core(firstPrimary(cluster, key)).purgeBlocked()).isEmpty();
         }
     }
 
@@ -209,7 +210,7 @@ class VectorPruningTest {
     void pendingHint_blocksPruning() {
         try (TestCluster cluster = cluster(4)) {
             String key = cluster.keyNotOn("d", 3);
-            String first = firstOwner(cluster, key);
+            String first = firstPrimary(cluster, key);
             runs(cluster, first, key, 5);
             cluster.network.lose(message ->
                     message.is(PutReplicaRequest.class) && message.from().equals("d"));
@@ -236,9 +237,9 @@ class VectorPruningTest {
     }
 
     @Test
-    void divergentOwner_blocksPruning() {
+    void divergentPrimary_blocksPruning() {
         try (TestCluster cluster = cluster(3)) {
-            String first = firstOwner(cluster, "k");
+            String first = firstPrimary(cluster, "k");
             String behind = cluster.preferenceList("k").get(2);
             runs(cluster, first, "k", 2);
             cluster.network.lose(message ->
@@ -263,7 +264,7 @@ class VectorPruningTest {
         }
     }
 
-    /** Such a record always has a commit pending somewhere, and differs between owners. */
+    /** Such a record always has a commit pending somewhere, and differs between primaries. */
     @Test
     void recordUnderConstantWrites_isStillPruned() {
         try (TestCluster cluster = cluster(3)) {
@@ -281,7 +282,7 @@ class VectorPruningTest {
     }
 
     @Test
-    void ownerThatMissesTheOrder_prunesAtTheNextExchange() {
+    void primaryThatMissesTheOrder_prunesAtTheNextExchange() {
         for (int asker : new int[] {0, 2}) {
             try (TestCluster cluster = cluster(3)) {
                 List<String> list = cluster.preferenceList("k");
@@ -293,7 +294,7 @@ class VectorPruningTest {
                 cluster.time.run(TestCluster.SECOND);
                 cluster.network.heal();
                 assertThat(entries(cluster, missing, "k")).isEqualTo(5);
-                // The owner sends its unpruned record, and the others do not take the entries back.
+                // The primary sends its unpruned record, and the others do not take the entries back.
                 cluster.text(missing)
                         .put(
                                 "k",
@@ -322,7 +323,7 @@ class VectorPruningTest {
     @Test
     void recoveryThatCopiesPrunedEntriesFirst_endsOnlyWithTheNewestVersion() {
         try (TestCluster cluster = cluster(3)) {
-            String first = firstOwner(cluster, "k");
+            String first = firstPrimary(cluster, "k");
             String wiped = cluster.preferenceList("k").get(1);
             String behind = cluster.preferenceList("k").get(2);
             runs(cluster, first, "k", 5);
@@ -405,8 +406,8 @@ class VectorPruningTest {
             assertThat(entries(cluster, "a", "k")).isEqualTo(5);
             assertThat(cluster.network.sent(PurgeRequest.class)).isEmpty();
 
-            cluster.restart(firstOwner(cluster, "k"), "advanced.version-vector.prune-threshold", "4");
-            overwrite(cluster, firstOwner(cluster, "k"), "k", "w");
+            cluster.restart(firstPrimary(cluster, "k"), "advanced.version-vector.prune-threshold", "4");
+            overwrite(cluster, firstPrimary(cluster, "k"), "k", "w");
             cluster.time.run(LONG_ENOUGH);
 
             ALL.forEach(node -> assertThat(entries(cluster, node, "k")).isLessThanOrEqualTo(2));
@@ -416,7 +417,7 @@ class VectorPruningTest {
     @Test
     void restartBetweenTheTwoPhases_restartsTheRound() {
         try (TestCluster cluster = cluster(3)) {
-            String first = firstOwner(cluster, "k");
+            String first = firstPrimary(cluster, "k");
             String third = cluster.preferenceList("k").get(2);
             runs(cluster, "a", "k", 5);
             cluster.time.runUntil(

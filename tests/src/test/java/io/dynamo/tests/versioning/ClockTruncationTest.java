@@ -285,9 +285,9 @@ class ClockTruncationTest {
         RecordPolicy on = new RecordPolicy(Durability.SYNC, false, 10, false, 0);
         StoredKey key = StoredKey.of("notes", new byte[] {1}, 1);
 
-        replica.merge(key, incoming, seen, off, ReplicaRole.OWNER, failure -> {});
+        replica.merge(key, incoming, seen, off, ReplicaRole.PRIMARY, failure -> {});
         assertThat(replica.peek(key)).isEqualTo(incoming);
-        replica.merge(key, incoming, seen, on, ReplicaRole.OWNER, failure -> {});
+        replica.merge(key, incoming, seen, on, ReplicaRole.PRIMARY, failure -> {});
         assertThat(replica.peek(key)).isEqualTo(VersionSet.EMPTY);
     }
 }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * A dot is never reused, whatever happens to the disk or the clock (traps T3 to T6): one test for each cause. All
- * writes are blind, so that a receipt shows only its own dot.
+ * writes are blind, so that a write result shows only its own dot.
  */
 class DotsAreNeverReusedTest {
 

@@ -15,7 +15,7 @@ import io.dynamo.core.node.NodeCore;
 import io.dynamo.core.versioning.Actor;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.Dot;
-import io.dynamo.core.wire.MembershipProtocol.Handshake;
+import io.dynamo.core.wire.MembershipProtocol.Heartbeat;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
 import io.dynamo.spi.Durability;
@@ -143,7 +143,7 @@ class MintingTest {
         }
     }
 
-    /** Uses a blind put, whose receipt shows only its own dot. */
+    /** Uses a blind put, whose write result shows only its own dot. */
     private static Actor mint(TestCluster cluster, String value) {
         return onlyActor(TestCluster.seen(
                 cluster.text("a").put("k", value, Context.none()).context()));
@@ -205,12 +205,12 @@ class MintingTest {
             disk.holdsWrites = true;
 
             CompletableFuture<NodeCore> started = cluster.starting("a");
-            int heartbeats = cluster.network.sent(Handshake.class).size();
+            int heartbeats = cluster.network.sent(Heartbeat.class).size();
             cluster.time.run(Duration.ofSeconds(5));
 
             assertThat(disk.askedFor).containsExactly(Durability.SYNC);
             assertThat(started).as("it waits for the disk").isNotDone();
-            assertThat(cluster.network.sent(Handshake.class).stream().skip(heartbeats))
+            assertThat(cluster.network.sent(Heartbeat.class).stream().skip(heartbeats))
                     .as("nobody hears of it before")
                     .noneMatch(sent -> sent.from().equals("a"));
 
@@ -235,7 +235,7 @@ class MintingTest {
                             DynamoException.class, e -> assertThat(e.outcome()).isEqualTo(Outcome.UNKNOWN));
             assertThat(cluster.node("a").health().problem()).contains("the disk is full");
             assertThat(cluster.node("a").health().live()).isFalse();
-            cluster.text("a").put("k", "three", first.context(), Option.w(1)); // another owner mints it
+            cluster.text("a").put("k", "three", first.context(), Option.w(1)); // another primary mints it
             assertThat(cluster.values("a", "k"))
                     .as("what was not saved is not shown")
                     .containsExactly("one");

@@ -68,7 +68,8 @@ public final class CollectionCost {
             Store<Board> plain = node.store("plain", codec, (a, b) -> a);
             long[][][] nanos = measure(List.of(
                     records::update,
-                    (key, change) -> plain.update(key, old -> Optional.of(change.apply(old.orElseGet(CollectionCost::empty))))));
+                    (key, change) ->
+                            plain.update(key, old -> Optional.of(change.apply(old.orElseGet(CollectionCost::empty))))));
             for (int i = 0; i < nanos.length; i++) {
                 double merging = medianMillis(nanos[i][0]);
                 double jackson = medianMillis(nanos[i][1]);

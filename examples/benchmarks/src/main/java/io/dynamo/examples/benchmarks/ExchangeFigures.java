@@ -19,7 +19,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-/** Counts the digests of an anti-entropy exchange (Dynamo §4.7) between two owners of n records, of which one lacks d. */
+/** Counts the digests of an anti-entropy exchange (Dynamo §4.7) between two primaries of n records, of which one lacks d. */
 public final class ExchangeFigures {
 
     private static final int PARTITIONS = 16;

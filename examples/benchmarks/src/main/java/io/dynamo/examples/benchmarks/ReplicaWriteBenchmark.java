@@ -138,7 +138,8 @@ public class ReplicaWriteBenchmark {
                 0,
                 null);
         RecordPolicy policy = new RecordPolicy(durability, true, Truncation.OFF, false, 0);
-        lane.executeOwn(() -> replica.mint(key, mint, policy, ReplicaRole.OWNER, failure -> done.countDown()));
+        lane.executeFromApplication(
+                () -> replica.mint(key, mint, policy, ReplicaRole.PRIMARY, failure -> done.countDown()));
         done.await();
     }
 }

@@ -54,8 +54,8 @@ public final class RingFigures {
      */
     static double efficiency(int strategy, int entries) {
         if (strategy == 3) {
-            return efficiency(
-                    PartitionStrategies.equalPartitions(founded(NODES, entries).owners()));
+            return efficiency(PartitionStrategies.equalPartitions(
+                    bootstrapped(NODES, entries).placement()));
         }
         double sum = 0;
         for (int seed = 0; seed < DRAWS; seed++) {
@@ -85,19 +85,19 @@ public final class RingFigures {
 
     private static void joins() {
         System.out.println("strategy,members after the join,copies moved / fair share of the new member");
-        ClusterState state = founded(1, PARTITIONS);
+        ClusterState state = bootstrapped(1, PARTITIONS);
         for (int members = 2; members <= NODES; members++) {
-            Layout before = PartitionStrategies.equalPartitions(state.owners());
+            Layout before = PartitionStrategies.equalPartitions(state.placement());
             state = state.join(member(members - 1));
             while (state.phase() != Phase.STABLE) {
                 state = state.advance();
             }
             print(1, members, moved(tokens(members - 1), tokens(members), members));
-            print(3, members, moved(before, PartitionStrategies.equalPartitions(state.owners()), members));
+            print(3, members, moved(before, PartitionStrategies.equalPartitions(state.placement()), members));
         }
     }
 
-    static ClusterState founded(int members, int partitions) {
+    static ClusterState bootstrapped(int members, int partitions) {
         return ClusterState.first(
                 IntStream.range(0, members).mapToObj(RingFigures::member).toList(), partitions, N);
     }

@@ -37,6 +37,6 @@ final class Samples {
     /** Returns the same key after one more write through the given node. */
     static VersionSet writtenBy(int node) {
         VersionSet before = quiet();
-        return before.write(before.context(), version(node, before.context().highest(actor(node)) + 1));
+        return before.write(before.context(), version(node, before.context().highestCounter(actor(node)) + 1));
     }
 }

@@ -3,7 +3,7 @@ package io.dynamo.examples.benchmarks;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoConfig.Setting;
 import io.dynamo.api.DynamoNode;
-import io.dynamo.api.admin.MemberChange;
+import io.dynamo.api.admin.MembershipChange;
 import io.dynamo.api.inspect.LocalRecord;
 import io.dynamo.api.inspect.NodeInspector;
 import io.dynamo.core.storage.MemoryStorageProvider;
@@ -178,7 +178,7 @@ public final class Soak implements AutoCloseable {
             start("d");
         }
         if (hour == hours * 2 / 3) {
-            hosts.await(node(1).admin().change(MemberChange.leave("a")));
+            hosts.await(node(1).admin().change(MembershipChange.leave("a")));
             hosts.stop('a');
             running.remove("a");
             if (!isInMemory) {

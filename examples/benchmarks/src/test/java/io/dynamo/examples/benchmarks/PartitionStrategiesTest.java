@@ -30,7 +30,7 @@ class PartitionStrategiesTest {
         Layout[] layouts = {
             PartitionStrategies.randomTokens(5, 3, random),
             PartitionStrategies.randomTokensAndEqualPartitions(5, 3, 100, random),
-            PartitionStrategies.equalPartitions(RingFigures.founded(5, 100).owners()),
+            PartitionStrategies.equalPartitions(RingFigures.bootstrapped(5, 100).placement()),
         };
         for (Layout layout : layouts) {
             for (int i = 0; i < 1_000; i++) {

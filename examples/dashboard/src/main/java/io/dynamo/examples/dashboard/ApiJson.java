@@ -6,7 +6,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.dynamo.api.Context;
 import io.dynamo.api.admin.ClusterChange;
-import io.dynamo.api.admin.MemberChange;
+import io.dynamo.api.admin.MembershipChange;
 import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.proto.NodeStatus;
 import java.io.IOException;
@@ -27,7 +27,7 @@ final class ApiJson {
 
     /** The kind of a change follows from its fields, as no two kinds share one. */
     @JsonTypeInfo(use = JsonTypeInfo.Id.DEDUCTION)
-    @JsonSubTypes({@JsonSubTypes.Type(MemberChange.class), @JsonSubTypes.Type(StoreQuorum.class)})
+    @JsonSubTypes({@JsonSubTypes.Type(MembershipChange.class), @JsonSubTypes.Type(StoreQuorum.class)})
     private interface ByFields {}
 
     /** A status travels as protobuf. */

@@ -74,7 +74,7 @@ final class InProcessCluster implements DemoCluster {
         DynamoConfig chosen = config.with("storage.engine", engine);
         // A node keeps the zone with which it has joined, so the two layouts cannot share their data.
         String data = Regions.of(config).equals(Regions.NONE) ? DATA : DATA + "-regions";
-        Object value = isInMemory ? MemoryStorageProvider.defaultOfEach(nodes) : data;
+        Object value = isInMemory ? MemoryStorageProvider.defaultBytesMaxPerNode(nodes) : data;
         return config.get(name).isPresent() ? chosen : chosen.with(name, value);
     }
 

@@ -118,11 +118,11 @@ final class NodeCalls {
             return answer.orTimeout(isPaused ? 0 : ANSWER_SECONDS_MAX, TimeUnit.SECONDS)
                     .join();
         } catch (CompletionException e) {
-            throw e.getCause() instanceof ProblemException problem ? problem : silent();
+            throw e.getCause() instanceof ProblemException problem ? problem : unresponsive();
         }
     }
 
-    private ProblemException silent() {
+    private ProblemException unresponsive() {
         return Problem.failed(
                         503, "Node not running", "node " + NodeIds.format(node) + " does not respond", Outcome.UNKNOWN)
                 .exception();
@@ -140,7 +140,7 @@ final class NodeCalls {
 
     /** Fails all pending calls. */
     private void fail() {
-        waiting.values().forEach(answer -> answer.completeExceptionally(silent()));
+        waiting.values().forEach(answer -> answer.completeExceptionally(unresponsive()));
     }
 
     /** Receives answers and events until the process ends. */

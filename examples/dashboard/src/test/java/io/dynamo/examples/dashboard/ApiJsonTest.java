@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.Context;
 import io.dynamo.api.admin.ClusterChange;
-import io.dynamo.api.admin.MemberChange;
+import io.dynamo.api.admin.MembershipChange;
 import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.proto.NodeStatus;
 import java.time.Duration;
@@ -34,7 +34,7 @@ class ApiJsonTest {
 
     @Test
     void clusterChange_ofEitherKind_keepsItsKind() {
-        for (ClusterChange change : List.of(MemberChange.join("f"), new StoreQuorum("data", 3, 1, 2))) {
+        for (ClusterChange change : List.of(MembershipChange.join("f"), new StoreQuorum("data", 3, 1, 2))) {
             assertThat(ApiJson.read(ApiJson.line(change), ClusterChange.class)).isEqualTo(change);
         }
     }

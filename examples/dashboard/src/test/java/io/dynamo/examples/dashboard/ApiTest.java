@@ -119,7 +119,7 @@ class ApiTest {
     }
 
     @Test
-    void splitNetwork_bothSidesWrite_andHealingBringsBothVersionsToEveryOwner() {
+    void splitNetwork_bothSidesWrite_andHealingBringsBothVersionsToEveryPrimary() {
         String seen = api.put("/api/data/cart_7", "\"book\"").text("/context");
         List<String> list = api.get("/api/ring/key/cart_7").texts("/preferenceList");
         List<String> side = List.of(list.get(0), list.get(3));
@@ -135,8 +135,8 @@ class ApiTest {
         api.post("/api/heal", "");
         eventually().untilAsserted(() -> {
             JsonNode holdings = api.get("/api/versions/cart_7").at("/holdings");
-            for (String owner : list.subList(0, 3)) {
-                assertThat(holdings.at("/" + owner + "/versions")).as(owner).hasSize(2);
+            for (String primary : list.subList(0, 3)) {
+                assertThat(holdings.at("/" + primary + "/versions")).as(primary).hasSize(2);
             }
         });
     }
@@ -168,10 +168,10 @@ class ApiTest {
     void forwardedWrite_overASlowLink_showsTheDelayInItsTrace() {
         List<String> list = api.get("/api/ring/key/letter").texts("/preferenceList");
         String outsider = list.get(4);
-        String owners = Json.write(list.subList(0, 3));
+        String primaries = Json.write(list.subList(0, 3));
         api.post(
                 "/api/network",
-                "{\"from\": \"" + outsider + "\", \"to\": " + owners + ", \"oneWay\": true, \"delayMillis\": 80}");
+                "{\"from\": \"" + outsider + "\", \"to\": " + primaries + ", \"oneWay\": true, \"delayMillis\": 80}");
 
         Answer put = api.put("/api/data/letter?node=" + outsider, "1");
 

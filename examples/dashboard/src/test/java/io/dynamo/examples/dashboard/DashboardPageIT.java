@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 class DashboardPageIT extends PageFixture {
 
     @Test
-    void keyOwners_afterAnotherClientAddsANode_areUpdated() {
+    void keyPrimaries_afterAnotherClientAddsANode_areUpdated() {
         try (DashboardServer growing =
                         DashboardServer.start(InProcessCluster.open(5, "memory", DynamoConfig.empty()), 0);
                 BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
@@ -270,12 +270,12 @@ class DashboardPageIT extends PageFixture {
     void put_isReplayedSlowly_andCanBeWatchedAgain() {
         try (BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.NO_PREFERENCE)) {
             ApiClient api = new ApiClient(server.port());
-            String owner =
+            String primary =
                     api.get("/api/ring/key/moving").texts("/preferenceList").get(0);
             Page page = open(context);
             page.fill("#key", "moving");
-            page.click("[aria-label='Kill " + owner + "']");
-            assertThat(page.locator("#said h2")).hasText(owner + " is down");
+            page.click("[aria-label='Kill " + primary + "']");
+            assertThat(page.locator("#said h2")).hasText(primary + " is down");
             page.click("#put");
             assertThat(page.locator("body")).hasClass("replaying");
             assertThat(page.locator("#said h2")).hasText("Put moving");
@@ -289,7 +289,7 @@ class DashboardPageIT extends PageFixture {
                 page.clock().runFor(20);
             }
             page.clock().runFor(60);
-            assertThat(hint).hasText("for " + owner);
+            assertThat(hint).hasText("for " + primary);
             inBothSchemes(page, "travelling");
         }
         assertThat(faults).isEmpty();

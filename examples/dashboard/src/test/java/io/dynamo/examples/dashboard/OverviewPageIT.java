@@ -25,7 +25,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Compares the console's first page with the nodes themselves. The console asks node a. */
+/** Compares the dashboard's first page with the nodes themselves. The dashboard asks node a. */
 @Tag("deep")
 class OverviewPageIT extends PageFixture {
 
@@ -42,14 +42,14 @@ class OverviewPageIT extends PageFixture {
             DynamoNode a = cluster.node("a");
             Store<String> notes = cluster.node("d").store("notes", Codec.utf8(), Reconciler.siblings());
             Page page;
-            try (Dashboard console = Dashboard.start(a, 0)) {
-                page = TestBrowser.open(context, console.port(), faults);
+            try (Dashboard dashboard = Dashboard.start(a, 0)) {
+                page = TestBrowser.open(context, dashboard.port(), faults);
                 assertThat(page.locator("#health")).hasText("All 4 nodes are up");
 
                 cluster.kill("c");
                 assertThat(page.locator("#findings")).containsText("c is down");
                 // Only b can store the hints of these keys.
-                keys().filter(key -> !owners(a, key).contains("b"))
+                keys().filter(key -> !primaries(a, key).contains("b"))
                         .limit(KEYS)
                         .forEach(key -> notes.put(key, "x", Context.none()));
 
@@ -76,7 +76,7 @@ class OverviewPageIT extends PageFixture {
                         DynamoNode.open(DynamoConfig.empty().with("node.id", id).with("request.timeout", "10s"));
                 BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
             node.store("notes", Codec.utf8(), Reconciler.siblings()).put("alice", "tea", Context.none());
-            try (Dashboard console = Dashboard.start(node, 0)) {
+            try (Dashboard dashboard = Dashboard.start(node, 0)) {
                 // Tests stay on loopback, so the long host name is put into the answer.
                 context.route(
                         "**/api/overview",
@@ -84,7 +84,7 @@ class OverviewPageIT extends PageFixture {
                                 .setBody(route.fetch()
                                         .text()
                                         .replaceAll("\"address\":\"[^\"]*", "\"address\":\"" + host))));
-                Page page = TestBrowser.open(context, console.port(), faults);
+                Page page = TestBrowser.open(context, dashboard.port(), faults);
                 assertThat(page.locator("#nodes")).containsText(host);
                 assertThat(page.evaluate(OVERFLOWING, "html, .sheet")).isEqualTo(List.of());
 
@@ -108,8 +108,8 @@ class OverviewPageIT extends PageFixture {
         });
     }
 
-    private static long partitionsOf(String owner, DynamoNode node) {
-        return keys().filter(key -> owners(node, key).contains(owner))
+    private static long partitionsOf(String primary, DynamoNode node) {
+        return keys().filter(key -> primaries(node, key).contains(primary))
                 .map(key -> NodeInspector.of(node).place("notes", key).partition())
                 .distinct()
                 .count();
@@ -120,7 +120,7 @@ class OverviewPageIT extends PageFixture {
         return IntStream.range(0, 1_000).mapToObj(number -> "k" + number);
     }
 
-    private static List<String> owners(DynamoNode node, String key) {
+    private static List<String> primaries(DynamoNode node, String key) {
         return NodeInspector.of(node).place("notes", key).preferenceList().subList(0, 3);
     }
 }

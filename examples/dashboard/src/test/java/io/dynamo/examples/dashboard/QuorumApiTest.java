@@ -34,7 +34,7 @@ class QuorumApiTest {
         assertThat(api.get("/api/data/rare").at("/siblings")).hasSize(1);
         eventually()
                 .untilAsserted(() -> assertThat(api.get("/api/versions/rare").at("/holdings"))
-                        .as("former owners delete it")
+                        .as("former primaries delete it")
                         .hasSize(1));
     }
 

@@ -94,7 +94,7 @@ class RoughUsePageIT extends PageFixture {
     }
 
     @Test
-    void owner_thatLeavesBeforeTheNewRingArrives_isNoLongerCompared() {
+    void primary_thatLeavesBeforeTheNewRingArrives_isNoLongerCompared() {
         try (DashboardServer own = ownCluster();
                 BrowserContext context = window(1280, 800)) {
             Page page = open(context, own);
@@ -208,37 +208,37 @@ class RoughUsePageIT extends PageFixture {
     void slowFallback_isInTheHeadlineThePictureAndTheLog() {
         ApiClient api = new ApiClient(server.port());
         List<String> list = api.get("/api/ring/key/slow").texts("/preferenceList");
-        String owner = list.get(2);
+        String primary = list.get(2);
         String fallback = list.get(3);
-        api.post("/api/nodes/" + owner + "/kill", "");
+        api.post("/api/nodes/" + primary + "/kill", "");
         api.post("/api/nodes/" + fallback + "/disk", "{\"delayMillis\": 350}");
         try (BrowserContext context = window(1440, 1000)) {
             Page page = open(context);
             page.fill("#key", "slow");
             page.click("#put");
 
-            assertThat(page.locator("#said h2")).containsText(fallback + " has a hint for " + owner);
-            assertThat(page.locator("#trace .outcome.hint")).hasText("hint for " + owner);
-            assertThat(page.locator("#so-far")).containsText(fallback + " (hint for " + owner + ") stored it");
+            assertThat(page.locator("#said h2")).containsText(fallback + " has a hint for " + primary);
+            assertThat(page.locator("#trace .outcome.hint")).hasText("hint for " + primary);
+            assertThat(page.locator("#so-far")).containsText(fallback + " (hint for " + primary + ") stored it");
         }
     }
 
     @Test
     void manySiblings_leaveTheDiscsInPlace() {
         ApiClient api = new ApiClient(server.port());
-        String owner = api.get("/api/ring/key/many").texts("/preferenceList").get(0);
+        String primary = api.get("/api/ring/key/many").texts("/preferenceList").get(0);
         try (BrowserContext context = window(1280, 800)) {
             Page page = open(context);
             page.fill("#key", "many");
             page.press("#key", "Tab");
-            BoundingBox before = page.locator(".disc >> text=" + owner).boundingBox();
+            BoundingBox before = page.locator(".disc >> text=" + primary).boundingBox();
 
             for (int i = 0; i < 7; i++) {
                 api.put("/api/data/many", Integer.toString(i));
             }
 
             assertThat(page.locator("[aria-label$='v6, v7']")).hasCount(3);
-            assertThat(page.locator(".disc >> text=" + owner).boundingBox().x).isEqualTo(before.x);
+            assertThat(page.locator(".disc >> text=" + primary).boundingBox().x).isEqualTo(before.x);
         }
     }
 

@@ -413,7 +413,7 @@ class StoriesPageIT extends PageFixture {
             Page page = open(context, own);
             play(page, "repair", 4);
             assertThat(page.locator("#panel .finding")).containsText("hashes are enough to find it");
-            // Several rounds over all pairs of owners.
+            // Several rounds over all pairs of primaries.
             long enough = api.get("/api/merkle").at("/equal").asLong() + 3_000;
             ApiClient.eventually()
                     .until(() -> api.get("/api/merkle").at("/equal").asLong() > enough);

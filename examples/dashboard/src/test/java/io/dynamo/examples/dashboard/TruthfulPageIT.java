@@ -60,7 +60,7 @@ class TruthfulPageIT extends PageFixture {
 
     @Test
     @Tag("deep")
-    void allOwnersDown_nothingIsPromised_andOneWriteCountsAsOne() {
+    void allPrimariesDown_nothingIsPromised_andOneWriteCountsAsOne() {
         ApiClient api = new ApiClient(server.port());
         try (BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
             Page page = open(context);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.api.admin.ClusterAdmin;
-import io.dynamo.api.admin.MemberChange;
+import io.dynamo.api.admin.MembershipChange;
 import io.dynamo.dashboard.http.Failures;
 import io.dynamo.examples.dashboard.ApiClient.Answer;
 import org.junit.jupiter.api.AfterEach;
@@ -45,7 +45,7 @@ class WholeClusterApiTest {
     }
 
     @Test
-    void merkle_afterAWriteThatOneOwnerMissed_namesThatOwnerAndThePartition() {
+    void merkle_afterAWriteThatOnePrimaryMissed_namesThatPrimaryAndThePartition() {
         assertThat(api.get("/api/merkle").text("/ring/compared")).isEqualTo("256");
         assertThat(api.get("/api/merkle").at("/ring/pairs")).isEmpty();
         String partition = api.get("/api/ring/key/essay").text("/partition");
@@ -81,8 +81,9 @@ class WholeClusterApiTest {
         ClusterAdmin admin = cluster.node("a").orElseThrow().admin();
         cluster.kill("a");
 
-        assertThatThrownBy(() ->
-                        admin.plan(MemberChange.join("d")).toCompletableFuture().join())
+        assertThatThrownBy(() -> admin.plan(MembershipChange.join("d"))
+                        .toCompletableFuture()
+                        .join())
                 .satisfies(e -> assertThat(Failures.of("plan", e).status()).isEqualTo(503));
     }
 

@@ -10,9 +10,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Gives the dashboard read access to a cluster. Node ids are those of the cluster, not those shown on the page.
- *
- * <p>Thread-safe.
+ * Gives the dashboard read access to a cluster: a real one, or that of the example application, which can inject
+ * faults. Node ids are spelled as in the cluster, not as on the page (see {@link NodeIds}). Thread-safe.
  */
 public interface ClusterBackend extends AutoCloseable {
 
@@ -20,12 +19,12 @@ public interface ClusterBackend extends AutoCloseable {
      * The kind of cluster.
      *
      * @param mode where the nodes run: {@code in-process}, {@code processes} or {@code application}
-     * @param isDemo whether the page offers the controls and stories of the example
+     * @param isDemo whether the page offers the controls and guided scenarios of the example application
      */
     record Description(String mode, String storage, boolean isDemo) {}
 
     /**
-     * One direction with its fault, as the API shows it.
+     * One direction of a link between two nodes, and the fault injected into it.
      *
      * @param loss the share of messages that is lost, from 0 to 1
      */
@@ -41,18 +40,18 @@ public interface ClusterBackend extends AutoCloseable {
     /** Returns the sorted ids of all members, including those that are down. */
     List<String> ids();
 
-    /** Returns a node; empty while it is down, paused or not seen. */
+    /** Returns a node; empty while it is down, paused, or unreachable for the dashboard. */
     Optional<? extends NodeAccess> node(String id);
 
     /** Returns the nodes that are leaving, or have left. */
     Set<String> leaving();
 
-    /** Returns whether a node takes requests. One that is leaving does not, because it stops without notice. */
+    /** Returns whether a node accepts requests. A leaving node does not, because it may stop at any time. */
     default boolean serves(String id) {
         return !leaving().contains(id) && node(id).isPresent();
     }
 
-    /** Returns the nodes that take requests. */
+    /** Returns the nodes that accept requests. */
     default List<? extends NodeAccess> serving() {
         return ids().stream()
                 .filter(this::serves)
@@ -60,7 +59,7 @@ public interface ClusterBackend extends AutoCloseable {
                 .toList();
     }
 
-    /** Returns a node that takes requests, for questions that all nodes answer alike. */
+    /** Returns any node that accepts requests, for queries whose result is the same on all nodes. */
     default NodeAccess anyNode() {
         return serving().stream().findFirst().orElseThrow(ClusterBackend::noNodeRunning);
     }
@@ -72,10 +71,10 @@ public interface ClusterBackend extends AutoCloseable {
     }
 
     /**
-     * Returns why a member that may run cannot be asked, so that only its peers' views of it are known. Empty if it can be
-     * asked, or if the dashboard has stopped it.
+     * Returns why the dashboard cannot reach a member that may still be running. Empty if the member is reachable, or
+     * if the dashboard itself has stopped it.
      */
-    default String whyUnseen(String id) {
+    default String unreachableReason(String id) {
         return "";
     }
 
@@ -106,7 +105,7 @@ public interface ClusterBackend extends AutoCloseable {
     /** Subscribes to the events of all nodes, including those that start later. */
     void listen(Consumer<NodeEvent> listener);
 
-    /** Makes all nodes emit events for a key, also after a restart. Only the last keys stay watched. */
+    /** Watches a key: all nodes emit events for it, also after a restart. May evict the least recently used key. */
     void watch(String key);
 
     /** Returns how many keys stay watched. */

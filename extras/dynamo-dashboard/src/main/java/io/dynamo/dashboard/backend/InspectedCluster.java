@@ -34,7 +34,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Follows one store of a real cluster: asks every member for its view and its events, five times a second (ADR 0052). */
+/**
+ * Reads one store of a real cluster through admin requests to its members. It refreshes the list of members once a
+ * second, and polls each member five times a second for its status and its new events. Each poll names the
+ * <em>watched</em> keys, and the member emits no events about other keys.
+ */
 public final class InspectedCluster implements ClusterBackend {
 
     private static final Logger LOG = LoggerFactory.getLogger(InspectedCluster.class);
@@ -43,16 +47,16 @@ public final class InspectedCluster implements ClusterBackend {
     private static final long MEMBERS_MILLIS = 1_000;
     private static final long ANSWER_SECONDS_MAX = 3;
 
-    /** Members refuse each other's requests for a moment when the ring changes. */
+    /** How long failed polls are ignored, because members briefly refuse requests when the ring changes. */
     private static final long TOLERATED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Supplier<ClusterAdmin> admin;
     private final String store;
-    private final Optional<Function<byte[], String>> values;
+    private final Optional<Function<byte[], String>> valueToText;
     private final WatchedKeys watched = new WatchedKeys(Inspection.WATCHED_MAX);
     private final NavigableMap<String, Feed> feeds = new ConcurrentSkipListMap<>();
 
-    // Asking for the members may block one thread. Answers that arrive after the end are discarded.
+    // Two threads, because refreshing the members may block one. Responses that arrive after close are discarded.
     private final ScheduledExecutorService threads = new ScheduledThreadPoolExecutor(
             2, Threads.daemons("dashboard-feed"), new ThreadPoolExecutor.DiscardPolicy());
 
@@ -60,7 +64,7 @@ public final class InspectedCluster implements ClusterBackend {
     private volatile Consumer<NodeEvent> listener = event -> {};
 
     /**
-     * Begins to follow a store, and waits for the first answers.
+     * Starts polling, and waits for the first responses.
      *
      * @param values converts the values to text; empty if they must not be shown
      * @throws io.dynamo.dashboard.http.ProblemException if no member answers
@@ -68,21 +72,24 @@ public final class InspectedCluster implements ClusterBackend {
     public InspectedCluster(Supplier<ClusterAdmin> admin, String store, Optional<Function<byte[], String>> values) {
         this.admin = admin;
         this.store = store;
-        this.values = values;
-        findMembers();
+        this.valueToText = values;
+        refreshMembers();
         fetch(feeds.values().stream());
         if (feeds.values().stream().allMatch(feed -> feed.view.isEmpty())) {
             close();
-            throw Problem.of(503, "No response", feeds.isEmpty() ? "no node responds" : whyUnseen(feeds.firstKey()))
+            throw Problem.of(
+                            503,
+                            "No response",
+                            feeds.isEmpty() ? "no node responds" : unreachableReason(feeds.firstKey()))
                     .exception();
         }
         var unusedMembers = threads.scheduleWithFixedDelay(
-                this::findMembers, MEMBERS_MILLIS, MEMBERS_MILLIS, TimeUnit.MILLISECONDS);
+                this::refreshMembers, MEMBERS_MILLIS, MEMBERS_MILLIS, TimeUnit.MILLISECONDS);
         var unusedEvents = threads.scheduleWithFixedDelay(
                 () -> feeds.values().forEach(Feed::fetchIfIdle), 0, EVENTS_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private void findMembers() {
+    private void refreshMembers() {
         try {
             List<ClusterAdmin.Member> members = admin.get().members().members();
             members.forEach(member -> feeds.computeIfAbsent(member.id(), Feed::new));
@@ -97,21 +104,27 @@ public final class InspectedCluster implements ClusterBackend {
         }
     }
 
-    private void fetch(Stream<Feed> some) {
-        CompletableFuture.allOf(some.map(Feed::fetch).toArray(CompletableFuture<?>[]::new))
+    /** Polls the given members now, and waits until all have responded or timed out. */
+    private void fetch(Stream<Feed> selected) {
+        CompletableFuture.allOf(selected.map(Feed::fetch).toArray(CompletableFuture<?>[]::new))
                 .completeOnTimeout(null, ANSWER_SECONDS_MAX + 1, TimeUnit.SECONDS)
                 .join();
     }
 
-    /** The events of one member. One request is under way at a time. */
+    /**
+     * Polls one member for batches of events, one request at a time. The member knows the subscription by its random
+     * {@code id}, and numbers the batches, so a gap in the numbers means that events were lost.
+     */
     private final class Feed {
 
         private final String member;
         private final long id = ThreadLocalRandom.current().nextLong();
+        /** The member's latest status; empty while it does not respond, and {@code problem} then has the reason. */
         private volatile Optional<NodeStatus> view = Optional.empty();
+
         private volatile String problem = "it has not responded yet";
-        private CompletableFuture<?> fetched = CompletableFuture.completedFuture(null);
-        private long received;
+        private CompletableFuture<?> lastFetch = CompletableFuture.completedFuture(null);
+        private long lastBatchNumber;
         private long answeredNanos;
 
         Feed(String member) {
@@ -119,45 +132,47 @@ public final class InspectedCluster implements ClusterBackend {
         }
 
         synchronized void fetchIfIdle() {
-            if (fetched.isDone()) {
+            if (lastFetch.isDone()) {
                 var unused = fetch();
             }
         }
 
         synchronized CompletableFuture<?> fetch() {
-            fetched = fetched.thenCompose(done -> ask(
+            lastFetch = lastFetch
+                    .thenCompose(done -> ask(
                             member,
                             request()
                                     .setEvents(Events.newBuilder()
                                             .setFeed(id)
-                                            .setReceived(received)
+                                            .setReceived(lastBatchNumber)
                                             .addAllKeys(watched.all()))))
                     .thenApply(AdminResponse::getEvents)
-                    .whenCompleteAsync(this::ended, threads)
-                    .exceptionally(reported -> null);
-            return fetched;
+                    .whenCompleteAsync(this::onFetchCompleted, threads)
+                    .exceptionally(alreadyHandled -> null);
+            return lastFetch;
         }
 
-        private void ended(@Nullable Batch batch, Throwable failure) {
+        private void onFetchCompleted(@Nullable Batch batch, Throwable failure) {
             if (batch != null) {
-                take(batch);
+                handleBatch(batch);
             } else if (view.isEmpty() || System.nanoTime() - answeredNanos > TOLERATED_NANOS) {
                 problem = reason(failure);
                 view = Optional.empty();
             }
         }
 
-        private void take(Batch batch) {
-            boolean isWhole = batch.getNumber() == received + 1;
-            received = batch.getNumber();
+        private void handleBatch(Batch batch) {
+            boolean isConsecutive = batch.getNumber() == lastBatchNumber + 1;
+            lastBatchNumber = batch.getNumber();
             answeredNanos = System.nanoTime();
             view = Optional.of(batch.getStatus());
             problem = "";
-            if (!isWhole) {
+            if (!isConsecutive) {
+                // A count of 0 means that the number of lost events is unknown.
                 listener.accept(new NodeEvent.EventsLost(member, Instant.now(), 0));
             }
             try {
-                batch.getEventsList().stream().map(EventMapper::event).forEach(listener);
+                batch.getEventsList().stream().map(EventMapper::fromProto).forEach(listener);
             } catch (RuntimeException e) {
                 LOG.error("the events of node {} cannot be shown", member, e);
             }
@@ -169,8 +184,9 @@ public final class InspectedCluster implements ClusterBackend {
     }
 
     CompletableFuture<AdminResponse> ask(String member, AdminRequest.Builder request) {
+        // admin.get() throws while no node runs. Calling it inside thenCompose turns that into a failed future.
         return CompletableFuture.completedFuture(request.build())
-                .thenCompose(same -> ((Inspection) admin.get()).ask(member, same))
+                .thenCompose(built -> ((Inspection) admin.get()).ask(member, built))
                 .orTimeout(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
     }
 
@@ -185,17 +201,17 @@ public final class InspectedCluster implements ClusterBackend {
 
     /** Converts a value that a member has sent. */
     public String text(byte[] value) {
-        return values.orElse(ShownValues::any).apply(value);
+        return valueToText.orElse(ShownValues::any).apply(value);
     }
 
     @Override
     public boolean showsValues() {
-        return values.isPresent();
+        return valueToText.isPresent();
     }
 
     @Override
     public Description description() {
-        return new Description("application", "", false);
+        return new Description("application", /* storage= */ "", /* isDemo= */ false);
     }
 
     @Override
@@ -209,7 +225,7 @@ public final class InspectedCluster implements ClusterBackend {
     }
 
     @Override
-    public String whyUnseen(String id) {
+    public String unreachableReason(String id) {
         Feed feed = feeds.get(id);
         return feed == null ? "" : feed.problem;
     }
@@ -228,9 +244,10 @@ public final class InspectedCluster implements ClusterBackend {
     @Override
     public void watch(String key) {
         if (watched.all().isEmpty()) {
-            // Throws without the right to read the store. With a watched key, the members would deny all events.
+            // If the dashboard may not read the store, the members refuse every poll that names a watched key. So
+            // before watching the first key, send a read of the Merkle tree, which throws if it is not permitted.
             new InspectedNode(this, anyNode().view())
-                    .answer(request().setTree(AdminRequest.Subtree.getDefaultInstance()));
+                    .askAndWait(request().setTree(AdminRequest.Subtree.getDefaultInstance()));
         }
         watched.add(key, added -> fetch(feeds.values().stream().filter(feed -> feed.view.isPresent())), evicted -> {});
     }

@@ -21,21 +21,17 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
-/**
- * Reads from a member of a real cluster by sending it requests. It changes nothing.
- *
- * @param view the view that the member has sent last
- */
+/** Reads from a member of a real cluster through admin requests. {@code view} is its latest reported status. */
 record InspectedNode(InspectedCluster cluster, NodeStatus view) implements NodeAccess {
 
-    /** Each result lists all members, so a response for more keys could exceed a frame. */
+    /** The keys per request. The preference list of each key names all members, and messages have a size limit. */
     private static final int PLACES_MAX = 200;
 
     private CompletableFuture<AdminResponse> ask(AdminRequest.Builder request) {
         return cluster.ask(view.getId(), request);
     }
 
-    AdminResponse answer(AdminRequest.Builder request) {
+    AdminResponse askAndWait(AdminRequest.Builder request) {
         try {
             return ask(request).join();
         } catch (CompletionException e) {
@@ -49,7 +45,7 @@ record InspectedNode(InspectedCluster cluster, NodeStatus view) implements NodeA
 
     @Override
     public Found get(String key) {
-        AdminResponse.Siblings read = answer(cluster.request().setGet(key)).getGet();
+        AdminResponse.Siblings read = askAndWait(cluster.request().setGet(key)).getGet();
         Stream<String> values = read.getValuesList().stream().map(value -> cluster.text(value.toByteArray()));
         Stream<String> sizes = read.getWithheldBytesList().stream().map(ShownValues::size);
         return new Found(Stream.concat(values, sizes).toList(), Context.fromToken(read.getContext()));
@@ -60,7 +56,8 @@ record InspectedNode(InspectedCluster cluster, NodeStatus view) implements NodeA
         List<String> keys = new ArrayList<>();
         ByteString next = ByteString.EMPTY;
         do {
-            AdminResponse.KeyPage page = answer(cluster.request().setKeys(next)).getKeys();
+            AdminResponse.KeyPage page =
+                    askAndWait(cluster.request().setKeys(next)).getKeys();
             keys.addAll(page.getKeysList());
             next = page.getNext();
         } while (!next.isEmpty() && keys.size() < max);
@@ -73,7 +70,7 @@ record InspectedNode(InspectedCluster cluster, NodeStatus view) implements NodeA
         for (int from = 0; from < keys.size(); from += PLACES_MAX) {
             AdminRequest.Builder request = cluster.request();
             request.getPlacesBuilder().addAllKeys(keys.subList(from, Math.min(from + PLACES_MAX, keys.size())));
-            for (AdminResponse.Place at : answer(request).getPlacesList()) {
+            for (AdminResponse.Place at : askAndWait(request).getPlacesList()) {
                 places.add(new PlacedKey(at.getPosition(), at.getPartition(), at.getPreferenceListList(), at.getN()));
             }
         }
@@ -82,13 +79,13 @@ record InspectedNode(InspectedCluster cluster, NodeStatus view) implements NodeA
 
     @Override
     public Membership members() {
-        return MembershipMapper.membership(
-                answer(cluster.request().setMembers(true)).getMembers());
+        return MembershipMapper.toMembership(
+                askAndWait(cluster.request().setMembers(true)).getMembers());
     }
 
     @Override
     public Placement placement() {
-        AdminResponse.Owners all = answer(cluster.request().setOwners(true)).getOwners();
+        AdminResponse.Owners all = askAndWait(cluster.request().setOwners(true)).getOwners();
         return new Placement(all.getMembersList(), all.getOwnersList());
     }
 
@@ -112,6 +109,7 @@ record InspectedNode(InspectedCluster cluster, NodeStatus view) implements NodeA
     @Override
     public CompletionStage<List<Leaf>> leaves(String store, int partition, String path) {
         Subtree.Builder at = Subtree.newBuilder().setPartition(partition).setPath(path);
+        // The member reveals only the names of keys that the request lists as known, and sends a hash for the others.
         return ask(cluster.request().setLeaves(at.addAllKnown(cluster.watched())))
                 .thenApply(response -> response.getLeavesList().stream()
                         .map(leaf -> new Leaf(leaf.getName(), leaf.getHash()))

@@ -11,23 +11,15 @@ import io.dynamo.proto.NodeStatus;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/**
- * Reads from one node. Values are JSON texts.
- *
- * <p>Thread-safe; requests block.
- */
+/** Reads from one node. Values are JSON texts. Thread-safe; requests block. */
 public interface NodeAccess {
 
-    /**
-     * The result of a read.
-     *
-     * @param siblings the concurrent values; empty if there is no such key
-     */
+    /** The result of a read. {@code siblings} has the concurrent values, and is empty if there is no such key. */
     record Found(List<String> siblings, Context context) {}
 
     Found get(String key);
 
-    /** Returns keys of the whole cluster, in no order. */
+    /** Returns up to {@code max} keys of the whole cluster, in no particular order. */
     List<String> keys(int max);
 
     /** Returns the places of keys on the ring, in the same order. */

@@ -16,11 +16,14 @@ public final class ShownValues {
     private static final Optional<JsonDocuments> DOCUMENTS =
             ServiceLoader.load(JsonDocuments.class).findFirst();
 
+    /** Finds signs of binary data: invalid UTF-8 (decoded as U+FFFD), or control characters other than whitespace. */
     private static final Pattern BINARY = Pattern.compile("[\\x{FFFD}\\p{Cntrl}&&\\S]");
 
     private ShownValues() {}
 
-    /** Shows text as it is, a document as JSON if {@code dynamo-json} is present, and other values by their size. */
+    /**
+     * Shows text as it is, a CRDT document as JSON if {@code dynamo-json} is present, and other values by their size.
+     */
     public static String any(byte[] value) {
         String text = new String(value, StandardCharsets.UTF_8);
         return BINARY.matcher(text).find()
@@ -28,7 +31,7 @@ public final class ShownValues {
                 : text;
     }
 
-    /** Shows values as the JSON of an object that the application makes of them. */
+    /** Returns a converter that decodes a value, applies {@code shown}, and writes the result as JSON. */
     public static <V> Function<byte[], String> of(Codec<V> codec, Function<? super V, ?> shown) {
         return value -> orSize(value, bytes -> Json.write(shown.apply(codec.decode(bytes))));
     }

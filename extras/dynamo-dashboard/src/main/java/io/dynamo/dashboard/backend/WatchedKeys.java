@@ -7,8 +7,7 @@ import java.util.function.Consumer;
 
 /**
  * The keys for which nodes emit events. Only the most recently used are kept, because each costs memory on every node.
- *
- * <p>Thread-safe.
+ * Thread-safe.
  */
 public final class WatchedKeys {
 
@@ -32,18 +31,18 @@ public final class WatchedKeys {
      * @param unwatch called with the evicted key, if any
      */
     public void add(String key, Consumer<String> watch, Consumer<String> unwatch) {
-        List<String> gone;
+        List<String> evicted;
         synchronized (this) {
             boolean isKnown = keys.remove(key);
             keys.add(key);
             if (isKnown) {
                 return;
             }
-            gone = keys.stream().limit(Math.max(0, keys.size() - max)).toList();
-            gone.forEach(keys::remove);
+            evicted = keys.stream().limit(Math.max(0, keys.size() - max)).toList();
+            evicted.forEach(keys::remove);
         }
         watch.accept(key);
-        gone.forEach(unwatch);
+        evicted.forEach(unwatch);
     }
 
     public synchronized List<String> all() {

@@ -1,6 +1,6 @@
 /**
- * The cluster as the dashboard accesses it, and the backend for a real cluster. Other backends, which can
- * also make nodes fail, implement {@link io.dynamo.dashboard.backend.ClusterBackend}.
+ * The dashboard's access to a cluster, {@link io.dynamo.dashboard.backend.ClusterBackend}, and its implementation for a
+ * real cluster. The example application has other implementations, which can also inject faults.
  *
  * <p>Uses the api and {@code http}. Thread-safe.
  */

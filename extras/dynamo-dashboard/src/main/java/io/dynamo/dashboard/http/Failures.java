@@ -31,7 +31,7 @@ public final class Failures {
         if (e instanceof ProblemException known) {
             return known.problem();
         }
-        // An operation of a node ends this way if the node stops meanwhile, or gets no answer from the others.
+        // An asynchronous operation fails like this if its node stops, or gets no response from the other nodes.
         if (e instanceof CompletionException && e.getCause() instanceof IllegalStateException unfinished) {
             return Problem.failed(503, "Not confirmed", String.valueOf(unfinished.getMessage()), Outcome.UNKNOWN);
         }

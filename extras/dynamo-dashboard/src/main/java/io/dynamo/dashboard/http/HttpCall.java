@@ -12,7 +12,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One HTTP request and its response. Thread: the one that serves it. */
+/** One HTTP request and its response. Not thread-safe: only the thread that serves the request uses it. */
 public final class HttpCall {
 
     private static final int BODY_BYTES_MAX = 2 << 20;
@@ -41,7 +41,7 @@ public final class HttpCall {
         return http.getRequestHeaders().getFirst(name);
     }
 
-    /** Returns the part of the path that its route has in braces. */
+    /** Returns the decoded path segment that matched the placeholder of the route, such as <code>{key}</code>. */
     public String pathParam() {
         return URLDecoder.decode(pathParameter.replace("+", "%2B"), StandardCharsets.UTF_8);
     }
@@ -103,6 +103,7 @@ public final class HttpCall {
         return new OutputStreamWriter(begin(contentType, 0), StandardCharsets.UTF_8);
     }
 
+    /** Sends the headers. For the JDK's server, a length of 0 means unknown, and -1 means no body. */
     private OutputStream begin(String contentType, int length) throws IOException {
         header("Content-Type", contentType);
         header("Cache-Control", "no-store");

@@ -15,7 +15,10 @@ public final class Input {
 
     private Input() {}
 
-    /** Returns the key of the path. A URL cannot name {@code .} and {@code ..}, so they come with a tilde in front. */
+    /**
+     * Returns the key in the path. Browsers remove the segments {@code .} and {@code ..} from URLs, so the page
+     * prefixes these keys with a tilde, as it does {@code ~.}, {@code ~~.} and so on. That one tilde is removed here.
+     */
     public static String key(HttpCall call) {
         return key("key", call.pathParam().replaceFirst("^~(~*\\.\\.?)\\z", "$1"));
     }
@@ -42,7 +45,7 @@ public final class Input {
     public static void onlyFields(JsonNode object, List<String> allowed) {
         for (String name : object.propertyNames()) {
             if (!allowed.contains(name)) {
-                throw Problem.badInput(Problem.sanitize(name), "(unknown field)", String.join(", ", allowed));
+                throw Problem.badInput(Problem.truncate(name), "(unknown field)", String.join(", ", allowed));
             }
         }
     }

@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses requests that a page of another site makes the browser send. Such a page can reach a server even if the server
- * listens on loopback only.
+ * Protects against cross-site request forgery. A page of another site can make the browser send requests even to a
+ * server that listens on loopback only.
  */
 public final class OriginCheck {
 
@@ -30,7 +30,7 @@ public final class OriginCheck {
         }
     }
 
-    /** Refuses all host names but these: another site can point its name at this machine (DNS rebinding). Addresses pass. */
+    /** Accepts only IP addresses and the given host names, which protects against DNS rebinding. */
     public static void requireHost(Function<String, @Nullable String> headers, List<String> names) {
         String host = String.valueOf(headers.apply("Host"));
         String name = host.replaceFirst(":[0-9]*$", "").toLowerCase(Locale.ROOT);
@@ -48,7 +48,7 @@ public final class OriginCheck {
     }
 
     private static ProblemException refused(String header, String value, String allowed) {
-        return Problem.of(403, "Refused", header + " = " + Problem.sanitize(value) + "; allowed: " + allowed)
+        return Problem.of(403, "Refused", header + " = " + Problem.truncate(value) + "; allowed: " + allowed)
                 .exception();
     }
 }

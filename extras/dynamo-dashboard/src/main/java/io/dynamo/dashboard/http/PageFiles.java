@@ -16,17 +16,17 @@ import java.util.regex.Pattern;
  */
 public record PageFiles(Class<?> owner, String directory) {
 
-    // Scripts position the drawing through the CSSOM, which the policy does not count as inline style.
+    // The policy forbids inline styles. Scripts may still set element.style, which is how they position the drawing.
     private static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self';"
             + " img-src 'self' data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
     private static final Pattern NAME = Pattern.compile("/([\\w-]+\\.(css|js|html))");
 
-    /** The headers of each file. */
+    /** The security headers that are sent with every file. */
     private static final Map<String, String> HEADERS = Map.of(
             "Content-Security-Policy", POLICY, "Referrer-Policy", "no-referrer", "X-Content-Type-Options", "nosniff");
 
-    /** Sends the file that a path names; {@code /} is the file {@code index}. Returns false if there is no such file. */
+    /** Sends the file at a path, or {@code index} for {@code /}. Returns false if there is no such file. */
     public boolean send(HttpCall call, String path, String index) {
         Matcher name = NAME.matcher(path.equals("/") ? "/" + index : path);
         if (!call.method().equals("GET")

@@ -8,11 +8,11 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The body of an error response (RFC 9457).
+ * The body of an error response (RFC 9457). Components that do not apply are null, and are omitted from the JSON.
  *
  * @param title the kind of problem
  * @param detail what is wrong with this request
- * @param field the name of the invalid input
+ * @param field the name of the invalid input; {@code value} is that input, and {@code allowed} describes valid ones
  * @param outcome whether a failed write may have been applied
  * @param required the number of replicas that had to answer
  * @param acknowledged the number of replicas that did
@@ -74,15 +74,15 @@ public record Problem(
 
     /** Returns an exception that names the field, its value and what is allowed. */
     public static ProblemException badInput(String field, String value, String allowed) {
-        String detail = field + " = " + sanitize(value) + "; allowed: " + allowed;
+        String detail = field + " = " + truncate(value) + "; allowed: " + allowed;
         return new Problem(
-                        "Bad input", 400, detail, field, sanitize(value), allowed, null, null, null, null, null, null)
+                        "Bad input", 400, detail, field, truncate(value), allowed, null, null, null, null, null, null)
                 .exception();
     }
 
     /** Returns an exception for a read that found no value. Its context lets the next write replace a tombstone. */
     public static ProblemException noKey(String key, @Nullable Long traceId, String context) {
-        String detail = "there is no key " + sanitize(key);
+        String detail = "there is no key " + truncate(key);
         return new Problem("Not found", 404, detail, null, null, null, null, null, null, null, traceId, context)
                 .exception();
     }
@@ -92,7 +92,7 @@ public record Problem(
     }
 
     /** Shortens input that an error message quotes. */
-    public static String sanitize(String input) {
+    public static String truncate(String input) {
         return input.length() <= SHOWN_CHARS_MAX ? input : input.substring(0, SHOWN_CHARS_MAX) + "…";
     }
 

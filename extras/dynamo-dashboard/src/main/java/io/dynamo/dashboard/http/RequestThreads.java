@@ -20,7 +20,7 @@ final class RequestThreads extends ThreadPoolExecutor {
     private static final long IDLE_SECONDS = 10;
     private static final long WAIT_MILLIS = 20;
 
-    private final Semaphore free = new Semaphore(THREADS_MAX);
+    private final Semaphore freeThreads = new Semaphore(THREADS_MAX);
     /** The threads that read a request or write a response, oldest first. */
     private final Set<Thread> transferring = new LinkedHashSet<>();
 
@@ -34,7 +34,7 @@ final class RequestThreads extends ThreadPoolExecutor {
     @Override
     public void execute(Runnable request) {
         try {
-            while (!isShutdown() && !free.tryAcquire(WAIT_MILLIS, TimeUnit.MILLISECONDS)) {
+            while (!isShutdown() && !freeThreads.tryAcquire(WAIT_MILLIS, TimeUnit.MILLISECONDS)) {
                 disconnectStalled();
             }
         } catch (InterruptedException e) {
@@ -44,7 +44,10 @@ final class RequestThreads extends ThreadPoolExecutor {
         super.execute(request);
     }
 
-    /** An interrupt closes the thread's connection. A thread outside native code waits for the CPU, not for its client. */
+    /**
+     * Interrupts all transfers but the newest 32, which closes their connections. A thread that is blocked on its
+     * socket is in native code. Any other thread is only waiting for the CPU, and is not interrupted.
+     */
     private synchronized void disconnectStalled() {
         ThreadMXBean jvm = ManagementFactory.getThreadMXBean();
         transferring.stream()
@@ -53,12 +56,12 @@ final class RequestThreads extends ThreadPoolExecutor {
                 .forEach(Thread::interrupt);
     }
 
-    /** Notes that the current thread depends on its client from now on. */
+    /** Records that the current thread starts to read from or write to its client, and so may be interrupted. */
     synchronized void beginTransfer() {
         transferring.add(Thread.currentThread());
     }
 
-    /** Also clears an interrupt that came too late to close the connection. */
+    /** Ends the transfer, and clears an interrupt that came too late to close the connection. */
     synchronized void endTransfer() {
         transferring.remove(Thread.currentThread());
         Thread.interrupted();
@@ -72,6 +75,6 @@ final class RequestThreads extends ThreadPoolExecutor {
     @Override
     protected void afterExecute(Runnable request, Throwable failure) {
         endTransfer();
-        free.release();
+        freeThreads.release();
     }
 }

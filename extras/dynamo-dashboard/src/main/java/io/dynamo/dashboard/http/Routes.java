@@ -18,7 +18,7 @@ public final class Routes {
         routes.add(new Route(method, Pattern.compile(path.replaceFirst("\\{\\w+}", "([^/]+)")), handler));
     }
 
-    /** Serves a request; {@code path} is the end of its path that these routes describe. */
+    /** Serves a request; {@code path} is its path without the prefix under which these routes are mounted. */
     public void serve(HttpCall call, String path) {
         for (Route route : routes) {
             Matcher match = route.path().matcher(path);
@@ -33,7 +33,7 @@ public final class Routes {
         throw Problem.of(
                         isKnown ? 405 : 404,
                         "Refused",
-                        "there is no route for " + call.method() + " " + Problem.sanitize(call.path()))
+                        "there is no route for " + call.method() + " " + Problem.truncate(call.path()))
                 .exception();
     }
 }

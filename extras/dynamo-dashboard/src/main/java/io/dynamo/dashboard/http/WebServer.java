@@ -26,10 +26,10 @@ public final class WebServer implements AutoCloseable {
      * @throws UncheckedIOException if the address cannot be bound
      */
     public WebServer(InetSocketAddress address, Consumer<HttpCall> handler, UnaryOperator<String> nodeName) {
-        // The JDK has no other switch for this. Without it, each response waits 40 ms for an acknowledgement.
+        // Only this property sets TCP_NODELAY. Without it, each response waits 40 ms for a delayed TCP ACK.
         System.getProperties().putIfAbsent("sun.net.httpserver.nodelay", "true");
         if (!address.isUnresolved() && !address.getAddress().isLoopbackAddress()) {
-            // Otherwise strangers could keep connections open for ever.
+            // Without a time limit, remote clients could keep connections open forever.
             System.getProperties().putIfAbsent("sun.net.httpserver.maxReqTime", "10");
         }
         try {
@@ -46,7 +46,7 @@ public final class WebServer implements AutoCloseable {
     }
 
     private void serve(HttpExchange request, Consumer<HttpCall> handler, UnaryOperator<String> nodeName) {
-        threads.endTransfer();
+        threads.endTransfer(); // The headers have arrived, so this thread no longer counts as waiting for its client.
         HttpCall call = new HttpCall(request, threads);
         try {
             handler.accept(call);
@@ -70,7 +70,7 @@ public final class WebServer implements AutoCloseable {
     /** Closes all connections, and waits a moment for the requests that still run. */
     @Override
     public void close() {
-        // First, as the server cannot stop while it waits for a thread.
+        // Shut down the pool first: the server cannot stop while it is waiting for a free thread.
         threads.shutdown();
         // On an interrupted thread, the server would not wait until its port is free.
         boolean wasInterrupted = Thread.interrupted();

@@ -39,40 +39,53 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Polls the views of all nodes twice a second, and publishes the cluster's state when it has changed.
+ * Polls the status of all nodes twice a second, builds a {@link ClusterOverview} from it, and appends that to the
+ * {@link Journal} (the event stream of the open browser pages) if it has changed. Thread-safe.
  *
- * <p>Thread-safe.
+ * <p>A membership change proceeds in steps, and each step raises the cluster's <em>membership number</em>.
  */
 public final class ClusterWatch implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterWatch.class);
     private static final long PERIOD_MILLIS = 500;
     private static final long CHECK_MILLIS = 50;
-    private static final long SOON_MILLIS = 20;
+    private static final long EARLY_POLL_MILLIS = 20;
 
     private final ClusterBackend backend;
     private final Journal journal;
     private final HintTable hints;
     private final GossipNews gossip;
-    private final int initial;
+    private final int initialMemberCount;
     private final Clock clock = Clock.systemUTC();
     // Discards tasks after close, because nodes may still emit events.
     private final ScheduledExecutorService timer = new ScheduledThreadPoolExecutor(
             1, Threads.daemons("dashboard-watch"), new ThreadPoolExecutor.DiscardPolicy());
-    // Remembers when each belief began, so that its growing age does not count as a change.
+    // The view that a node has of a member, by "node member". See beliefAbout for why it is cached.
     private final Map<String, Belief> beliefs = new TreeMap<>();
     private final String store;
-    private volatile Optional<Layout> last = Optional.empty();
-    private volatile Runnable moved = () -> {};
-    private long settled;
-    private volatile String change = "";
-    private volatile String news = "";
-    private volatile long newsUntil;
-    private String published = "";
-    private final AtomicBoolean isSoon = new AtomicBoolean();
+    private volatile Optional<Layout> lastLayout = Optional.empty();
+    private volatile Runnable moveListener = () -> {};
+    /** The membership number for which the listener of {@link #whenMoved} was last called. */
+    private long lastStableNumber;
+
+    /** Describes the membership change that the dashboard has started and that is still running; empty if none is. */
+    private volatile String runningChange = "";
+
+    private volatile Announcement announcement = new Announcement("", /* lastNumber= */ 0);
+
+    private String publishedJson = "";
+    private final AtomicBoolean isEarlyPollScheduled = new AtomicBoolean();
     private volatile long publishedMillis;
 
-    /** The placement and membership that all nodes agree on. */
+    /** The text that the page shows about the dashboard's latest change, whether it is running or finished. */
+    private record Announcement(String text, long lastNumber) {
+        /** Returns "" after {@code lastNumber}: higher numbers belong to a change that the dashboard did not start. */
+        String textAt(long membershipNumber) {
+            return membershipNumber <= lastNumber ? text : "";
+        }
+    }
+
+    /** The assignment of partitions to members, and the membership, as one running node reports them. */
     public record Layout(Placement placement, Membership members) {}
 
     public ClusterWatch(ClusterBackend backend, Journal journal, EventReceiver.Parts parts, String store) {
@@ -81,130 +94,134 @@ public final class ClusterWatch implements AutoCloseable {
         this.hints = parts.hints();
         this.gossip = parts.gossip();
         this.store = store;
-        this.initial = backend.ids().size();
+        this.initialMemberCount = backend.ids().size();
         hints.whenChanged(this::publishSoon);
         var unused = timer.scheduleWithFixedDelay(this::poll, PERIOD_MILLIS, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Sets the listener that is called after partitions have moved to new owners. */
     public void whenMoved(Runnable listener) {
-        moved = listener;
+        moveListener = listener;
     }
 
-    /** Returns the current N, R and W, or the last known ones while no node runs. */
+    /** Returns the current N, R and W, or the last known ones while no node runs; all 0 if no node ever ran. */
     public Config config() {
-        return last.or(this::layout).map(layout -> toView(layout.members())).orElse(new Config(0, 0, 0));
+        return lastLayout
+                .or(this::fetchLayout)
+                .map(layout -> effectiveConfig(layout.members()))
+                .orElse(new Config(0, 0, 0));
     }
 
-    /** Returns the current layout, or the last known one while no node runs; empty if no node ever ran. */
-    public Optional<Layout> layout() {
+    /** Fetches and caches the layout. Returns the last known one while no node runs; empty if no node ever ran. */
+    public Optional<Layout> fetchLayout() {
         backend.serving().stream()
-                .flatMap(node -> ask(() -> new Layout(node.placement(), node.members())).stream())
+                .flatMap(node -> tryQuery(() -> new Layout(node.placement(), node.members())).stream())
                 .findFirst()
-                .ifPresent(now -> last = Optional.of(now));
-        return last;
+                .ifPresent(current -> lastLayout = Optional.of(current));
+        return lastLayout;
     }
 
-    /** Describes the membership change under way; empty if there is none. */
-    public String change() {
-        return change;
+    public String runningChange() {
+        return runningChange;
     }
 
-    public void begin(String words) {
-        change = words;
-        news = words;
-        newsUntil = Long.MAX_VALUE;
-        publish();
+    /** Publishes the description of a membership change that the dashboard is starting. */
+    public void beginChange(String description) {
+        runningChange = description;
+        announcement = new Announcement(description, /* lastNumber= */ Long.MAX_VALUE);
+        pollAndPublish();
     }
 
-    public void end(String words) {
-        change = "";
-        ended(words);
+    /** Marks that change as finished, and publishes its outcome. */
+    public void endChange(String description) {
+        runningChange = "";
+        reportOutcome(description);
     }
 
-    /** Sets the description of the change that has just ended. */
-    public void ended(String words) {
-        news(words, state().members().number());
+    /** Announces the outcome of a change that has just ended. It is shown until the next change begins. */
+    public void reportOutcome(String description) {
+        announce(description, pollState().members().number());
     }
 
-    /**
-     * Sets the description of the latest change, valid up to a step. Later steps belong to a change that the dashboard
-     * did not start.
-     */
-    public void news(String words, long step) {
-        news = words;
-        newsUntil = step;
-        publish();
+    /** Shows a description on the page for as long as the membership number is at most {@code lastNumber}. */
+    public void announce(String description, long lastNumber) {
+        announcement = new Announcement(description, lastNumber);
+        pollAndPublish();
     }
 
-    /** An exception must not cancel the timer. */
+    /** Publishes the state, and only logs a failure, because an exception would cancel the timer. */
     private void poll() {
         try {
-            publish();
+            pollAndPublish();
         } catch (RuntimeException e) {
             LOG.warn("the state of the cluster cannot be read", e);
         }
     }
 
-    /** Publishes before the next poll, unless the state was published a moment ago, as it always is under load. */
+    /** Schedules an early poll to show a changed hint, unless a state was published within the last period. */
     private void publishSoon() {
-        if (clock.millis() - publishedMillis > PERIOD_MILLIS && isSoon.compareAndSet(false, true)) {
+        if (clock.millis() - publishedMillis > PERIOD_MILLIS && isEarlyPollScheduled.compareAndSet(false, true)) {
             Runnable poll = () -> {
-                isSoon.set(false);
+                isEarlyPollScheduled.set(false);
                 poll();
             };
-            var unused = timer.schedule(poll, SOON_MILLIS, TimeUnit.MILLISECONDS);
+            var unused = timer.schedule(poll, EARLY_POLL_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
-    /**
-     * A state that the pages have been sent.
-     *
-     * @param event the number of the newest event at that time; newer states have higher numbers
-     */
+    /** A state that the pages have been sent, with the number of the newest journal event at that time. */
     public record Published(@JsonUnwrapped ClusterOverview state, long event) {}
 
-    /** Publishes the state at once if it has changed, and returns it. */
-    public synchronized Published publish() {
-        ClusterOverview state = state();
-        last.map(Layout::members)
-                .filter(now -> now.phase() == Phase.STABLE && now.number() != settled)
-                .flatMap(now -> ask(() -> {
-                    moved.run();
-                    return now.number();
-                }))
-                .ifPresent(number -> settled = number);
+    /** Polls the nodes, publishes the state if it has changed, and returns it. */
+    public synchronized Published pollAndPublish() {
+        ClusterOverview state = pollState();
+        notifyIfMoved();
         String json = Json.write(state);
-        if (!json.equals(published)) {
-            published = json;
+        if (!json.equals(publishedJson)) {
+            publishedJson = json;
             publishedMillis = clock.millis();
             journal.append("cluster", state);
         }
         return new Published(state, journal.last());
     }
 
-    public synchronized ClusterOverview state() {
-        Optional<Layout> layout = layout();
-        List<String> owners = layout.map(now -> now.placement().owners()).orElse(List.of());
+    /** Calls the move listener once per finished membership change. If it fails, the next poll calls it again. */
+    private void notifyIfMoved() {
+        lastLayout
+                .map(Layout::members)
+                .filter(membership -> membership.phase() == Phase.STABLE && membership.number() != lastStableNumber)
+                .flatMap(membership -> tryQuery(() -> {
+                    moveListener.run();
+                    return membership.number();
+                }))
+                .ifPresent(number -> lastStableNumber = number);
+    }
+
+    /** Polls all nodes, brings the tables of hints and gossip up to date with their answers, and returns the state. */
+    public synchronized ClusterOverview pollState() {
+        Optional<Layout> layout = fetchLayout();
+        List<String> owners =
+                layout.map(current -> current.placement().owners()).orElse(List.of());
         List<ClusterOverview.Node> nodes =
-                backend.ids().stream().map(id -> node(id, owners)).toList();
+                backend.ids().stream().map(id -> pollNode(id, owners)).toList();
         hints.retain(nodes.stream().map(ClusterOverview.Node::id).toList());
         Optional<Membership> members = layout.map(Layout::members);
-        boolean isMoving = change.isEmpty()
-                && members.filter(now -> now.phase() != Phase.STABLE).isPresent();
+        boolean isExternalChange = runningChange.isEmpty()
+                && members.filter(membership -> membership.phase() != Phase.STABLE)
+                        .isPresent();
         ClusterBackend.Description description = backend.description();
         long number = members.map(Membership::number).orElse(0L);
         return new ClusterOverview(
                 nodes,
                 new Members(
                         number,
-                        members.map(now -> now.phase().name().toLowerCase(Locale.ROOT))
+                        members.map(membership -> membership.phase().name().toLowerCase(Locale.ROOT))
                                 .orElse(""),
-                        isMoving ? "The ring is changing" : change,
+                        isExternalChange ? "The ring is changing" : runningChange,
                         backend.nextId().map(NodeIds::format).orElse(""),
-                        number <= newsUntil ? news : "",
+                        announcement.textAt(number),
                         gossip.informed(),
-                        initial),
+                        initialMemberCount),
                 config(),
                 owners.size(),
                 description.mode(),
@@ -215,18 +232,18 @@ public final class ClusterWatch implements AutoCloseable {
                 backend.links());
     }
 
-    /** A cluster with fewer nodes than N has a replica on each. */
-    private Config toView(Membership now) {
-        StoreQuorum quorum = now.quorum(store);
-        int n = Math.min(quorum.n(), now.members().size());
+    /** Returns N, R and W of the store, limited to the number of members. */
+    private Config effectiveConfig(Membership membership) {
+        StoreQuorum quorum = membership.quorum(store);
+        int n = Math.min(quorum.n(), membership.members().size());
         return new Config(n, Math.min(quorum.r(), n), Math.min(quorum.w(), n));
     }
 
-    /** Returns the views of a member from those of the given nodes that run. */
+    /** Returns the status of a member as each of the given nodes sees it, skipping nodes that are down. */
     public Stream<MemberStatus> viewsOf(String member, List<String> nodes) {
         return nodes.stream()
                 .flatMap(id -> backend.node(id).stream())
-                .flatMap(node -> ask(node::view).stream())
+                .flatMap(node -> tryQuery(node::view).stream())
                 .flatMap(view -> view.getMembersList().stream())
                 .filter(status -> status.getId().equals(member));
     }
@@ -235,7 +252,7 @@ public final class ClusterWatch implements AutoCloseable {
     public boolean await(BooleanSupplier condition, Duration limit) {
         CompletableFuture<Boolean> holds = new CompletableFuture<>();
         Runnable check = () -> {
-            if (ask(condition::getAsBoolean).orElse(false)) {
+            if (tryQuery(condition::getAsBoolean).orElse(false)) {
                 holds.complete(true);
             }
         };
@@ -246,63 +263,70 @@ public final class ClusterWatch implements AutoCloseable {
         return held;
     }
 
-    private ClusterOverview.Node node(String id, List<String> owners) {
-        long asked = clock.millis();
-        Optional<NodeStatus> view = backend.node(id).flatMap(node -> ask(node::view));
-        Map<String, Belief> believed = new TreeMap<>();
-        Map<String, Long> kept = new TreeMap<>();
+    /** Polls one node. Its answer also corrects the tables of hints and gossip, which may have missed events. */
+    private ClusterOverview.Node pollNode(String id, List<String> owners) {
+        long askedMillis = clock.millis();
+        Optional<NodeStatus> view = backend.node(id).flatMap(node -> tryQuery(node::view));
+        Map<String, Belief> peerViews = new TreeMap<>();
+        Map<String, Long> hintCounts = new TreeMap<>();
         Map<String, Long> missed = new TreeMap<>();
         for (MemberStatus member : view.map(NodeStatus::getMembersList).orElse(List.of())) {
             String other = NodeIds.format(member.getId());
             if (member.getState() == MemberStatus.State.SELF) {
                 continue;
             }
-            believed.put(other, belief(id, member));
+            peerViews.put(other, beliefAbout(id, member));
             if (member.getHints() > 0) {
-                kept.put(other, member.getHints());
+                hintCounts.put(other, member.getHints());
             }
             if (member.getMissedWrites() > 0) {
                 missed.put(other, member.getMissedWrites());
             }
         }
         if (view.isPresent()) {
-            hints.reported(NodeIds.format(id), kept.keySet(), asked);
+            hints.removeStale(NodeIds.format(id), hintCounts.keySet(), askedMillis);
         }
         if (gossip.isUninformed(NodeIds.format(id))) {
             backend.node(id)
-                    .flatMap(node -> ask(() -> node.members().number()))
-                    .ifPresent(number -> gossip.knows(NodeIds.format(id), number, asked));
+                    .flatMap(node -> tryQuery(() -> node.members().number()))
+                    .ifPresent(number -> gossip.recordKnownStep(NodeIds.format(id), number, askedMillis));
         }
         int recovering = view.map(NodeStatus::getRecovery)
                 .map(RecoveryProgress::getPartitions)
                 .orElse(0);
-        String unseen = view.isPresent() ? "" : backend.whyUnseen(id);
+        String unreachableReason = view.isPresent() ? "" : backend.unreachableReason(id);
+        // A node that the dashboard cannot reach may still be running. It counts as up if another node sees it as up.
+        boolean isUp = unreachableReason.isEmpty()
+                ? view.isPresent()
+                : viewsOf(id, backend.ids()).anyMatch(status -> status.getState() == MemberStatus.State.UP);
         return new ClusterOverview.Node(
                 NodeIds.format(id),
-                unseen.isEmpty()
-                        ? view.isPresent()
-                        : viewsOf(id, backend.ids()).anyMatch(status -> status.getState() == MemberStatus.State.UP),
-                unseen,
+                isUp,
+                unreachableReason,
                 backend.isPaused(id),
                 backend.leaving().contains(id),
                 backend.diskDelay(id).toMillis(),
                 Collections.frequency(owners, id),
-                believed,
-                kept,
+                peerViews,
+                hintCounts,
                 missed,
                 recovering);
     }
 
-    /** Returns a node's answer; empty if the node closes while it is asked. */
-    public static <T> Optional<T> ask(Supplier<T> question) {
+    /** Runs a query against a node; empty if it fails, for example because the node is closing. */
+    public static <T> Optional<T> tryQuery(Supplier<T> query) {
         try {
-            return Optional.of(question.get());
+            return Optional.of(query.get());
         } catch (IllegalStateException | DynamoException | ProblemException e) {
             return Optional.empty();
         }
     }
 
-    private Belief belief(String node, MemberStatus member) {
+    /**
+     * Returns a node's view of a member. It is reused while the state stays the same: a recomputed start time would
+     * differ slightly in each poll, and the overview would be published each time.
+     */
+    private Belief beliefAbout(String node, MemberStatus member) {
         String state = member.getState().name().toLowerCase(Locale.ROOT);
         return beliefs.compute(
                 node + " " + member.getId(),
@@ -311,7 +335,7 @@ public final class ClusterWatch implements AutoCloseable {
                         : new Belief(
                                 state,
                                 clock.millis() - TimeUnit.NANOSECONDS.toMillis(member.getSinceNanos()),
-                                member.getWhy()));
+                                member.getReason()));
     }
 
     @Override

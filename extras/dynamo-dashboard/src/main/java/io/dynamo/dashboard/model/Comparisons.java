@@ -7,9 +7,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Keeps the last exchange that found a difference, by partition and pair of replicas (anti-entropy, Dynamo §4.7).
- *
- * <p>Thread-safe.
+ * Keeps the last anti-entropy exchange (a comparison of Merkle trees, Dynamo §4.7) that found a difference, per
+ * partition and pair of replicas. Thread-safe.
  */
 public final class Comparisons {
 
@@ -21,7 +20,7 @@ public final class Comparisons {
      * @param a the replica that started it
      * @param at when it ended, in milliseconds since 1970
      * @param path the tree nodes that differed, from the root down
-     * @param copied whether {@code a} copied the keys from {@code b} without comparing them, as a new owner does
+     * @param copied whether {@code a} copied the keys from {@code b} without comparing them, as a new replica does
      */
     public record Result(
             String a,
@@ -34,7 +33,7 @@ public final class Comparisons {
             boolean copied) {}
 
     private final Map<String, Result> kept = new LinkedHashMap<>();
-    private long equal;
+    private long equalCount;
 
     synchronized Result add(NodeEvent.ReplicasCompared event) {
         Result result = new Result(
@@ -47,12 +46,12 @@ public final class Comparisons {
                 event.keysDiffering(),
                 event.copied());
         if (result.keysDiffering() == 0) {
-            equal++;
+            equalCount++;
             return result;
         }
-        String place = result.partition() + " " + result.a() + " " + result.b();
-        kept.remove(place);
-        kept.put(place, result);
+        String partitionAndPair = result.partition() + " " + result.a() + " " + result.b();
+        kept.remove(partitionAndPair);
+        kept.put(partitionAndPair, result);
         if (kept.size() > KEPT_MAX) {
             kept.remove(kept.keySet().iterator().next());
         }
@@ -65,7 +64,7 @@ public final class Comparisons {
     }
 
     /** Returns how many exchanges found no difference. */
-    public synchronized long equal() {
-        return equal;
+    public synchronized long equalCount() {
+        return equalCount;
     }
 }

@@ -31,7 +31,7 @@ public final class EventLog {
      * @param id grows by one with each line
      * @param at milliseconds since 1970
      * @param nodes the nodes that the line is about
-     * @param traceId the trace of the request that the line is about
+     * @param traceId the trace of the request that the line is about; null for other lines
      */
     public record Line(
             long id,
@@ -44,7 +44,7 @@ public final class EventLog {
     private final Journal journal;
     private final Clock clock = Clock.systemUTC();
     private final Deque<Line> kept = new ArrayDeque<>();
-    private long last;
+    private long lastId;
     private long chars;
 
     public EventLog(Journal journal) {
@@ -52,7 +52,7 @@ public final class EventLog {
     }
 
     public void add(Kind kind, String text, List<String> nodes) {
-        add(kind, text, nodes, null);
+        add(kind, text, nodes, /* traceId= */ null);
     }
 
     void add(RequestTrace trace) {
@@ -60,7 +60,7 @@ public final class EventLog {
     }
 
     private synchronized void add(Kind kind, String text, List<String> nodes, @Nullable Long traceId) {
-        Line line = new Line(++last, clock.millis(), kind, text, List.copyOf(nodes), traceId);
+        Line line = new Line(++lastId, clock.millis(), kind, text, List.copyOf(nodes), traceId);
         kept.addFirst(line);
         chars += text.length();
         while (kept.size() > KEPT_MAX || chars > CHARS_MAX) {
@@ -69,11 +69,7 @@ public final class EventLog {
         journal.append("log", line);
     }
 
-    /**
-     * Returns the newest lines, newest first.
-     *
-     * @param after the id of the last line that the caller has
-     */
+    /** Returns up to {@code max} lines whose id is greater than {@code after}, newest first. */
     public synchronized List<Line> lines(long after, int max) {
         Stream<Line> newer = kept.stream().takeWhile(line -> line.id() > after);
         return newer.limit(max).toList();

@@ -10,14 +10,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * Dispatches the events of all nodes to the parts of the model.
- *
- * <p>Thread-safe; each node emits its events in order.
+ * Passes the events of all nodes to the tables behind the page of one store, to its log, and to its event stream (the
+ * {@link Journal}). Most events of a key are shown only if the key is <em>watched</em>, which means that the dashboard
+ * has recently used it. Thread-safe; each node emits its events in order.
  */
 public final class EventReceiver implements Consumer<NodeEvent> {
 
-    /** A node starts with this share for background work and then raises it, so only a lower share is logged. */
-    private static final double USUAL_SHARE = 1.0 / 4;
+    /** A node's initial share of resources for background work. Only a lower share is logged as throttling. */
+    private static final double INITIAL_SHARE = 1.0 / 4;
 
     private final String store;
     private final Journal journal;
@@ -29,7 +29,7 @@ public final class EventReceiver implements Consumer<NodeEvent> {
     private final GossipNews gossip;
     private final ClusterBackend backend;
     private final ViewChanges views;
-    private final Set<String> slowed = ConcurrentHashMap.newKeySet();
+    private final Set<String> throttledNodes = ConcurrentHashMap.newKeySet();
 
     public EventReceiver(
             String store, Journal journal, EventLog log, KeyHistories keys, Parts parts, ClusterBackend backend) {
@@ -51,17 +51,17 @@ public final class EventReceiver implements Consumer<NodeEvent> {
     @Override
     public void accept(NodeEvent event) {
         if (event instanceof NodeEvent.RequestDone done) {
-            requestDone(done);
+            onRequestDone(done);
         } else if (event instanceof NodeEvent.RequestServed served) {
             traces.served(served);
         } else if (event instanceof NodeEvent.RecordChanged changed) {
-            recordChanged(changed);
+            onRecordChanged(changed);
         } else if (event instanceof NodeEvent.HintStored stored) {
-            hintStored(stored);
+            onHintStored(stored);
         } else if (event instanceof NodeEvent.HintDelivered delivered) {
-            hintDelivered(delivered);
+            onHintDelivered(delivered);
         } else if (event instanceof NodeEvent.ReplicasCompared compared) {
-            replicasCompared(compared);
+            onReplicasCompared(compared);
         } else if (event instanceof NodeEvent.GossipRound round) {
             gossip.add(round);
         } else if (event instanceof NodeEvent.ClusterChanged changed) {
@@ -69,15 +69,16 @@ public final class EventReceiver implements Consumer<NodeEvent> {
         } else if (event instanceof NodeEvent.MemberChanged changed) {
             views.add(changed);
         } else {
-            other(event);
+            onOtherEvent(event);
         }
     }
 
-    private void requestDone(NodeEvent.RequestDone done) {
+    private void onRequestDone(NodeEvent.RequestDone done) {
         if (!store.equals(done.store())) {
             return;
         }
         boolean isWatched = keys.isWatched(done.key());
+        // Replicas report only requests for watched keys, and only if the request has reached them.
         var unused = traces.add(done, replica -> isWatched && backend.reaches(done.node(), replica))
                 .thenAccept(trace -> {
                     if (isWatched) {
@@ -87,20 +88,21 @@ public final class EventReceiver implements Consumer<NodeEvent> {
                 });
     }
 
-    private void recordChanged(NodeEvent.RecordChanged changed) {
+    private void onRecordChanged(NodeEvent.RecordChanged changed) {
         if (store.equals(changed.record().store())
                 && keys.isWatched(changed.record().key())) {
-            keys.stored(changed.node(), changed.record());
+            keys.recordCopy(changed.node(), changed.record());
         }
     }
 
-    private void hintStored(NodeEvent.HintStored stored) {
+    private void onHintStored(NodeEvent.HintStored stored) {
         if (!store.equals(stored.store())) {
             return;
         }
-        boolean isPassing = backend.reaches(stored.node(), stored.target());
-        hints.stored(stored, isPassing);
-        if (!isPassing && keys.isWatched(stored.key())) {
+        // If the target is reachable, it was only slow. The hint is then delivered almost at once, and is not shown.
+        boolean isTransient = backend.reaches(stored.node(), stored.target());
+        hints.onHintStored(stored, isTransient);
+        if (!isTransient && keys.isWatched(stored.key())) {
             String holder = NodeIds.format(stored.node());
             String target = NodeIds.format(stored.target());
             log.add(
@@ -113,11 +115,11 @@ public final class EventReceiver implements Consumer<NodeEvent> {
     /** A hint delivery, which the page animates. */
     private record Delivered(String from, String to, String key, long at) {}
 
-    private void hintDelivered(NodeEvent.HintDelivered delivered) {
+    private void onHintDelivered(NodeEvent.HintDelivered delivered) {
         if (!store.equals(delivered.store())) {
             return;
         }
-        if (hints.delivered(delivered) && keys.isWatched(delivered.key())) {
+        if (hints.onHintDelivered(delivered) && keys.isWatched(delivered.key())) {
             String holder = NodeIds.format(delivered.node());
             String target = NodeIds.format(delivered.target());
             journal.append(
@@ -131,7 +133,7 @@ public final class EventReceiver implements Consumer<NodeEvent> {
         }
     }
 
-    private void replicasCompared(NodeEvent.ReplicasCompared compared) {
+    private void onReplicasCompared(NodeEvent.ReplicasCompared compared) {
         Comparisons.Result result = comparisons.add(compared);
         if (result.keysDiffering() > 0) {
             journal.append("comparison", result);
@@ -139,15 +141,15 @@ public final class EventReceiver implements Consumer<NodeEvent> {
         }
     }
 
-    private void throttleChanged(String node, double share) {
-        if (share >= USUAL_SHARE) {
-            slowed.remove(node);
-        } else if (slowed.add(node)) {
+    private void onThrottleChanged(String node, double share) {
+        if (share >= INITIAL_SHARE) {
+            throttledNodes.remove(node);
+        } else if (throttledNodes.add(node)) {
             log.add(Kind.NODE, node + " throttles its background work, to keep requests fast", List.of(node));
         }
     }
 
-    private void other(NodeEvent event) {
+    private void onOtherEvent(NodeEvent event) {
         String node = NodeIds.format(event.node());
         if (event instanceof NodeEvent.RecoveryChanged recovery && recovery.partitionsLeft() == 0) {
             log.add(Kind.REPAIR, node + " has copied all its partitions", List.of(node));
@@ -163,8 +165,9 @@ public final class EventReceiver implements Consumer<NodeEvent> {
                             + refused.reason(),
                     List.of(node, target));
         } else if (event instanceof NodeEvent.ThrottleChanged throttle) {
-            throttleChanged(node, throttle.share());
+            onThrottleChanged(node, throttle.share());
         } else if (event instanceof NodeEvent.EventsLost lost) {
+            // A count of 0 means that the number of lost events is unknown.
             log.add(
                     Kind.NODE,
                     lost.count() == 0

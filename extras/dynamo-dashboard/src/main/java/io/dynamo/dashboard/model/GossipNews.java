@@ -11,10 +11,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Collects the gossip between nodes (Dynamo §4.8), and publishes it once a second. Also tracks how the last step of a
- * cluster change has spread.
- *
- * <p>Thread-safe.
+ * Collects the gossip exchanges between nodes (Dynamo §4.8), and publishes them in one batch per second. A membership
+ * change proceeds in numbered steps, which spread by gossip. This class also tracks which nodes know the latest step,
+ * so that the page can show how it spreads. Thread-safe.
  */
 public final class GossipNews {
 
@@ -34,9 +33,9 @@ public final class GossipNews {
     private record Round(List<Talk> talks) {}
 
     /**
-     * A node that knows the last step of a cluster change.
+     * A node that knows the latest step of a membership change.
      *
-     * @param by the node that it learned the step from; empty if it leads the change, or has emitted no event for it
+     * @param by the node that it learned the step from; empty if this node made the step, or the source is unknown
      * @param at since when, in milliseconds since 1970
      */
     record Informed(String node, String by, long at) {}
@@ -45,7 +44,8 @@ public final class GossipNews {
     private final Deque<Talk> kept = new ArrayDeque<>();
     private final List<Talk> round = new ArrayList<>();
     private final Map<String, Informed> informed = new TreeMap<>();
-    private long step;
+    /** The highest step number seen so far; 0 before the first. */
+    private long latestStep;
 
     public GossipNews(Journal journal) {
         this.journal = journal;
@@ -59,64 +59,65 @@ public final class GossipNews {
                 event.changed()));
     }
 
+    /** Records that a node has learned a step. The node that told it must know the step too. */
     synchronized void add(NodeEvent.ClusterChanged event) {
         Informed learner = new Informed(
                 NodeIds.format(event.node()),
                 NodeIds.format(event.learnedFrom()),
                 event.at().toEpochMilli());
-        if (isLast(event.number())) {
+        if (advanceTo(event.number())) {
             informed.put(learner.node(), learner);
             if (!learner.by().isEmpty()) {
-                informed.putIfAbsent(learner.by(), new Informed(learner.by(), "", learner.at()));
+                informed.putIfAbsent(learner.by(), new Informed(learner.by(), /* by= */ "", learner.at()));
             }
         }
         if (!learner.by().isEmpty()) {
-            add(new Talk(learner.by(), learner.node(), learner.at(), true));
+            add(new Talk(learner.by(), learner.node(), learner.at(), /* changed= */ true));
         }
     }
 
-    /** Records that a node knows a step without an event for it: the node joined before the dashboard subscribed. */
-    synchronized void knows(String node, long number, long at) {
-        if (isLast(number)) {
-            informed.putIfAbsent(node, new Informed(node, "", at));
+    /** Records a step found by polling a node. The node's event is missing if it came before the dashboard listened. */
+    synchronized void recordKnownStep(String node, long number, long at) {
+        if (advanceTo(number)) {
+            informed.putIfAbsent(node, new Informed(node, /* by= */ "", at));
         }
     }
 
-    private boolean isLast(long number) {
-        if (number > step) {
-            step = number;
+    /** Moves on to this step if it is newer, and returns whether it is now the latest. */
+    private boolean advanceTo(long number) {
+        if (number > latestStep) {
+            latestStep = number;
             informed.clear();
         }
-        return number == step;
+        return number == latestStep;
     }
 
-    /** Returns whether a node is not yet known to have the last step of a change. */
+    /** Returns whether a node is not yet known to have the latest step; false before the first step. */
     synchronized boolean isUninformed(String node) {
-        return step > 0 && !informed.containsKey(node);
+        return latestStep > 0 && !informed.containsKey(node);
     }
 
-    /** Returns the nodes that know the last step. */
     synchronized List<Informed> informed() {
         return List.copyOf(informed.values());
     }
 
+    /** Adds an exchange. If the current round (batch) is a second old, publishes it first and starts a new one. */
     private synchronized void add(Talk talk) {
         kept.addFirst(talk);
         if (kept.size() > KEPT_MAX) {
             kept.removeLast();
         }
         if (!round.isEmpty() && talk.at() - round.get(0).at() >= ROUND_MILLIS) {
-            journal.append("gossip", new Round(worthShowing()));
+            journal.append("gossip", new Round(talksToShow()));
             round.clear();
         }
         round.add(talk);
     }
 
     /**
-     * Limits the exchanges shown per round, preferring those that carried a change. A large cluster has hundreds each
-     * second.
+     * Selects at most 20 of the hundreds of exchanges that a round may have, preferring those that carried a change.
      */
-    private List<Talk> worthShowing() {
+    private List<Talk> talksToShow() {
         return round.stream()
                 .sorted(Comparator.comparing(Talk::changed).reversed())
                 .limit(SHOWN_MAX)
@@ -124,7 +125,7 @@ public final class GossipNews {
     }
 
     /** Returns the last exchanges, newest first. */
-    public synchronized List<Talk> last(int max) {
+    public synchronized List<Talk> recentTalks(int max) {
         return kept.stream().limit(max).toList();
     }
 }

@@ -8,11 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/**
- * Lists the hints that fallbacks store for primaries (hinted handoff, Dynamo §4.6).
- *
- * <p>Thread-safe.
- */
+/** Lists the hints that fallback nodes store for primary replicas (hinted handoff, Dynamo §4.6). Thread-safe. */
 public final class HintTable {
 
     private static final int KEPT_MAX = 100;
@@ -29,7 +25,9 @@ public final class HintTable {
     private record Place(String holder, String target, String key) {}
 
     private final Map<Place, Hint> hints = new LinkedHashMap<>();
-    private final Set<Place> passing = new LinkedHashSet<>();
+    /** The hints that are not shown because their target is reachable. Kept so that their delivery is hidden too. */
+    private final Set<Place> transientHints = new LinkedHashSet<>();
+
     private Runnable listener = () -> {};
 
     /** Sets the listener that is called after each change; it must not block. */
@@ -40,15 +38,15 @@ public final class HintTable {
     /**
      * Records a hint.
      *
-     * @param isPassing whether the primary is reachable. A hint names every primary that had not answered yet; a hint
-     *     for a reachable one is delivered within a moment, and is not shown
+     * @param isTransient whether the primary is reachable. A fallback stores a hint for every primary that has not
+     *     responded yet, even if it is only slow. Such a hint is delivered almost at once, and is not shown
      */
-    synchronized void stored(NodeEvent.HintStored event, boolean isPassing) {
+    synchronized void onHintStored(NodeEvent.HintStored event, boolean isTransient) {
         Place place = new Place(NodeIds.format(event.node()), NodeIds.format(event.target()), event.key());
-        if (isPassing) {
-            passing.add(place);
-            if (passing.size() > KEPT_MAX) {
-                passing.remove(passing.iterator().next());
+        if (isTransient) {
+            transientHints.add(place);
+            if (transientHints.size() > KEPT_MAX) {
+                transientHints.remove(transientHints.iterator().next());
             }
             return;
         }
@@ -62,10 +60,10 @@ public final class HintTable {
     }
 
     /** Removes a delivered hint. Returns whether the delivery should be shown. */
-    synchronized boolean delivered(NodeEvent.HintDelivered event) {
+    synchronized boolean onHintDelivered(NodeEvent.HintDelivered event) {
         String target = NodeIds.format(event.target());
         Place place = new Place(NodeIds.format(event.node()), target, event.key());
-        if (passing.remove(place)) {
+        if (transientHints.remove(place)) {
             return false;
         }
         hints.remove(place);
@@ -73,8 +71,8 @@ public final class HintTable {
         return true;
     }
 
-    /** Removes a holder's hints that are older than its report, unless the report lists their target. */
-    synchronized void reported(String holder, Set<String> targets, long millis) {
+    /** Removes the hints that a holder no longer has: at {@code millis}, it had hints only for {@code targets}. */
+    synchronized void removeStale(String holder, Set<String> targets, long millis) {
         hints.values()
                 .removeIf(hint ->
                         hint.holder().equals(holder) && !targets.contains(hint.target()) && hint.since() < millis);

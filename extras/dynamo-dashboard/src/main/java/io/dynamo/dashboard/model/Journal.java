@@ -7,20 +7,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Numbers the events for the pages and keeps the last ones, so that a page can resume after losing its connection.
- *
- * <p>Thread-safe.
+ * Numbers the events that are sent to the open browser pages, and keeps the latest ones, so that a page can resume
+ * after losing its connection. Thread-safe.
  */
 public final class Journal {
 
     private static final int KEPT_MAX = 10_000;
     private static final long CHARS_MAX = 1_000_000;
 
-    /**
-     * One event as the pages receive it.
-     *
-     * @param json the event, including its number and type
-     */
+    /** One event as the pages receive it. {@code json} includes its number and type. */
     public record Entry(long number, String json) {}
 
     private record Numbered(long number, String type, Object data) {}
@@ -32,14 +27,14 @@ public final class Journal {
     /**
      * Creates an empty journal.
      *
-     * @param last the number before the first event; higher than the numbers of an earlier server, so that its pages
-     *     reload
+     * @param last the number before the first event. It must exceed all numbers of an earlier run of the server. A page
+     *     that is still open from that run then finds that it has missed events, and reloads
      */
     public Journal(long last) {
         this.last = last;
     }
 
-    /** Appends an event and wakes those that wait for it. */
+    /** Appends an event, and wakes the threads that are waiting in {@link #awaitEventsAfter}. */
     public synchronized void append(String type, Object data) {
         last++;
         Entry entry = new Entry(last, Json.write(new Numbered(last, type, data)));
@@ -59,10 +54,11 @@ public final class Journal {
     /**
      * Returns the events after a number. Waits for one if there is none yet.
      *
-     * @return empty if some of them are no longer kept
+     * @return an empty list if none has arrived in time; no list if some are no longer kept, or the number is unknown
      */
-    @SuppressWarnings("WaitNotInLoop") // an early return is an empty list
-    public synchronized Optional<List<Entry>> after(long number, long waitMillis) throws InterruptedException {
+    @SuppressWarnings("WaitNotInLoop") // a spurious wakeup only returns an empty list
+    public synchronized Optional<List<Entry>> awaitEventsAfter(long number, long waitMillis)
+            throws InterruptedException {
         if (number == last && waitMillis > 0) {
             wait(waitMillis);
         }

@@ -18,71 +18,66 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Keeps the histories of the watched keys.
- *
- * <p>Thread-safe.
- */
+/** Keeps a {@link KeyHistory} for each watched key, which is a key whose changes the nodes report. Thread-safe. */
 public final class KeyHistories {
 
     /**
      * The history of a key.
      *
      * @param versions its versions, oldest first; in an event, only the changed ones
-     * @param heads the dots of the versions that were not replaced
+     * @param heads the ids of the current versions, which no write has replaced
      * @param holdings the versions that each node stores
      */
     public record View(
             String key, List<Version> versions, List<String> heads, Map<String, KeyHistory.Holding> holdings) {}
 
-    /** The limit of all histories together; a character takes two bytes at most. */
+    /** The memory limit of all histories together, in characters of at most two bytes. */
     static final long CHARS_MAX = 2_000_000;
 
     private final Journal journal;
     private final int keysMax;
-    private final Function<byte[], String> text;
+    private final Function<byte[], String> valueToText;
     private final Map<String, KeyHistory> keys = new LinkedHashMap<>();
-    private final Map<String, Long> chars = new HashMap<>();
+    private final Map<String, Long> charsByKey = new HashMap<>();
 
-    /** {@code keysMax} is the number of keys that the nodes watch: any further history would go stale. */
+    /** Keeps at most {@code keysMax} histories, which is the number of keys that the nodes can watch. */
     public KeyHistories(Journal journal, Function<byte[], String> text, int keysMax) {
         this.keysMax = keysMax;
         this.journal = journal;
-        this.text = text;
+        this.valueToText = text;
     }
 
-    private KeyHistory of(String key) {
-        return keys.computeIfAbsent(key, ignored -> new KeyHistory(text));
+    private KeyHistory historyOf(String key) {
+        return keys.computeIfAbsent(key, ignored -> new KeyHistory(valueToText));
     }
 
     /** Records what a node stores for a key, and publishes the change. */
-    synchronized void stored(String node, LocalRecord record) {
-        KeyHistory history = of(record.key());
-        List<Version> changed = history.stored(node, record);
+    synchronized void recordCopy(String node, LocalRecord record) {
+        KeyHistory history = historyOf(record.key());
+        List<Version> changed = history.recordCopy(node, record);
         keepWithinLimit(record.key());
         journal.append("key", new View(record.key(), changed, history.heads(), history.holdings()));
     }
 
     /**
-     * Forgets the copies of former owners, because nodes that are down or have left emit no events.
-     *
-     * @param places returns the current placement of keys
+     * Forgets the copies on nodes that are no longer among a key's N replicas. A node that is down or has left emits no
+     * event when it loses a key. {@code places} returns the current preference lists of keys.
      */
-    public void ownersChanged(Function<List<String>, List<PlacedKey>> places) {
-        List<String> all = all();
-        // Outside the lock: a node in another process answers only after its events, and those need the lock.
+    public void forgetFormerPrimaries(Function<List<String>, List<PlacedKey>> places) {
+        List<String> all = watchedKeys();
+        // Query without the lock: a remote node responds only after its earlier events, whose handlers need the lock.
         Iterator<PlacedKey> place = places.apply(all).iterator();
-        all.forEach(key -> ownersChanged(key, place.next()));
+        all.forEach(key -> forgetFormerPrimaries(key, place.next()));
     }
 
-    private synchronized List<String> all() {
+    private synchronized List<String> watchedKeys() {
         return List.copyOf(keys.keySet());
     }
 
-    private synchronized void ownersChanged(String key, PlacedKey place) {
-        KeyHistory history = of(key);
-        if (history.ownersChanged(place.preferenceList().subList(0, place.n()))) {
-            journal.append("key", new View(key, List.of(), history.heads(), history.holdings()));
+    private synchronized void forgetFormerPrimaries(String key, PlacedKey place) {
+        KeyHistory history = historyOf(key);
+        if (history.forgetFormerPrimaries(place.preferenceList().subList(0, place.n()))) {
+            journal.append("key", new View(key, /* versions= */ List.of(), history.heads(), history.holdings()));
         }
     }
 
@@ -90,10 +85,11 @@ public final class KeyHistories {
      * Records a write of the dashboard. The future completes when a node reports the version; cancel it to stop
      * waiting.
      */
-    public synchronized CompletableFuture<Version> written(
-            String key, String coordinator, @Nullable String value, Context given, Context got) {
-        KeyHistory history = of(key);
-        CompletableFuture<Version> version = history.written(coordinator, value, given.toToken(), got.toToken());
+    public synchronized CompletableFuture<Version> recordWrite(
+            String key, String coordinator, @Nullable String value, Context requestContext, Context responseContext) {
+        KeyHistory history = historyOf(key);
+        CompletableFuture<Version> version =
+                history.recordWrite(coordinator, value, requestContext.toToken(), responseContext.toToken());
         if (version.isDone()) {
             journal.append("key", new View(key, List.of(version.join()), history.heads(), history.holdings()));
         }
@@ -101,30 +97,32 @@ public final class KeyHistories {
     }
 
     /** Returns the versions that a read has found, and remembers that its context stands for them. */
-    public synchronized List<Version> found(String key, List<String> siblings, Context context) {
-        KeyHistory history = of(key);
+    public synchronized List<Version> recordRead(String key, List<String> siblings, Context context) {
+        KeyHistory history = historyOf(key);
         List<String> heads = history.heads();
+        // A read returns only values. Match each to the newest version with that value, preferring a current version.
         List<Version> found = new ArrayList<>();
         for (String sibling : siblings) {
             String value = Json.normalized(sibling);
             history.versions().stream()
                     .filter(version -> Objects.equals(version.value(), value) && !found.contains(version))
-                    .reduce((a, b) -> heads.contains(a.id()) && !heads.contains(b.id()) ? a : b)
+                    .reduce((older, newer) -> heads.contains(older.id()) && !heads.contains(newer.id()) ? older : newer)
                     .ifPresent(found::add);
         }
-        history.remember(context.toToken(), found.stream().map(Version::id).toList());
+        history.rememberContext(
+                context.toToken(), found.stream().map(Version::id).toList());
         keepWithinLimit(key);
         return found;
     }
 
-    /** Shrinks the largest histories, after that of a key has grown. */
+    /** Updates the size of a key's history, and shrinks the largest histories until all fit within the limit. */
     private void keepWithinLimit(String key) {
-        chars.put(key, of(key).chars());
-        while (chars.values().stream().mapToLong(Long::longValue).sum() > CHARS_MAX) {
-            String largest = Collections.max(chars.entrySet(), Map.Entry.comparingByValue())
+        charsByKey.put(key, historyOf(key).estimatedChars());
+        while (charsByKey.values().stream().mapToLong(Long::longValue).sum() > CHARS_MAX) {
+            String largest = Collections.max(charsByKey.entrySet(), Map.Entry.comparingByValue())
                     .getKey();
-            of(largest).shrink();
-            chars.put(largest, of(largest).chars());
+            historyOf(largest).shrink();
+            charsByKey.put(largest, historyOf(largest).estimatedChars());
         }
     }
 
@@ -139,14 +137,14 @@ public final class KeyHistories {
         return keys.containsKey(key);
     }
 
-    /** Starts to record the events of a key. Evicts no key that {@link WatchedKeys} still has. */
+    /** Starts to record the events of a key. Evicts the least recently used key, as {@link WatchedKeys} does. */
     public synchronized void watch(String key) {
         KeyHistory known = keys.remove(key);
-        keys.put(key, known == null ? new KeyHistory(text) : known);
+        keys.put(key, known == null ? new KeyHistory(valueToText) : known);
         if (keys.size() > keysMax) {
             String oldest = keys.keySet().iterator().next();
             keys.remove(oldest);
-            chars.remove(oldest);
+            charsByKey.remove(oldest);
         }
     }
 }

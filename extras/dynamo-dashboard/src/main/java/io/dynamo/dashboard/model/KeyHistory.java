@@ -21,28 +21,40 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the versions of one key from the records of all nodes, and keeps the replaced versions that nodes discard.
+ * Reconstructs the version graph of one key, including the replaced versions that the nodes have discarded.
  *
- * <p>Not thread-safe.
+ * <p>Nodes report only their current <em>record</em> of the key (its siblings and vector clock), so the parents of a
+ * version are inferred in two ways:
+ *
+ * <ul>
+ *   <li>If versions disappear from a node's record when a new one appears, they are its parents, provided that the node
+ *       wrote the new version or has no other.
+ *   <li>A write through the dashboard carries a context, and the versions that this context covers are its parents. The
+ *       write is matched to a reported version by coordinator and value; either of the two may arrive first.
+ * </ul>
+ *
+ * <p>A version is identified by its <em>dot</em>, {@code actor:counter}. The <em>actor</em> is the id under which a
+ * node writes, and changes when the node restarts. A <em>detached</em> dot is a write that a record knows but its clock
+ * does not cover, because an earlier write of that actor is missing. Not thread-safe.
  */
 public final class KeyHistory {
 
     private static final int VERSIONS_MAX = 200;
     private static final int CONTEXTS_MAX = 400;
 
-    /** What a small object is assumed to cost. */
+    /** The estimated memory of a small object, in characters. */
     private static final int ITEM_CHARS = 100;
 
     /**
      * One node's copy of the key.
      *
      * @param versions the dots of the versions
-     * @param old whether the node has missed a write
-     * @param hintFor the primaries for which the node stores the versions; empty if it is a primary
+     * @param old whether the node's versions differ from the key's current versions
+     * @param hintFor the primary replicas for which the node keeps a hint; empty if it is a primary itself
      */
     public record Holding(List<String> versions, boolean old, List<String> hintFor) {}
 
-    /** A write through the dashboard: its version is recognised by coordinator and value. */
+    /** A write through the dashboard, with the context of its response. {@code value} is null for a delete. */
     private record Write(
             String coordinator,
             @Nullable String value,
@@ -50,49 +62,45 @@ public final class KeyHistory {
             String context,
             CompletableFuture<Version> version) {}
 
-    private final Function<byte[], String> text;
+    private final Function<byte[], String> valueToText;
     private final Map<String, Version> versions = new LinkedHashMap<>();
     private final Map<String, LocalRecord> records = new TreeMap<>();
-    private final Map<String, List<String>> seenBy = new LinkedHashMap<>();
-    private final List<Write> unmatched = new ArrayList<>();
-    private final Map<String, List<String>> actors = new TreeMap<>();
-    private int count;
+    private final Map<String, List<String>> dotsByContext = new LinkedHashMap<>();
+    private final List<Write> unmatchedWrites = new ArrayList<>();
+    private final Map<String, List<String>> actorsByNode = new TreeMap<>();
+    private int lastVersionNumber;
 
     KeyHistory(Function<byte[], String> text) {
-        this.text = text;
+        this.valueToText = text;
     }
 
-    /**
-     * Records a node's current copy.
-     *
-     * @return the versions that are new, or have new details
-     */
-    List<Version> stored(String node, LocalRecord record) {
+    /** Records a node's current copy, and returns the versions that are new or have new details. */
+    List<Version> recordCopy(String node, LocalRecord record) {
         LocalRecord before = records.put(node, withoutValues(record));
         if (record.versions().isEmpty()) {
             records.remove(node);
         }
-        List<String> had = before == null ? List.of() : dots(before);
+        List<String> oldDots = before == null ? List.of() : dots(before);
         List<String> replaced =
-                had.stream().filter(dot -> !dots(record).contains(dot)).toList();
+                oldDots.stream().filter(dot -> !dots(record).contains(dot)).toList();
         List<Version> changed = new ArrayList<>();
         record.versions().stream()
-                .filter(version -> !had.contains(dot(version.writtenBy())))
+                .filter(version -> !oldDots.contains(dot(version.writtenBy())))
                 .sorted(Comparator.comparing(LocalVersion::writtenAt))
                 .forEach(version -> {
-                    // Another node may get several siblings at once, and cannot tell which of them replaced what.
+                    // A replica may receive several siblings at once, and then the parents of each are unknown.
                     boolean isWriter = version.writtenBy().node().equals(node);
-                    boolean isCause = isWriter || record.versions().size() == 1;
+                    boolean areParentsKnown = isWriter || record.versions().size() == 1;
                     Version known = versions.get(dot(version.writtenBy()));
                     if (known == null || isWriter) {
-                        Version found = known == null ? describe(version, record) : known;
-                        changed.add(add(after(found, isCause ? replaced : List.of(), found.context())));
+                        Version found = known == null ? newVersion(version, record) : known;
+                        changed.add(add(withParents(found, areParentsKnown ? replaced : List.of(), found.context())));
                     }
                 });
         return changed;
     }
 
-    /** Values are stored once, with the versions, rather than for each node. */
+    /** Strips the values from a record, because {@code versions} already has one copy of each. */
     private static LocalRecord withoutValues(LocalRecord record) {
         List<LocalVersion> bare = record.versions().stream()
                 .map(version -> new LocalVersion(version.writtenBy(), version.writtenAt(), Optional.empty()))
@@ -101,12 +109,12 @@ public final class KeyHistory {
     }
 
     /** Estimates the memory of the versions and contexts, in characters. */
-    long chars() {
+    long estimatedChars() {
         return versions.values().stream()
                         .mapToLong(version -> ITEM_CHARS * (1L + version.seen().size())
                                 + Objects.toString(version.value(), "").length())
                         .sum()
-                + seenBy.keySet().stream()
+                + dotsByContext.keySet().stream()
                         .mapToLong(context -> ITEM_CHARS + (long) context.length())
                         .sum();
     }
@@ -114,153 +122,153 @@ public final class KeyHistory {
     /** Forgets the oldest version and the oldest context. */
     void shrink() {
         versions.keySet().stream().findFirst().ifPresent(versions::remove);
-        seenBy.keySet().stream().findFirst().ifPresent(seenBy::remove);
+        dotsByContext.keySet().stream().findFirst().ifPresent(dotsByContext::remove);
     }
 
-    private Version describe(LocalVersion version, LocalRecord record) {
-        Version.Entry dot = entry(version.writtenBy());
-        // A version without siblings has seen every other write that its record knows.
-        List<Version.Entry> seen = known(record)
+    private Version newVersion(LocalVersion version, LocalRecord record) {
+        Version.Entry dot = toPageEntry(version.writtenBy());
+        // A version without siblings has seen all other writes that its record knows. With siblings, assume none.
+        List<Version.Entry> seen = knownWrites(record)
                 .filter(ignored -> record.versions().size() == 1)
-                .flatMap(writes -> writes.before(dot).stream())
+                .flatMap(writes -> writes.without(dot).stream())
                 .toList();
         return new Version(
                 dot(version.writtenBy()),
-                "v" + ++count,
+                "v" + ++lastVersionNumber,
                 version.value()
-                        .map(text)
+                        .map(valueToText)
                         .or(() -> version.withheldBytes().map(ShownValues::size))
                         .map(Json::normalized)
                         .orElse(null),
                 dot.node(),
                 dot,
                 seen,
-                List.of(),
+                /* parents= */ List.of(),
                 version.writtenAt().toEpochMilli(),
-                null);
+                /* context= */ null);
     }
 
     /** Returns the writes that a record knows, whether it still has their versions or not. */
-    private Stream<Version.Entry> known(LocalRecord record) {
+    private Stream<Version.Entry> knownWrites(LocalRecord record) {
         return Stream.concat(
-                record.clock().stream().map(this::entry),
-                record.detached().stream().map(this::entry).map(Version.Entry::alone));
+                record.clock().stream().map(this::toPageEntry),
+                record.detached().stream().map(this::toPageEntry).map(Version.Entry::lastWrite));
     }
 
-    private Version after(Version version, List<String> parents, @Nullable String context) {
+    private Version withParents(Version version, List<String> parents, @Nullable String context) {
         List<Version> read = Stream.concat(version.parents().stream(), parents.stream())
                 .map(versions::get)
                 .filter(Objects::nonNull)
                 .toList();
-        return version.after(read, context);
+        return version.withParents(read, context);
     }
 
+    /** Stores a version, and links it to the dashboard's write that created it, if that write is already recorded. */
     private Version add(Version found) {
         versions.put(found.id(), found);
         if (versions.size() > VERSIONS_MAX) {
             versions.remove(versions.keySet().iterator().next());
         }
-        unmatched.removeIf(write -> write.version().isDone());
-        return unmatched.stream()
-                .filter(write -> isOf(write, found))
+        unmatchedWrites.removeIf(write -> write.version().isDone());
+        return unmatchedWrites.stream()
+                .filter(write -> isVersionOf(write, found))
                 .findFirst()
-                .map(write -> match(write, found))
+                .map(write -> linkWriteToVersion(write, found))
                 .orElse(found);
     }
 
     /**
-     * Records a write through the dashboard, whose context reveals the parents of its version.
-     *
-     * @param value null for a tombstone
-     * @param given the context of the request
-     * @param got the context of the response
-     * @return completes when a node reports the version
+     * Records a write through the dashboard; {@code value} is null for a delete. The context of its request reveals the
+     * parents of its version. The future completes when a node reports that version.
      */
-    CompletableFuture<Version> written(String coordinator, @Nullable String value, String given, String got) {
+    CompletableFuture<Version> recordWrite(
+            String coordinator, @Nullable String value, String requestContext, String responseContext) {
         Write write = new Write(
                 NodeIds.format(coordinator),
                 value == null ? null : Json.normalized(value),
-                seenBy.getOrDefault(given, List.of()),
-                got,
+                dotsByContext.getOrDefault(requestContext, List.of()),
+                responseContext,
                 new CompletableFuture<>());
-        unmatched.removeIf(known -> known.version().isDone());
+        unmatchedWrites.removeIf(known -> known.version().isDone());
         List<Version> newestFirst = new ArrayList<>(versions.values());
         Collections.reverse(newestFirst);
         newestFirst.stream()
-                .filter(version -> isOf(write, version))
+                .filter(version -> isVersionOf(write, version))
                 .findFirst()
-                .ifPresentOrElse(version -> match(write, version), () -> unmatched.add(write));
+                .ifPresentOrElse(version -> linkWriteToVersion(write, version), () -> unmatchedWrites.add(write));
         return write.version();
     }
 
-    private static boolean isOf(Write write, Version version) {
+    /** A version with a context is already matched. One without a coordinator is a retry, and fits any node. */
+    private static boolean isVersionOf(Write write, Version version) {
         return version.context() == null
                 && (version.coordinator().isEmpty() || write.coordinator().equals(version.coordinator()))
                 && Objects.equals(write.value(), version.value());
     }
 
-    private Version match(Write write, Version version) {
-        unmatched.remove(write);
-        Version known = after(version.by(write.coordinator()), write.parents(), write.context());
+    private Version linkWriteToVersion(Write write, Version version) {
+        unmatchedWrites.remove(write);
+        Version known = withParents(version.withCoordinator(write.coordinator()), write.parents(), write.context());
         versions.put(version.id(), known);
-        remember(write.context(), List.of(version.id()));
+        rememberContext(write.context(), List.of(version.id()));
         write.version().complete(known);
         return known;
     }
 
     /** Remembers the versions that a context covers. */
-    void remember(String context, List<String> seen) {
-        seenBy.put(context, seen);
-        if (seenBy.size() > CONTEXTS_MAX) {
-            seenBy.remove(seenBy.keySet().iterator().next());
+    void rememberContext(String context, List<String> seen) {
+        dotsByContext.put(context, seen);
+        if (dotsByContext.size() > CONTEXTS_MAX) {
+            dotsByContext.remove(dotsByContext.keySet().iterator().next());
         }
     }
 
-    /** A node's counter starts again after a restart, so each incarnation gets a number. */
-    private Version.Entry entry(ClockEntry entry) {
+    /** Converts a clock entry for the page. A node has a new actor after each restart; these are numbered from 1. */
+    private Version.Entry toPageEntry(ClockEntry entry) {
         String node = NodeIds.format(entry.node());
-        List<String> known = actors.computeIfAbsent(node, ignored -> new ArrayList<>());
+        List<String> known = actorsByNode.computeIfAbsent(node, ignored -> new ArrayList<>());
         if (!known.contains(entry.actor())) {
             known.add(entry.actor());
         }
         int incarnation = known.indexOf(entry.actor()) + 1;
-        return new Version.Entry(node, null, entry.counter(), incarnation == 1 ? null : incarnation, entry.actor());
+        return new Version.Entry(
+                node, /* from= */ null, entry.counter(), incarnation == 1 ? null : incarnation, entry.actor());
     }
 
-    // --- what nodes store
-
-    /** Returns the versions that no node has replaced. */
+    /** Returns the dots of the key's current versions: those that some node stores and no node has replaced. */
     List<String> heads() {
         return records.values().stream()
                 .flatMap(record -> dots(record).stream())
                 .distinct()
                 .filter(dot -> records.values().stream().noneMatch(record -> hasReplaced(record, dot)))
-                .sorted(Comparator.comparingInt(this::place))
+                .sorted(Comparator.comparingInt(this::indexOfVersion))
                 .toList();
     }
 
-    private int place(String dot) {
+    private int indexOfVersion(String dot) {
         return new ArrayList<>(versions.keySet()).indexOf(dot);
     }
 
+    /** Returns whether a record has seen a write but no longer has its version. */
     private static boolean hasReplaced(LocalRecord record, String dot) {
         return !dots(record).contains(dot)
                 && (record.detached().stream().map(KeyHistory::dot).anyMatch(dot::equals)
-                        || record.clock().stream()
-                                .anyMatch(entry -> dot.startsWith(entry.actor() + ":")
-                                        && Long.parseLong(dot.substring(
-                                                        entry.actor().length() + 1))
-                                                <= entry.counter()));
+                        || record.clock().stream().anyMatch(entry -> covers(entry, dot)));
+    }
+
+    private static boolean covers(ClockEntry entry, String dot) {
+        String prefix = entry.actor() + ":";
+        return dot.startsWith(prefix) && Long.parseLong(dot.substring(prefix.length())) <= entry.counter();
     }
 
     /** Forgets the copies of nodes that are no longer primaries. Returns whether there were any. */
-    boolean ownersChanged(List<String> primaries) {
+    boolean forgetFormerPrimaries(List<String> primaries) {
         return records.entrySet()
                 .removeIf(stored -> !primaries.contains(stored.getKey())
                         && stored.getValue().hintFor().isEmpty());
     }
 
-    /** Returns each node's copy, by the node's id on the page. */
+    /** Returns each node's copy, by the node's id on the page. Hints that no primary needs any more are omitted. */
     Map<String, Holding> holdings() {
         List<String> heads = heads();
         Map<String, Holding> holdings = new TreeMap<>();
@@ -268,7 +276,7 @@ public final class KeyHistory {
             List<String> dots = dots(record);
             boolean old = dots.size() != heads.size() || !dots.containsAll(heads);
             List<String> targets = record.hintFor().stream()
-                    .filter(target -> !knows(target, dots))
+                    .filter(target -> !hasSeenAll(target, dots))
                     .toList();
             if (record.hintFor().isEmpty() || !targets.isEmpty()) {
                 holdings.put(NodeIds.format(node), new Holding(dots, old, NodeIds.format(targets)));
@@ -277,8 +285,8 @@ public final class KeyHistory {
         return holdings;
     }
 
-    /** Returns whether a node has the versions already. A hint names every primary that had not answered yet. */
-    private boolean knows(String node, List<String> dots) {
+    /** Returns whether a node has seen all these versions, in which case a hint for it is not shown. */
+    private boolean hasSeenAll(String node, List<String> dots) {
         LocalRecord record = records.get(node);
         return record != null && dots.stream().allMatch(dot -> dots(record).contains(dot) || hasReplaced(record, dot));
     }

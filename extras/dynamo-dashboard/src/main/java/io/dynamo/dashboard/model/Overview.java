@@ -21,8 +21,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Samples the status of a cluster for the console's first page, and keeps ten minutes of rates and latencies. Visitors
- * cause no requests to the cluster. Thread-safe.
+ * Samples the status of a cluster for the dashboard's first page, and keeps ten minutes of rates and latencies. The
+ * page is served from these samples, and causes no requests to the cluster. Thread-safe.
  */
 public final class Overview implements AutoCloseable {
 
@@ -32,7 +32,7 @@ public final class Overview implements AutoCloseable {
     /**
      * The answer to {@code GET api/overview}.
      *
-     * @param nowMillis the clock that the other times belong to
+     * @param nowMillis the current time on the monotonic clock that all times in this response use
      * @param status the latest status; null before the first one
      * @param statusMillis when it arrived
      * @param failure why the latest attempt has failed; null if it has not
@@ -45,7 +45,7 @@ public final class Overview implements AutoCloseable {
             List<Point> history) {}
 
     /**
-     * The requests per second between two samples, and their latencies; null if there was no request.
+     * The requests per second between two samples, and their latencies, which are null if there was no request.
      *
      * @param partial whether a member is missing from these figures
      */
@@ -66,17 +66,13 @@ public final class Overview implements AutoCloseable {
     private long latestMillis;
     private @Nullable String failure;
 
-    /**
-     * Begins to sample.
-     *
-     * @param admin is asked for each sample, and may throw while no node runs
-     */
+    /** Starts sampling. {@code admin} is called for each sample, and may throw while no node runs. */
     public Overview(Supplier<ClusterAdmin> admin) {
         this.admin = admin;
         var unused = sampler.scheduleWithFixedDelay(this::sample, 0, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** {@return what is known now} */
+    /** {@return the latest status and the history} */
     public synchronized Page page() {
         return new Page(
                 nowMillis(),
@@ -90,7 +86,7 @@ public final class Overview implements AutoCloseable {
         try {
             add(admin.get().status().toCompletableFuture().get());
         } catch (ExecutionException | RuntimeException e) {
-            failed(e instanceof ExecutionException ? Objects.requireNonNull(e.getCause()) : e);
+            recordFailure(e instanceof ExecutionException ? Objects.requireNonNull(e.getCause()) : e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -99,7 +95,7 @@ public final class Overview implements AutoCloseable {
     private synchronized void add(ClusterStatus status) {
         latestMillis = nowMillis();
         if (latest != null) {
-            history.add(between(latest, status, latestMillis));
+            history.add(pointBetween(latest, status, latestMillis));
         }
         if (history.size() > POINTS_MAX) {
             history.remove();
@@ -108,12 +104,15 @@ public final class Overview implements AutoCloseable {
         failure = null;
     }
 
-    private synchronized void failed(Throwable cause) {
+    private synchronized void recordFailure(Throwable cause) {
         failure = Objects.requireNonNullElse(cause.getMessage(), cause.toString());
     }
 
-    /** Adds up the members that are in both samples, and have not restarted in between. Each is timed by its own clock. */
-    static Point between(ClusterStatus before, ClusterStatus after, long atMillis) {
+    /**
+     * Computes the rates and latencies between two samples. A member counts only if it is in both and has not restarted
+     * in between. The elapsed time is the growth of the member's uptime.
+     */
+    static Point pointBetween(ClusterStatus before, ClusterStatus after, long atMillis) {
         double reads = 0;
         double writes = 0;
         double failed = 0;
@@ -140,6 +139,7 @@ public final class Overview implements AutoCloseable {
                 atMillis, reads, writes, failed, percentile(latencies, 0.5), percentile(latencies, 0.99), isPartial);
     }
 
+    /** Returns whether both samples are of the same node, with no restart (which resets its counters) between them. */
     private static boolean isSameRun(NodeStatus earlier, NodeStatus later) {
         return later.getId().equals(earlier.getId())
                 && later.getUptimeMillis() > earlier.getUptimeMillis()
@@ -148,12 +148,16 @@ public final class Overview implements AutoCloseable {
                 && later.getFailed() >= earlier.getFailed();
     }
 
+    /**
+     * Returns a percentile in milliseconds; null if there was no request. {@code latencies} is a histogram, which maps
+     * the upper bound of each bucket, in nanoseconds, to its number of requests.
+     */
     private static @Nullable Double percentile(SortedMap<Long, Long> latencies, double share) {
-        double left =
+        double remaining =
                 share * latencies.values().stream().mapToLong(Long::longValue).sum();
         for (Map.Entry<Long, Long> bucket : latencies.entrySet()) {
-            left -= bucket.getValue();
-            if (bucket.getValue() > 0 && left <= 0) {
+            remaining -= bucket.getValue();
+            if (bucket.getValue() > 0 && remaining <= 0) {
                 return bucket.getKey() / 1e6;
             }
         }

@@ -23,9 +23,9 @@ record ReportedRequest(
         Optional<CompletableFuture<ReportedRequest>> forwarded) {
 
     /** Completes when all nodes have reported. */
-    CompletableFuture<Void> whole() {
+    CompletableFuture<Void> allReported() {
         return forwarded
-                .map(coordinated -> coordinated.thenCompose(ReportedRequest::whole))
+                .map(coordinated -> coordinated.thenCompose(ReportedRequest::allReported))
                 .orElseGet(() -> CompletableFuture.allOf(served.toArray(CompletableFuture[]::new)));
     }
 
@@ -39,8 +39,8 @@ record ReportedRequest(
                 .flatMap(coordinated -> Optional.ofNullable(coordinated.getNow(null)))
                 // Another coordinator may have been tried before.
                 .filter(other -> other.done().node().equals(done.trace().coordinator()))
-                .map(other -> PlacedMessages.of(done, other.done(), other.messages()))
-                .orElseGet(() -> PlacedMessages.of(
+                .map(other -> PlacedMessages.withTrueTimes(done, other.done(), other.messages()))
+                .orElseGet(() -> PlacedMessages.withTrueTimes(
                         done,
                         served.stream()
                                 .flatMap(one -> Stream.ofNullable(one.getNow(null)))

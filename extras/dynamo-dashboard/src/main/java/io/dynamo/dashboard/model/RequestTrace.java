@@ -1,8 +1,8 @@
 package io.dynamo.dashboard.model;
 
 import io.dynamo.api.Trace;
+import io.dynamo.api.Trace.Kind;
 import io.dynamo.api.Trace.Message;
-import io.dynamo.api.Trace.What;
 import io.dynamo.api.inspect.NodeEvent;
 import io.dynamo.dashboard.backend.NodeIds;
 import java.time.Duration;
@@ -12,16 +12,16 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request, message by message. Times are microseconds since its start, unless noted.
+ * The messages of one request, as the page draws them. Times are microseconds since its start, unless noted.
  *
  * @param operation {@code get}, {@code put} or {@code delete}
  * @param entry the node that received the request
  * @param problem why it failed; empty on success
- * @param preferenceList all nodes, of which the first {@code n} are the key's primaries
+ * @param preferenceList all nodes, of which the first {@code n} are the key's primary replicas (primaries)
  * @param required R or W
  * @param messages in sending order
  * @param quorumAt when the quorum was reached; 0 if never
- * @param doneAt when the last late answer arrived or was given up
+ * @param doneAt when the last response arrived, or the coordinator stopped waiting for it
  * @param at when it ended, in milliseconds since 1970
  */
 public record RequestTrace(
@@ -45,8 +45,8 @@ public record RequestTrace(
      *
      * @param took its time in flight; 0 if it was lost
      * @param what its kind, in lower case
-     * @param hintFor the primaries for which the receiver stores the version
-     * @param versions the dots of the versions that it carries
+     * @param hintFor the primaries for which the receiver, a fallback node, stores the version as a hint
+     * @param versions the ids ({@code actor:counter}) of the versions that it carries
      * @param lost whether it had not arrived when the coordinator stopped waiting
      */
     record Step(
@@ -64,7 +64,7 @@ public record RequestTrace(
                     micros(message.took()),
                     NodeIds.format(message.from()),
                     NodeIds.format(message.to()),
-                    message.what().name().toLowerCase(Locale.ROOT),
+                    message.kind().name().toLowerCase(Locale.ROOT),
                     NodeIds.format(hintFor),
                     message.versions(),
                     message.lost());
@@ -106,10 +106,13 @@ public record RequestTrace(
                 done.at().toEpochMilli());
     }
 
-    /** A hint names every primary that had not answered yet. Omits the primaries that answered a moment later. */
+    /**
+     * Converts the messages. A write to a fallback node is a hint for every primary that had not responded yet, even if
+     * it was only slow. Primaries that acknowledged later are removed from the hint, unless that would leave none.
+     */
     private static List<Step> steps(List<Message> messages) {
         List<String> acknowledged = messages.stream()
-                .filter(message -> message.what() == What.ACK
+                .filter(message -> message.kind() == Kind.ACK
                         && !message.lost()
                         && message.hintFor().isEmpty())
                 .map(Message::from)
@@ -128,27 +131,27 @@ public record RequestTrace(
         return time.toNanos() / 1_000;
     }
 
-    /** Returns the replicas in the order in which they were asked. */
+    /** Returns the result at each replica, in the order in which the replicas were asked. */
     public List<Replica> replicas() {
         List<Replica> replicas = new ArrayList<>();
         for (Step sent : messages) {
-            if (!sent.what().equals(name(What.WRITE)) && !sent.what().equals(name(What.READ))) {
+            if (!sent.what().equals(name(Kind.WRITE)) && !sent.what().equals(name(Kind.READ))) {
                 continue;
             }
             String hintFor = sent.hintFor().isEmpty() ? null : String.join(", ", sent.hintFor());
             Replica replica = messages.stream()
-                    .filter(back -> isAnswer(back, sent) && !back.lost())
+                    .filter(reply -> isAnswer(reply, sent) && !reply.lost())
                     .findFirst()
-                    .map(back -> new Replica(
+                    .map(reply -> new Replica(
                             sent.to(),
-                            !back.what().equals(name(What.REFUSED)),
-                            false,
-                            back.at() + back.took(),
+                            /* ok= */ !reply.what().equals(name(Kind.REFUSED)),
+                            /* late= */ false,
+                            reply.at() + reply.took(),
                             hintFor))
                     .orElseGet(() -> new Replica(
                             sent.to(),
-                            false,
-                            messages.stream().anyMatch(back -> isAnswer(back, sent)),
+                            /* ok= */ false,
+                            /* late= */ messages.stream().anyMatch(reply -> isAnswer(reply, sent)),
                             sent.at(),
                             hintFor));
             replicas.add(replica);
@@ -156,21 +159,24 @@ public record RequestTrace(
         return replicas;
     }
 
-    private static boolean isAnswer(Step back, Step sent) {
-        boolean answers = back.what().equals(name(What.ACK))
-                || back.what().equals(name(What.ANSWER))
-                || back.what().equals(name(What.REFUSED));
-        return answers && back.from().equals(sent.to()) && back.to().equals(sent.from()) && back.at() >= sent.at();
+    private static boolean isAnswer(Step reply, Step sent) {
+        boolean isReplyKind = reply.what().equals(name(Kind.ACK))
+                || reply.what().equals(name(Kind.ANSWER))
+                || reply.what().equals(name(Kind.REFUSED));
+        return isReplyKind
+                && reply.from().equals(sent.to())
+                && reply.to().equals(sent.from())
+                && reply.at() >= sent.at();
     }
 
-    private static String name(What what) {
-        return what.name().toLowerCase(Locale.ROOT);
+    private static String name(Kind kind) {
+        return kind.name().toLowerCase(Locale.ROOT);
     }
 
     /** Returns the replicas that read repair has updated. */
     public List<String> repaired() {
         return messages.stream()
-                .filter(message -> message.what().equals(name(What.REPAIR)))
+                .filter(message -> message.what().equals(name(Kind.REPAIR)))
                 .map(Step::to)
                 .distinct()
                 .toList();

@@ -24,15 +24,16 @@ public record RingComparison(int compared, List<Integer> differing, List<Pair> p
     /** Two nodes, and the partitions in which their roots differ. */
     public record Pair(String a, String b, List<Integer> partitions) {}
 
-    /** Compares the roots of the members that have answered, by member. */
+    /** Compares the replicas pairwise. {@code roots} has the Merkle roots of each member that has answered. */
     public static RingComparison of(List<String> members, Map<String, List<Root>> roots) {
-        Map<Integer, SortedMap<String, String>> hashes = new TreeMap<>();
-        roots.forEach((node, own) -> own.forEach(root ->
-                hashes.computeIfAbsent(root.partition(), any -> new TreeMap<>()).put(node, root.hash())));
-        hashes.values().removeIf(replicas -> replicas.size() < 2);
+        Map<Integer, SortedMap<String, String>> hashesByPartition = new TreeMap<>();
+        roots.forEach((node, nodeRoots) -> nodeRoots.forEach(root -> hashesByPartition
+                .computeIfAbsent(root.partition(), any -> new TreeMap<>())
+                .put(node, root.hash())));
+        hashesByPartition.values().removeIf(replicas -> replicas.size() < 2);
         Set<Integer> differing = new TreeSet<>();
         Map<List<String>, List<Integer>> pairs = new TreeMap<>(Comparator.comparing(List::toString));
-        hashes.forEach((partition, replicas) ->
+        hashesByPartition.forEach((partition, replicas) ->
                 replicas.forEach((a, hash) -> replicas.tailMap(a).forEach((b, other) -> {
                     if (!hash.equals(other)) {
                         differing.add(partition);
@@ -41,7 +42,7 @@ public record RingComparison(int compared, List<Integer> differing, List<Pair> p
                     }
                 })));
         return new RingComparison(
-                hashes.size(),
+                hashesByPartition.size(),
                 List.copyOf(differing),
                 pairs.entrySet().stream()
                         .map(pair ->

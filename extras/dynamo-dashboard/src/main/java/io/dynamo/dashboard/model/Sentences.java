@@ -9,10 +9,10 @@ public final class Sentences {
     private Sentences() {}
 
     static String request(RequestTrace trace) {
-        String what = trace.operation().substring(0, 1).toUpperCase(Locale.ROOT)
+        String prefix = trace.operation().substring(0, 1).toUpperCase(Locale.ROOT)
                 + trace.operation().substring(1) + " " + trace.key() + ": ";
         if (!trace.ok()) {
-            return what + trace.problem();
+            return prefix + trace.problem();
         }
         List<String> answered = trace.replicas().stream()
                 .filter(replica -> replica.ok() || replica.late())
@@ -21,7 +21,7 @@ public final class Sentences {
                         : replica.node() + " (hint for " + replica.hintFor() + ")")
                 .distinct()
                 .toList();
-        return what + and(answered) + (trace.operation().equals("get") ? " responded" : " stored it");
+        return prefix + and(answered) + (trace.operation().equals("get") ? " responded" : " stored it");
     }
 
     static String comparison(Comparisons.Result result) {

@@ -1,7 +1,7 @@
 package io.dynamo.dashboard.model;
 
+import io.dynamo.api.Trace.Kind;
 import io.dynamo.api.Trace.Message;
-import io.dynamo.api.Trace.What;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.inspect.NodeEvent.Operation;
 import io.dynamo.api.inspect.NodeEvent.RequestDone;
@@ -17,20 +17,23 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Keeps the traces of the last requests, and matches them to the dashboard's own requests.
+ * Assembles the traces of recent requests from the events of several nodes, which arrive in any order. The coordinator
+ * reports a request with {@link RequestDone}, and each replica with {@link RequestServed}. If the node that received a
+ * write (the entry node) forwarded it to the coordinator, both emit a {@code RequestDone}. Each expected report is a
+ * future in a map. It is created by the report itself or by the event that waits for it, whichever arrives first.
  *
- * <p>Thread-safe.
+ * <p>The dashboard announces its own requests with {@link #expect}, to receive their traces. Thread-safe.
  */
 public final class Traces {
 
     private static final int KEPT_MAX = 1_000;
 
-    /** Slow replicas may still answer after their coordinator has stopped waiting. */
+    /** How long a trace waits for the reports of slow replicas after the coordinator's report. */
     private static final long LATE_MILLIS_MAX = 600;
 
     /** A request of the dashboard that is under way. */
     public record Expected(Operation operation, String node, String key, CompletableFuture<RequestTrace> trace) {
-        private boolean isOf(RequestDone done) {
+        private boolean matches(RequestDone done) {
             return operation == done.operation() && node.equals(done.node()) && key.equals(done.key());
         }
     }
@@ -38,14 +41,17 @@ public final class Traces {
     /** A coordinator's request to one replica. */
     private record Call(String coordinator, long request, String replica) {}
 
-    /** A write. If it was forwarded, two nodes report it. */
+    /**
+     * The trace id of a request, and its coordinator's report. The two reports of a forwarded write share an instance,
+     * which they find by the write id (the id that all attempts of a write have in common).
+     */
     private record Write(long id, CompletableFuture<ReportedRequest> coordinated) {}
 
     private final Map<Long, ReportedRequest> kept = new LinkedHashMap<>();
     private final Map<Call, CompletableFuture<RequestServed>> served = new LinkedHashMap<>();
     private final Map<WriteId, Write> writes = new LinkedHashMap<>();
     private final List<Expected> expected = new ArrayList<>();
-    private long last;
+    private long lastTraceId;
 
     /** Announces a request of the dashboard to a node. Two equal concurrent requests may get each other's trace. */
     public synchronized Expected expect(Operation operation, String node, String key) {
@@ -59,38 +65,39 @@ public final class Traces {
     }
 
     /**
-     * Records a finished request. Both reports of a forwarded write get the same id, and the entry node's is kept.
+     * Records a finished request.
      *
-     * @param reports whether a report is expected from another node
+     * @param willReport whether a report is expected from another node
      * @return the trace, once those nodes have reported or after a short wait
      */
-    CompletableFuture<RequestTrace> add(RequestDone done, Predicate<String> reports) {
-        ReportedRequest reported = keep(done, reports);
-        Optional<Expected> own = take(done);
-        return reported.whole()
+    CompletableFuture<RequestTrace> add(RequestDone done, Predicate<String> willReport) {
+        ReportedRequest reported = storeReport(done, willReport);
+        Optional<Expected> announced = removeExpected(done);
+        return reported.allReported()
                 .completeOnTimeout(null, LATE_MILLIS_MAX, TimeUnit.MILLISECONDS)
                 .thenApply(ignored -> {
                     RequestTrace trace = reported.trace();
-                    own.ifPresent(request -> request.trace().complete(trace));
+                    announced.ifPresent(request -> request.trace().complete(trace));
                     return trace;
                 });
     }
 
-    private ReportedRequest keep(RequestDone done, Predicate<String> reports) {
-        Write write = write(done);
+    /** Stores a report with the futures that it waits for. For a forwarded write, the entry node's report wins. */
+    private ReportedRequest storeReport(RequestDone done, Predicate<String> willReport) {
+        Write write = findOrCreateWrite(done);
         String coordinator = done.trace().coordinator();
         boolean isForwarded = !coordinator.equals(done.node());
         ReportedRequest reported = new ReportedRequest(
                 write.id(),
                 done,
-                asked(done)
-                        .filter(reports)
+                askedReplicas(done)
+                        .filter(willReport)
                         .map(replica -> served(new Call(done.node(), done.request(), replica)))
                         .toList(),
-                isForwarded && reports.test(coordinator) ? Optional.of(write.coordinated()) : Optional.empty());
+                isForwarded && willReport.test(coordinator) ? Optional.of(write.coordinated()) : Optional.empty());
         synchronized (this) {
             kept.compute(reported.id(), (ignored, known) -> known == null || isForwarded ? reported : known);
-            trim(kept);
+            evictIfFull(kept);
         }
         if (!isForwarded) {
             write.coordinated().complete(reported);
@@ -98,38 +105,39 @@ public final class Traces {
         return reported;
     }
 
-    private synchronized Write write(RequestDone done) {
+    private synchronized Write findOrCreateWrite(RequestDone done) {
         Write write = done.writeId()
-                .map(name -> writes.computeIfAbsent(name, ignored -> new Write(++last, new CompletableFuture<>())))
-                .orElseGet(() -> new Write(++last, new CompletableFuture<>()));
-        trim(writes);
+                .map(id -> writes.computeIfAbsent(id, ignored -> new Write(++lastTraceId, new CompletableFuture<>())))
+                .orElseGet(() -> new Write(++lastTraceId, new CompletableFuture<>()));
+        evictIfFull(writes);
         return write;
     }
 
-    /** Returns the other nodes that a node has asked, except those that refused. */
-    private static Stream<String> asked(RequestDone done) {
+    /** Returns the remote replicas that the reporting node has sent a read or write to, except those that refused. */
+    private static Stream<String> askedReplicas(RequestDone done) {
         List<Message> messages = done.trace().messages();
         return messages.stream()
-                .filter(message -> PlacedMessages.isQuestion(message)
+                .filter(message -> PlacedMessages.isRequest(message)
                         && message.from().equals(done.node())
                         && !message.to().equals(done.node()))
                 .map(Message::to)
                 .filter(replica -> messages.stream()
                         .noneMatch(message ->
-                                message.what() == What.REFUSED && message.from().equals(replica)))
+                                message.kind() == Kind.REFUSED && message.from().equals(replica)))
                 .distinct();
     }
 
-    private synchronized Optional<Expected> take(RequestDone done) {
-        Optional<Expected> own =
-                expected.stream().filter(request -> request.isOf(done)).findFirst();
-        own.ifPresent(expected::remove);
-        return own;
+    private synchronized Optional<Expected> removeExpected(RequestDone done) {
+        Optional<Expected> announced =
+                expected.stream().filter(request -> request.matches(done)).findFirst();
+        announced.ifPresent(expected::remove);
+        return announced;
     }
 
+    /** Returns the future of a replica's report, and creates it if necessary. */
     private synchronized CompletableFuture<RequestServed> served(Call call) {
         CompletableFuture<RequestServed> reported = served.computeIfAbsent(call, ignored -> new CompletableFuture<>());
-        trim(served);
+        evictIfFull(served);
         return reported;
     }
 
@@ -138,7 +146,7 @@ public final class Traces {
         served(new Call(event.coordinator(), event.request(), event.node())).complete(event);
     }
 
-    private static void trim(Map<?, ?> map) {
+    private static void evictIfFull(Map<?, ?> map) {
         if (map.size() > KEPT_MAX) {
             map.remove(map.keySet().iterator().next());
         }

@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The Merkle trees of two replicas, along the first branch that differs (Dynamo §4.7).
  *
- * @param levels the root, then for each level the 16 children of the first tree node that differs; empty if a tree is
- *     not built or a node is down
- * @param keys the keys at the end of that branch; with few keys, directly below the root
+ * @param levels one list per level: first the root, then the 16 children of the first differing hash of the level
+ *     above. Empty if a tree is not built or a replica is down
+ * @param keys the keys at the end of that branch. In a small partition, they are directly below the root
  * @param keyCount how many keys the first replica has in the partition; 0 if there are too many to count
  */
 public record TreeComparison(List<List<Hashes>> levels, List<Hashes> keys, int keyCount) {
 
-    public static final TreeComparison NONE = new TreeComparison(List.of(), List.of(), 0);
+    public static final TreeComparison NONE = new TreeComparison(List.of(), List.of(), /* keyCount= */ 0);
 
     private static final int CHILDREN = 16;
     private static final int LEVELS_MAX = 5;
@@ -47,17 +47,20 @@ public record TreeComparison(List<List<Hashes>> levels, List<Hashes> keys, int k
 
     public static TreeComparison of(NodeAccess a, NodeAccess b, String store, int partition) {
         TreeComparison walked = walk(a, b, store, partition);
-        return new TreeComparison(walked.levels(), walked.keys(), count(a, store, partition));
+        return new TreeComparison(walked.levels(), walked.keys(), countKeys(a, store, partition));
     }
 
-    /** A node lists at most 100 keys at once, so larger partitions are counted by the children of the root. */
-    private static int count(NodeAccess node, String store, int partition) {
-        int all = get(node.leaves(store, partition, "")).size();
+    /**
+     * Counts a partition's keys. A node lists at most 100 keys at once, so a larger partition is counted separately
+     * under each child of the root. Returns 0 if a child also has too many.
+     */
+    private static int countKeys(NodeAccess node, String store, int partition) {
+        int all = awaitOrEmpty(node.leaves(store, partition, /* path= */ "")).size();
         if (all < LEAVES_MAX) {
             return all;
         }
         List<Integer> parts = IntStream.range(0, CHILDREN)
-                .mapToObj(child -> get(node.leaves(store, partition, Integer.toHexString(child)))
+                .mapToObj(child -> awaitOrEmpty(node.leaves(store, partition, Integer.toHexString(child)))
                         .size())
                 .takeWhile(part -> part < LEAVES_MAX)
                 .toList();
@@ -66,22 +69,26 @@ public record TreeComparison(List<List<Hashes>> levels, List<Hashes> keys, int k
                 : parts.stream().mapToInt(part -> part).sum();
     }
 
+    /** Descends into the first child that differs, until no child differs or the trees end in keys. */
     private static TreeComparison walk(NodeAccess a, NodeAccess b, String store, int partition) {
         List<List<Hashes>> levels = new ArrayList<>();
-        @Nullable String path = "";
+        @Nullable String path = ""; // Starts at the root, and becomes null when no child differs.
         while (path != null && levels.size() < LEVELS_MAX) {
-            List<TreeNode> one = get(a.tree(store, partition, path));
-            List<TreeNode> other = get(b.tree(store, partition, path));
-            if (one.isEmpty() || one.size() != other.size()) {
-                return ending(levels, get(a.leaves(store, partition, path)), get(b.leaves(store, partition, path)));
+            List<TreeNode> inA = awaitOrEmpty(a.tree(store, partition, path));
+            List<TreeNode> inB = awaitOrEmpty(b.tree(store, partition, path));
+            if (inA.isEmpty() || inA.size() != inB.size()) {
+                return compareLeaves(
+                        levels,
+                        awaitOrEmpty(a.leaves(store, partition, path)),
+                        awaitOrEmpty(b.leaves(store, partition, path)));
             }
             if (path.isEmpty()) {
-                levels.add(root(one.stream().map(TreeNode::hash), other.stream().map(TreeNode::hash)));
+                levels.add(root(inA.stream().map(TreeNode::hash), inB.stream().map(TreeNode::hash)));
             }
             List<Hashes> children = new ArrayList<>();
-            for (int i = 0; i < one.size(); i++) {
+            for (int i = 0; i < inA.size(); i++) {
                 children.add(new Hashes(
-                        one.get(i).path(), one.get(i).hash(), other.get(i).hash()));
+                        inA.get(i).path(), inA.get(i).hash(), inB.get(i).hash()));
             }
             levels.add(children);
             path = children.stream()
@@ -90,12 +97,13 @@ public record TreeComparison(List<List<Hashes>> levels, List<Hashes> keys, int k
                     .findFirst()
                     .orElse(null);
         }
-        return new TreeComparison(levels, List.of(), 0);
+        return new TreeComparison(levels, List.of(), /* keyCount= */ 0);
     }
 
-    private static TreeComparison ending(List<List<Hashes>> levels, List<Leaf> a, List<Leaf> b) {
+    /** Pairs the keys of both replicas where the trees end. If they end at the root, also adds the root level. */
+    private static TreeComparison compareLeaves(List<List<Hashes>> levels, List<Leaf> a, List<Leaf> b) {
         if (levels.isEmpty() && Math.max(a.size(), b.size()) >= LEAVES_MAX) {
-            return NONE; // so many keys have a tree, which is not built yet
+            return NONE; // A partition with this many keys has a tree. None was returned, so it is not built yet.
         }
         Map<String, Hashes> keys = new LinkedHashMap<>();
         a.forEach(leaf -> keys.put(leaf.key(), new Hashes(leaf.key(), leaf.hash(), "")));
@@ -106,11 +114,11 @@ public record TreeComparison(List<List<Hashes>> levels, List<Hashes> keys, int k
         if (levels.isEmpty()) {
             levels.add(root(a.stream().map(Leaf::hash), b.stream().map(Leaf::hash)));
         }
-        return new TreeComparison(levels, List.copyOf(keys.values()), 0);
+        return new TreeComparison(levels, List.copyOf(keys.values()), /* keyCount= */ 0);
     }
 
     private static List<Hashes> root(Stream<String> a, Stream<String> b) {
-        return List.of(new Hashes("", xor(a), xor(b)));
+        return List.of(new Hashes(/* path= */ "", xor(a), xor(b)));
     }
 
     /** The hash of a tree node is the XOR of those below it. */
@@ -120,8 +128,8 @@ public record TreeComparison(List<List<Hashes>> levels, List<Hashes> keys, int k
         return "0".repeat(Math.max(0, 32 - digits.length())) + digits;
     }
 
-    /** A node that closes meanwhile counts as having no tree. */
-    private static <T> List<T> get(CompletionStage<List<T>> stage) {
+    /** Waits for a response. Returns an empty list if the node fails or times out, but rethrows denied access. */
+    private static <T> List<T> awaitOrEmpty(CompletionStage<List<T>> stage) {
         try {
             return stage.toCompletableFuture()
                     .completeOnTimeout(List.of(), ANSWER_MILLIS_MAX, TimeUnit.MILLISECONDS)

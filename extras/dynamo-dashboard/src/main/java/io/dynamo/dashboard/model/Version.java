@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * One version of a key (Dynamo §4.4), as the page shows it.
  *
- * @param id identifies the write in the cluster
+ * @param id the dot as text, {@code actor:counter}
  * @param name {@code v1} for the key's first observed version, and so on
- * @param value its JSON text, which is much smaller than a tree; null for a tombstone
- * @param dot the write itself: its coordinator, and its number there
+ * @param value its JSON, kept as text to save memory; null for a tombstone
+ * @param dot the unique id of the write: its coordinator and that node's counter
  * @param seen the writes that its writer had seen
  * @param parents the ids of the versions that it replaced
  * @param at when it was written, in milliseconds since 1970
@@ -35,12 +35,13 @@ public record Version(
         @Nullable String context) {
 
     /**
-     * The writes of one node up to a counter; as a dot, only the last of them.
+     * A range of consecutive writes of one node, ending at {@code counter}. As a dot, it means only the last write.
      *
-     * @param node empty for a write that was retried at another coordinator, which has a dot of its own
-     * @param from the first of the writes, if the one before it was not seen; null for 1
+     * @param node empty for a write that was retried at another coordinator: such a write has an actor of its own,
+     *     which belongs to no node
+     * @param from the first counter of the range; null if the range starts at 1
      * @param incarnation 2 after the node's first restart, and so on; null before that
-     * @param actor identifies the node and its incarnation in the cluster
+     * @param actor the id under which the node writes; it has a new one in each incarnation
      */
     public record Entry(
             String node,
@@ -53,13 +54,12 @@ public record Version(
             return from == null ? 1 : from;
         }
 
-        /** Returns the last of these writes. */
-        Entry alone() {
+        Entry lastWrite() {
             return range(counter, counter);
         }
 
-        /** Returns these writes without the given one, if that is the last of them. */
-        Optional<Entry> before(Entry write) {
+        /** Removes the given write if it is the last of this range. Empty if no write is left. */
+        Optional<Entry> without(Entry write) {
             return actor.equals(write.actor) && counter == write.counter
                     ? Optional.of(range(first(), counter - 1)).filter(rest -> first() < counter)
                     : Optional.of(this);
@@ -70,13 +70,16 @@ public record Version(
         }
     }
 
-    /** Returns the paper's vector clock. It hides gaps, so it cannot tell two siblings of one coordinator apart. */
+    /**
+     * Returns the paper's vector clock: the highest counter per actor. If a node wrote counters 1 and 2 concurrently,
+     * these clocks wrongly suggest that 2 replaces 1; only {@code seen} shows that they are siblings.
+     */
     @JsonProperty
     public List<Entry> clock() {
-        return union(covered().map(entry -> entry.range(1, entry.counter())));
+        return union(seenAndOwnWrites().map(entry -> entry.range(1, entry.counter())));
     }
 
-    Version by(String node) {
+    Version withCoordinator(String node) {
         return new Version(id, name, value, node, dot, seen, parents, at, context);
     }
 
@@ -88,19 +91,22 @@ public record Version(
                         && write.counter() <= entry.counter());
     }
 
-    /** Returns this version with the knowledge that its writer had also seen the given ones. */
-    Version after(List<Version> read, @Nullable String newContext) {
+    /**
+     * Returns a copy whose writer has also seen the given versions. Those of them that no other has seen become its
+     * parents.
+     */
+    Version withParents(List<Version> read, @Nullable String newContext) {
         List<String> newest = read.stream()
                 .filter(version -> read.stream().noneMatch(other -> other.hasSeen(version)))
                 .map(Version::id)
                 .distinct()
                 .toList();
-        List<Entry> all = union(Stream.concat(seen.stream(), read.stream().flatMap(Version::covered)));
+        List<Entry> all = union(Stream.concat(seen.stream(), read.stream().flatMap(Version::seenAndOwnWrites)));
         return new Version(id, name, value, coordinator, dot, all, newest, at, newContext);
     }
 
-    private Stream<Entry> covered() {
-        return Stream.concat(seen.stream(), Stream.of(dot.alone()));
+    private Stream<Entry> seenAndOwnWrites() {
+        return Stream.concat(seen.stream(), Stream.of(dot.lastWrite()));
     }
 
     /** Sorts ranges, and joins those that overlap or touch. */

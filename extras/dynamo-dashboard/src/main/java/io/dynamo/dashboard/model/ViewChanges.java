@@ -16,30 +16,30 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Logs one line when several nodes notice at about the same time that a member is silent, or answers again.
- *
- * <p>Thread-safe.
+ * Logs that members have become unreachable or reachable again. Many nodes notice this at about the same time, so their
+ * events are collected for 1.5 seconds and then summarized, as in "A, B and C cannot reach D". Thread-safe.
  */
 final class ViewChanges {
 
-    private static final long MOMENT_MILLIS = 1_500;
+    private static final long BATCH_MILLIS = 1_500;
 
+    /** {@code node} has noticed that {@code member} is reachable again, or no longer reachable. */
     private record Change(String node, String member, boolean isUp) {}
 
     private final EventLog log;
     private final Predicate<String> isLeaving;
-    private final Executor later;
+    private final Executor delayedExecutor;
     private final List<Change> changes = new ArrayList<>();
 
-    /** Ignores members that are leaving or have left, because they are expected to fall silent. */
+    /** Ignores members that are leaving or have left, because they are expected to become unresponsive. */
     ViewChanges(EventLog log, Predicate<String> isLeaving) {
-        this(log, isLeaving, CompletableFuture.delayedExecutor(MOMENT_MILLIS, TimeUnit.MILLISECONDS));
+        this(log, isLeaving, CompletableFuture.delayedExecutor(BATCH_MILLIS, TimeUnit.MILLISECONDS));
     }
 
     ViewChanges(EventLog log, Predicate<String> isLeaving, Executor later) {
         this.isLeaving = isLeaving;
         this.log = log;
-        this.later = later;
+        this.delayedExecutor = later;
     }
 
     synchronized void add(MemberChanged event) {
@@ -47,7 +47,7 @@ final class ViewChanges {
             return;
         }
         if (changes.isEmpty()) {
-            later.execute(this::flush);
+            delayedExecutor.execute(this::flush);
         }
         Change change =
                 new Change(NodeIds.format(event.node()), NodeIds.format(event.member()), event.to() == State.UP);
@@ -56,22 +56,23 @@ final class ViewChanges {
         }
     }
 
+    /** Repeatedly logs the largest group of changes that share an observing node or an observed member. */
     private synchronized void flush() {
         for (boolean isUp : new boolean[] {false, true}) {
-            List<Change> left = new ArrayList<>(
+            List<Change> remaining = new ArrayList<>(
                     changes.stream().filter(change -> change.isUp() == isUp).toList());
-            while (!left.isEmpty()) {
-                List<Change> byMember = largest(left, Change::member);
-                List<Change> byNode = largest(left, Change::node);
+            while (!remaining.isEmpty()) {
+                List<Change> byMember = largestGroup(remaining, Change::member);
+                List<Change> byNode = largestGroup(remaining, Change::node);
                 List<Change> group = byNode.size() > byMember.size() ? byNode : byMember;
                 log.add(Kind.GOSSIP, sentence(group), names(group, Change::node));
-                left.removeAll(group);
+                remaining.removeAll(group);
             }
         }
         changes.clear();
     }
 
-    private static List<Change> largest(List<Change> changes, Function<Change, String> by) {
+    private static List<Change> largestGroup(List<Change> changes, Function<Change, String> by) {
         Map<String, List<Change>> groups = new TreeMap<>();
         changes.forEach(change -> groups.computeIfAbsent(by.apply(change), ignored -> new ArrayList<>())
                 .add(change));

@@ -27,12 +27,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** Reads keys. Each response also reports what the replicas did. */
+/**
+ * Serves the list of keys and the read of one key. The response to a read also reports what each replica did. That
+ * comes from the request's trace, which is assembled from the nodes' events and arrives after the result.
+ */
 public final class DataApi {
 
     /**
-     * How long a response waits for its trace. The coordinator waits up to 500 ms for the replicas beyond the quorum, and
-     * {@link Traces} another 600 ms for their reports.
+     * How long a response waits for its trace. The coordinator waits up to 500 ms for the replicas beyond the quorum,
+     * and {@link Traces} another 600 ms for their reports.
      */
     private static final long LATE_MILLIS_MAX = 2_000;
 
@@ -40,7 +43,7 @@ public final class DataApi {
     /**
      * The response to a read.
      *
-     * @param preferenceList the key's primaries
+     * @param preferenceList the first N nodes of the key's preference list
      * @param conflict whether there are several siblings
      * @param repaired the replicas that read repair has updated
      * @param context the context for a write that replaces the siblings
@@ -58,9 +61,9 @@ public final class DataApi {
             @Nullable Long traceId) {}
 
     /**
-     * One of the versions that were read.
+     * One of the versions that were read. If the key's history does not have it, all but the value are null.
      *
-     * @param dot the write itself
+     * @param dot the unique id of the write: its coordinator and that node's counter
      * @param seen the writes that its writer had seen
      * @param timestamp when it was written, in milliseconds since 1970
      * @param version its name in the key's history
@@ -73,11 +76,7 @@ public final class DataApi {
             @Nullable Long timestamp,
             @Nullable String version) {}
 
-    /**
-     * One key of the store.
-     *
-     * @param position its place on the ring, from 0 to 1
-     */
+    /** One key of the store. {@code position} is its place on the ring, from 0 to 1. */
     public record Key(String key, double position, int partition) {}
 
     private record Keys(List<Key> keys, boolean complete) {}
@@ -97,25 +96,25 @@ public final class DataApi {
     /** {@code GET /api/data}. */
     Object keys(HttpCall call) {
         if (!backend.showsValues()) {
-            return new Keys(List.of(), false);
+            return new Keys(List.of(), /* complete= */ false);
         }
         List<String> keys = backend.anyNode().keys(KEYS_MAX + 1);
-        return new Keys(ring.placed(keys.stream().limit(KEYS_MAX).sorted().toList()), keys.size() <= KEYS_MAX);
+        return new Keys(ring.placeKeys(keys.stream().limit(KEYS_MAX).sorted().toList()), keys.size() <= KEYS_MAX);
     }
 
     /** {@code GET /api/data/{key}}. */
     Object get(HttpCall call) {
         String key = Input.key(call);
-        String entry = entry(key, Optional.ofNullable(call.queryParam("node")));
+        String entry = entryNode(key, Optional.ofNullable(call.queryParam("node")));
         watch(key);
         Traced<NodeAccess.Found> done =
-                traced(Operation.GET, entry, key, () -> node(entry).get(key));
+                traced(Operation.GET, entry, key, () -> runningNode(entry).get(key));
         NodeAccess.Found found = done.answer();
         Long traceId = done.trace().map(RequestTrace::id).orElse(null);
         if (found.siblings().isEmpty()) {
             throw Problem.noKey(key, traceId, found.context().toToken());
         }
-        List<Version> versions = new ArrayList<>(histories.found(key, found.siblings(), found.context()));
+        List<Version> versions = new ArrayList<>(histories.recordRead(key, found.siblings(), found.context()));
         List<Sibling> siblings = found.siblings().stream()
                 .map(sibling -> sibling(Json.value(sibling), versions))
                 .toList();
@@ -134,29 +133,33 @@ public final class DataApi {
                 traceId);
     }
 
-    /** Removes the matching version from the list, because two siblings may have the same value. */
+    /** Describes a value by its version, which is removed from the list because two siblings may have equal values. */
     private static Sibling sibling(JsonNode value, List<Version> versions) {
-        Optional<Version> own = versions.stream()
+        Optional<Version> match = versions.stream()
                 .filter(version -> value.toString().equals(version.value()))
                 .findFirst();
-        own.ifPresent(versions::remove);
-        return own.map(version -> new Sibling(
+        match.ifPresent(versions::remove);
+        return match.map(version -> new Sibling(
                         value, version.clock(), version.dot(), version.seen(), version.at(), version.name()))
                 .orElseGet(() -> new Sibling(value, null, null, null, null, null));
     }
 
+    /** Makes the nodes emit events for a key, from which its history and the traces of its requests are built. */
     public void watch(String key) {
         histories.watch(key);
         backend.watch(key);
     }
 
-    /** Returns the requested node, unless it is leaving; otherwise the first of the key's preference list that serves. */
-    public String entry(String key, Optional<String> asked) {
+    /**
+     * Returns the node to send a request to: the requested one, unless it is leaving; otherwise the first node of the
+     * key's preference list that accepts requests.
+     */
+    public String entryNode(String key, Optional<String> asked) {
         if (asked.isPresent()) {
-            String id =
-                    ring.known(asked.get()).orElseThrow(() -> Problem.badInput("node", asked.get(), ring.knownIds()));
+            String id = ring.findNodeId(asked.get())
+                    .orElseThrow(() -> Problem.badInput("node", asked.get(), ring.knownIds()));
             if (!backend.leaving().contains(id)) {
-                node(id);
+                runningNode(id); // Throws if the node is down.
                 return id;
             }
         }
@@ -166,7 +169,7 @@ public final class DataApi {
                 .orElseThrow(ClusterBackend::noNodeRunning);
     }
 
-    private NodeAccess node(String id) {
+    private NodeAccess runningNode(String id) {
         return backend.node(id).orElseThrow(() -> notRunning(id));
     }
 
@@ -177,19 +180,21 @@ public final class DataApi {
 
     public record Traced<T>(T answer, Optional<RequestTrace> trace) {}
 
+    /** Runs a request and waits for its trace. If the request fails, the error response has the id of the trace. */
     public <T> Traced<T> traced(Operation operation, String entry, String key, Supplier<T> request) {
         Traces.Expected expected = traces.expect(operation, entry, key);
         try {
-            return new Traced<>(request.get(), late(expected.trace()));
+            return new Traced<>(request.get(), awaitResult(expected.trace()));
         } catch (QuorumException | ProblemException e) {
-            Long trace = late(expected.trace()).map(RequestTrace::id).orElse(null);
+            Long trace = awaitResult(expected.trace()).map(RequestTrace::id).orElse(null);
             throw Failures.of(operation + " " + key, e).withTrace(trace).exception();
         } finally {
             traces.forget(expected);
         }
     }
 
-    public static <T> Optional<T> late(CompletableFuture<T> future) {
+    /** Waits up to two seconds for a result; empty if it does not arrive. */
+    public static <T> Optional<T> awaitResult(CompletableFuture<T> future) {
         try {
             return Optional.of(future.get(LATE_MILLIS_MAX, TimeUnit.MILLISECONDS));
         } catch (TimeoutException e) {

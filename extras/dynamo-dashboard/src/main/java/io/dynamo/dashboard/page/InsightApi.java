@@ -39,7 +39,7 @@ final class InsightApi {
 
     /** {@code GET /api/cluster}. */
     Object cluster(HttpCall call) {
-        return watch.publish();
+        return watch.pollAndPublish();
     }
 
     /** {@code GET /api/versions/{key}}. */
@@ -47,23 +47,23 @@ final class InsightApi {
         String key = Input.key(call);
         return histories
                 .view(key)
-                .orElseThrow(() -> Problem.notFound("no version is known of the key " + Problem.sanitize(key)));
+                .orElseThrow(() -> Problem.notFound("no version is known of the key " + Problem.truncate(key)));
     }
 
     /** {@code GET /api/gossip}. */
     Object gossip(HttpCall call) {
         Map<String, Map<String, ClusterOverview.Belief>> beliefs = new TreeMap<>();
-        watch.state().nodes().forEach(node -> beliefs.put(node.id(), node.beliefs()));
-        return new Gossip(beliefs, parts.gossip().last(TALKS_MAX));
+        watch.pollState().nodes().forEach(node -> beliefs.put(node.id(), node.beliefs()));
+        return new Gossip(beliefs, parts.gossip().recentTalks(TALKS_MAX));
     }
 
     /** {@code GET /api/events}. */
     Object events(HttpCall call) {
-        return new Events(
-                log.lines(query(call, "after", Long.MAX_VALUE, 0), (int) query(call, "limit", LINES_MAX, 200)));
+        return new Events(log.lines(
+                numberParam(call, "after", Long.MAX_VALUE, 0), (int) numberParam(call, "limit", LINES_MAX, 200)));
     }
 
-    private static long query(HttpCall call, String name, long max, long defaultValue) {
+    private static long numberParam(HttpCall call, String name, long max, long defaultValue) {
         String text = call.queryParam(name);
         if (text == null) {
             return defaultValue;
@@ -79,6 +79,6 @@ final class InsightApi {
     Object trace(HttpCall call) {
         String id = call.pathParam();
         return (id.matches("\\d{1,18}") ? parts.traces().find(Long.parseLong(id)) : Optional.<RequestTrace>empty())
-                .orElseThrow(() -> Problem.notFound("there is no trace " + Problem.sanitize(id) + " any more"));
+                .orElseThrow(() -> Problem.notFound("there is no trace " + Problem.truncate(id) + " any more"));
     }
 }

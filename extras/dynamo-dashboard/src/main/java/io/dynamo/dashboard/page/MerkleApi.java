@@ -34,10 +34,10 @@ final class MerkleApi {
     private record Pair(String a, String b, @Nullable Boolean equal) {}
 
     /**
-     * The replicas of a key. Levels, keys and key count are the {@link TreeComparison} of the two requested replicas.
+     * The response for one key. Levels, keys and key count are the {@link TreeComparison} of the two requested nodes.
      *
-     * @param pairs all pairs of the key's primaries
-     * @param exchanges the last exchanges of the partition that found a difference
+     * @param pairs all pairs of the key's N replicas
+     * @param exchanges the last anti-entropy exchanges of the partition that found a difference
      */
     private record Compared(
             String key,
@@ -48,6 +48,7 @@ final class MerkleApi {
             int keyCount,
             List<Comparisons.Result> exchanges) {}
 
+    /** The response for the whole ring. {@code equal} counts the anti-entropy exchanges that found no difference. */
     private record All(RingComparison ring, List<Comparisons.Result> exchanges, long equal) {}
 
     private final ClusterBackend backend;
@@ -68,33 +69,33 @@ final class MerkleApi {
     Object compare(HttpCall call) {
         String key = call.queryParam("key");
         if (key == null) {
-            return new All(wholeRing(), comparisons.differing(), comparisons.equal());
+            return new All(compareWholeRing(), comparisons.differing(), comparisons.equalCount());
         }
         PlacedKey place = ring.place(Input.key("key", key));
         Map<String, KeyHistory.Holding> holdings =
                 histories.view(key).map(KeyHistories.View::holdings).orElse(Map.of());
-        List<String> owners = place.preferenceList().subList(0, place.n());
+        List<String> primaries = place.preferenceList().subList(0, place.n());
         List<Pair> pairs = new ArrayList<>();
-        for (int i = 0; i < owners.size(); i++) {
-            for (int j = i + 1; j < owners.size(); j++) {
-                pairs.add(pair(owners.get(i), owners.get(j), holdings));
+        for (int i = 0; i < primaries.size(); i++) {
+            for (int j = i + 1; j < primaries.size(); j++) {
+                pairs.add(comparePair(primaries.get(i), primaries.get(j), holdings));
             }
         }
         List<Comparisons.Result> exchanges = comparisons.differing().stream()
                 .filter(result -> result.partition() == place.partition())
                 .toList();
-        TreeComparison trees = trees(call, place.partition());
+        TreeComparison trees = compareTrees(call, place.partition());
         return new Compared(key, place.partition(), pairs, trees.levels(), trees.keys(), trees.keyCount(), exchanges);
     }
 
-    /** Asks all nodes at the same time, so that few writes fall between their answers. */
-    private RingComparison wholeRing() {
+    /** Compares all Merkle roots. Asks all nodes at once, because a write between two answers shows as a difference. */
+    private RingComparison compareWholeRing() {
         List<String> members = backend.ids();
         Map<String, List<Root>> roots = new ConcurrentHashMap<>();
         CompletableFuture<?>[] answers = members.stream()
                 .flatMap(id -> backend.node(id).map(node -> roots(node).thenAccept(own -> roots.put(id, own))).stream())
                 .toArray(CompletableFuture<?>[]::new);
-        // A node that fails, or answers too late, is listed as not asked.
+        // A node that fails or answers too late is only missing from the result. Denied access fails the request.
         CompletableFuture.allOf(answers)
                 .orTimeout(ROOTS_SECONDS_MAX, TimeUnit.SECONDS)
                 .exceptionally(failure -> {
@@ -107,25 +108,26 @@ final class MerkleApi {
         return RingComparison.of(members, Map.copyOf(roots));
     }
 
-    /** A node that has just closed throws at once. */
+    /** Requests the Merkle roots. A closed node throws synchronously, which this turns into a failed future. */
     private CompletableFuture<List<Root>> roots(NodeAccess node) {
         return CompletableFuture.completedFuture(node).thenCompose(open -> open.roots(store));
     }
 
-    private TreeComparison trees(HttpCall call, int partition) {
-        Optional<? extends NodeAccess> a = node(call, "a");
-        Optional<? extends NodeAccess> b = node(call, "b");
+    private TreeComparison compareTrees(HttpCall call, int partition) {
+        Optional<? extends NodeAccess> a = requestedNode(call, "a");
+        Optional<? extends NodeAccess> b = requestedNode(call, "b");
         return a.isEmpty() || b.isEmpty() ? TreeComparison.NONE : TreeComparison.of(a.get(), b.get(), store, partition);
     }
 
-    private Optional<? extends NodeAccess> node(HttpCall call, String name) {
+    private Optional<? extends NodeAccess> requestedNode(HttpCall call, String name) {
         String asked = call.queryParam(name);
         return asked == null
                 ? Optional.empty()
-                : backend.node(ring.known(asked).orElseThrow(() -> Problem.badInput(name, asked, ring.knownIds())));
+                : backend.node(
+                        ring.findNodeId(asked).orElseThrow(() -> Problem.badInput(name, asked, ring.knownIds())));
     }
 
-    private Pair pair(String a, String b, Map<String, KeyHistory.Holding> holdings) {
+    private Pair comparePair(String a, String b, Map<String, KeyHistory.Holding> holdings) {
         boolean bothRun = backend.node(a).isPresent() && backend.node(b).isPresent();
         String one = NodeIds.format(a);
         String other = NodeIds.format(b);

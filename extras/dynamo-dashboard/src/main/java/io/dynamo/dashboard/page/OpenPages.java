@@ -16,8 +16,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Opens the page of a store at its first request, and closes it after a minute without one. So the nodes send events only while
- * somebody looks. Thread-safe.
+ * Keeps a {@link StorePage} for each store that is being viewed. An open page polls the nodes for events, so it is
+ * opened at its first request and closed after a minute without requests. Thread-safe.
  */
 public final class OpenPages implements AutoCloseable {
 
@@ -28,8 +28,8 @@ public final class OpenPages implements AutoCloseable {
     private static final class Open {
         final InspectedCluster cluster;
         final StorePage page;
-        int requests;
-        long usedNanos;
+        int activeRequests;
+        long lastUsedNanos;
 
         Open(InspectedCluster cluster, String store) {
             this.cluster = cluster;
@@ -45,11 +45,11 @@ public final class OpenPages implements AutoCloseable {
     private final Supplier<ClusterAdmin> admin;
     private final Map<String, Function<byte[], String>> values;
     private final Map<String, Open> open = new HashMap<>();
-    private final Object opening = new Object();
+    private final Object openingLock = new Object();
     private final ScheduledExecutorService timer =
             Executors.newSingleThreadScheduledExecutor(Threads.daemons("dashboard-pages"));
 
-    /** {@code values} has the stores whose values may be shown. */
+    /** Starts with no open page. {@code values} has a converter for each store whose values may be shown. */
     public OpenPages(Supplier<ClusterAdmin> admin, Map<String, Function<byte[], String>> values) {
         this.admin = admin;
         this.values = values;
@@ -58,26 +58,26 @@ public final class OpenPages implements AutoCloseable {
     }
 
     public void serve(HttpCall call, String store, String path) {
-        Open one = acquire(store);
+        Open entry = acquire(store);
         try {
-            one.page.serve(call, path);
+            entry.page.serve(call, path);
         } finally {
-            release(one);
+            release(entry);
         }
     }
 
     private Open acquire(String store) {
-        return enter(store).orElseGet(() -> {
-            // Opening waits for the members. The pages that are open go on meanwhile.
-            synchronized (opening) {
-                return enter(store).orElseGet(() -> create(store));
+        return acquireIfOpen(store).orElseGet(() -> {
+            // Opening blocks until the members respond. A separate lock lets open pages be served meanwhile.
+            synchronized (openingLock) {
+                return acquireIfOpen(store).orElseGet(() -> create(store));
             }
         });
     }
 
-    private synchronized Optional<Open> enter(String store) {
+    private synchronized Optional<Open> acquireIfOpen(String store) {
         Optional<Open> known = Optional.ofNullable(open.get(store));
-        known.ifPresent(one -> one.requests++);
+        known.ifPresent(entry -> entry.activeRequests++);
         return known;
     }
 
@@ -88,31 +88,31 @@ public final class OpenPages implements AutoCloseable {
         return add(store, new Open(new InspectedCluster(admin, store, Optional.ofNullable(values.get(store))), store));
     }
 
-    private synchronized Open add(String store, Open one) {
+    private synchronized Open add(String store, Open entry) {
         if (open.size() == OPEN_MAX) {
-            closeIdle(0);
+            closeIdle(/* minIdleNanos= */ 0);
         }
         if (open.size() == OPEN_MAX || timer.isShutdown()) {
-            one.close();
+            entry.close();
             throw Problem.of(503, "Not now", "the pages of " + OPEN_MAX + " stores are open: close one")
                     .exception();
         }
-        open.put(store, one);
-        one.requests++;
-        return one;
+        open.put(store, entry);
+        entry.activeRequests++;
+        return entry;
     }
 
-    private synchronized void release(Open one) {
-        one.requests--;
-        one.usedNanos = System.nanoTime();
+    private synchronized void release(Open entry) {
+        entry.activeRequests--;
+        entry.lastUsedNanos = System.nanoTime();
     }
 
-    private synchronized void closeIdle(long nanos) {
+    private synchronized void closeIdle(long minIdleNanos) {
         for (Iterator<Open> all = open.values().iterator(); all.hasNext(); ) {
-            Open one = all.next();
-            if (one.requests == 0 && System.nanoTime() - one.usedNanos >= nanos) {
+            Open entry = all.next();
+            if (entry.activeRequests == 0 && System.nanoTime() - entry.lastUsedNanos >= minIdleNanos) {
                 all.remove();
-                one.close();
+                entry.close();
             }
         }
     }

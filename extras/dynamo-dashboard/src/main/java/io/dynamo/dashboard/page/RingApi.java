@@ -17,14 +17,14 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** Shows where keys live (Dynamo §4.2). */
+/** Serves the ring, and the position and preference list of a key (Dynamo §4.2). */
 public final class RingApi {
 
     /**
      * The ring.
      *
      * @param partitions Q, the number of equal parts of the ring
-     * @param owners the owner of each partition
+     * @param owners the owner (first replica) of each partition
      * @param next the owner of each partition after the current membership change
      */
     private record RingView(int partitions, List<String> nodes, List<String> owners, List<String> next) {}
@@ -35,7 +35,7 @@ public final class RingApi {
      * @param hash the upper half of its hash, which is its place on the ring
      * @param position the same place, from 0 to 1
      * @param preferenceList all nodes, in order of preference
-     * @param replicas the first N of them, its primaries
+     * @param replicas the first N of them, which store the key
      */
     private record Place(
             String key,
@@ -45,7 +45,7 @@ public final class RingApi {
             List<String> preferenceList,
             List<String> replicas) {}
 
-    private static final double CIRCLE = Math.pow(2, 64);
+    private static final double RING_SIZE = Math.pow(2, 64);
 
     private final ClusterBackend backend;
     private final ClusterWatch watch;
@@ -57,12 +57,12 @@ public final class RingApi {
         this.store = store;
     }
 
-    /** {@code GET /api/ring}. Also answers while all nodes are down, so that a new page can revive them. */
+    /** {@code GET /api/ring}. Also answers while all nodes are down, so that a newly opened page can restart them. */
     Object ring(HttpCall call) {
-        ClusterWatch.Layout layout = watch.layout().orElseThrow(ClusterBackend::noNodeRunning);
+        ClusterWatch.Layout layout = watch.fetchLayout().orElseThrow(ClusterBackend::noNodeRunning);
         Placement placement = layout.placement();
         List<String> owners = NodeIds.format(placement.owners());
-        List<String> next = after(owners, layout.members().moves());
+        List<String> next = ownersAfter(owners, layout.members().moves());
         return new RingView(placement.partitions(), NodeIds.format(placement.members()), owners, next);
     }
 
@@ -71,20 +71,22 @@ public final class RingApi {
         String key = Input.key(call);
         PlacedKey place = place(key);
         List<String> list = NodeIds.format(place.preferenceList());
-        return new Place(key, place.position(), turn(place), place.partition(), list, list.subList(0, place.n()));
+        return new Place(
+                key, place.position(), ringFraction(place), place.partition(), list, list.subList(0, place.n()));
     }
 
-    /** Returns the moves of the shown store, whose N may differ from that of other stores. */
-    public List<Move> ofTheStore(Membership plan) {
-        boolean isNamed =
+    /** Returns the partitions of the shown store that change replicas. Stores with different N have different moves. */
+    public List<Move> movesOfStore(Membership plan) {
+        // A move lists its stores by name, and uses "" for all stores that have no quorum settings of their own.
+        boolean hasOwnQuorum =
                 plan.quorums().stream().anyMatch(quorum -> quorum.store().equals(store));
         return plan.moves().stream()
-                .filter(move -> move.stores().contains(isNamed ? store : ""))
+                .filter(move -> move.stores().contains(hasOwnQuorum ? store : ""))
                 .toList();
     }
 
     /** Returns the owner of each partition after these moves. */
-    public static List<String> after(List<String> owners, List<Move> moves) {
+    public static List<String> ownersAfter(List<String> owners, List<Move> moves) {
         List<String> next = new ArrayList<>(owners);
         moves.forEach(
                 move -> next.set(move.partition(), NodeIds.format(move.to().get(0))));
@@ -95,36 +97,37 @@ public final class RingApi {
         return backend.anyNode().places(List.of(key)).get(0);
     }
 
-    public List<DataApi.Key> placed(List<String> keys) {
+    public List<DataApi.Key> placeKeys(List<String> keys) {
         List<PlacedKey> places = backend.anyNode().places(keys);
         return IntStream.range(0, keys.size())
                 .mapToObj(i -> new DataApi.Key(
-                        keys.get(i), turn(places.get(i)), places.get(i).partition()))
+                        keys.get(i), ringFraction(places.get(i)), places.get(i).partition()))
                 .toList();
     }
 
-    private static double turn(PlacedKey place) {
+    /** Returns the key's position on the ring as a fraction from 0 to 1. */
+    private static double ringFraction(PlacedKey place) {
         long position = Long.parseUnsignedLong(place.position(), 16);
-        double unsigned = position < 0 ? position + CIRCLE : position;
-        return unsigned / CIRCLE;
+        double unsigned = position < 0 ? position + RING_SIZE : position;
+        return unsigned / RING_SIZE;
     }
 
     public Config config() {
         return watch.config();
     }
 
-    /** Returns the cluster's id for a node id in any case. */
-    public Optional<String> known(String id) {
+    /** Returns the cluster's spelling of a node id, ignoring case; empty if there is no such node. */
+    public Optional<String> findNodeId(String id) {
         return backend.ids().stream()
                 .filter(one -> one.toLowerCase(Locale.ROOT).equals(id.toLowerCase(Locale.ROOT)))
                 .findFirst();
     }
 
-    /** Like {@link #known}, but responds with 404 for an unknown node. */
-    public String existing(String id) {
-        return known(id)
+    /** Like {@link #findNodeId}, but responds with 404 for an unknown node. */
+    public String requireNodeId(String id) {
+        return findNodeId(id)
                 .orElseThrow(() ->
-                        Problem.notFound("there is no node " + Problem.sanitize(id) + "; the nodes are " + knownIds()));
+                        Problem.notFound("there is no node " + Problem.truncate(id) + "; the nodes are " + knownIds()));
     }
 
     public String knownIds() {

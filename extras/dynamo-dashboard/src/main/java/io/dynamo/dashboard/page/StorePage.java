@@ -21,7 +21,7 @@ public final class StorePage implements AutoCloseable {
 
     public static final PageFiles FILES = new PageFiles(StorePage.class, "/io/dynamo/dashboard/page");
 
-    /** What the example needs to add routes of its own. */
+    /** The components of the page, with which the example application adds routes of its own. */
     public record Parts(
             Routes routes,
             Journal journal,
@@ -34,8 +34,9 @@ public final class StorePage implements AutoCloseable {
     private final Routes routes = new Routes();
     private final Parts parts;
 
-    /** Begins to follow a store; {@code text} converts its values. */
+    /** Subscribes to the events of a store; {@code text} converts its values for display. */
     public StorePage(ClusterBackend backend, String store, Function<byte[], String> text) {
+        // Event numbers start at the time in microseconds, so that they exceed those of the server's earlier runs.
         Journal journal = new Journal(Clock.systemUTC().millis() * 1_000);
         EventLog log = new EventLog(journal);
         KeyHistories histories = new KeyHistories(journal, text, backend.watchedMax());
@@ -47,19 +48,20 @@ public final class StorePage implements AutoCloseable {
         MerkleApi merkle = new MerkleApi(backend, histories, events.comparisons(), ring, store);
         DataApi data = new DataApi(backend, histories, events.traces(), ring);
         this.parts = new Parts(routes, journal, log, watch, histories, ring, data);
-        watch.whenMoved(() -> histories.ownersChanged(keys -> backend.anyNode().places(keys)));
+        watch.whenMoved(
+                () -> histories.forgetFormerPrimaries(keys -> backend.anyNode().places(keys)));
         backend.listen(new EventReceiver(store, journal, log, histories, events, backend));
 
-        read("/api/cluster", insight::cluster);
-        read("/api/ring", ring::ring);
-        read("/api/ring/key/{key}", ring::key);
-        read("/api/data", data::keys);
-        read("/api/data/{key}", data::get);
-        read("/api/versions/{key}", insight::versions);
-        read("/api/merkle", merkle::compare);
-        read("/api/gossip", insight::gossip);
-        read("/api/events", insight::events);
-        read("/api/traces/{id}", insight::trace);
+        addJsonRoute("/api/cluster", insight::cluster);
+        addJsonRoute("/api/ring", ring::ring);
+        addJsonRoute("/api/ring/key/{key}", ring::key);
+        addJsonRoute("/api/data", data::keys);
+        addJsonRoute("/api/data/{key}", data::get);
+        addJsonRoute("/api/versions/{key}", insight::versions);
+        addJsonRoute("/api/merkle", merkle::compare);
+        addJsonRoute("/api/gossip", insight::gossip);
+        addJsonRoute("/api/events", insight::events);
+        addJsonRoute("/api/traces/{id}", insight::trace);
         routes.add("GET", "/api/stream", new EventStreams(journal)::serve);
     }
 
@@ -67,14 +69,14 @@ public final class StorePage implements AutoCloseable {
         return parts;
     }
 
-    /** Serves a request; {@code path} is the part of its path from the page's directory on. */
+    /** Serves a request; {@code path} is relative to the page's directory, and starts with a slash. */
     public void serve(HttpCall call, String path) {
         if (!FILES.send(call, path, "index.html")) {
             routes.serve(call, path);
         }
     }
 
-    private void read(String path, Function<HttpCall, Object> answer) {
+    private void addJsonRoute(String path, Function<HttpCall, Object> answer) {
         routes.add("GET", path, call -> call.sendJson(answer.apply(call)));
     }
 

@@ -1,15 +1,15 @@
 // @ts-check
-// What the page shows, as named values in the fragment of its address (#story=ring&step=2), so that reload, Back and a shared link work.
+// Keeps the page's state in the URL fragment (#story=ring&step=2), so that reload, Back and shared links work.
 
 const values = () => new URLSearchParams(location.hash.slice(1));
 
-/** The value of a name, or "" if the address has none. @param {string} name */
+/** Returns the value of a parameter in the fragment, or "" if it is not set. @param {string} name */
 export const get = (name) => values().get(name) ?? "";
 
 /**
- * Changes some values and keeps the others; an empty value removes its name.
+ * Sets some parameters and keeps the others. An empty value removes the parameter.
  * @param {Record<string, string | number>} changes
- * @param {{push?: boolean}} [options] with `push`, Back returns to the address as it was before
+ * @param {{push?: boolean}} [options] `push` adds an entry to the browser history, so that Back undoes the change
  */
 export function set(changes, { push = false } = {}) {
   const next = values();
@@ -20,5 +20,5 @@ export function set(changes, { push = false } = {}) {
   if (String(next) !== String(values())) history[push ? "pushState" : "replaceState"](null, "", `#${next}`);
 }
 
-/** Calls the listener when a person changes the address: by Back, Forward, a link or typing. `set` never calls it. @param {() => void} listener */
+/** Calls the listener when the user changes the URL, but not when `set` does. @param {() => void} listener */
 export const onChange = (listener) => addEventListener("hashchange", listener);

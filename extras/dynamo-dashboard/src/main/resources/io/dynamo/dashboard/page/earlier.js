@@ -1,11 +1,12 @@
 // @ts-check
-// A request from the log, to be replayed. Only its trace is left, so the nodes show what the messages prove, and nothing else.
-import { picture } from "./requests.js";
+// Builds the story (see requests.js) that replays a request from the log.
+// Only its trace is still known, so each node shows only the versions that appear in the messages.
+import { storyOf } from "./requests.js";
 
 /** @param {import("./cluster.js").Cluster} cluster @param {any} trace @param {{at: number, text: string}} line its line in the log */
-export function earlier(cluster, trace, line) {
+export function storyFromLog(cluster, trace, line) {
   const versions = (dots) => cluster.versionsOf(trace.key, dots);
-  /** What each node holds by the last of these messages, at their sender or their receiver. */
+  /** Maps the sender (`end` is "from") or receiver ("to") of such messages to the versions in its last one. */
   const held = (end, ...kinds) => Object.fromEntries(trace.messages.filter(({ what, lost }) => kinds.includes(what) && !lost).map((message) => {
     const all = versions(message.versions);
     return [message[end], message.hintFor.length ? { hint: { for: message.hintFor, versions: all } } : { own: all }];
@@ -13,7 +14,7 @@ export function earlier(cluster, trace, line) {
   const before = held("from", "answer");
   const written = trace.messages.find(({ what }) => what === "write");
   return {
-    ...picture(trace, cluster.config),
+    ...storyOf(trace, cluster.config),
     version: versions(written?.versions ?? []).at(-1),
     before,
     after: { ...before, ...held("to", "write", "repair") },

@@ -1,12 +1,13 @@
 // @ts-check
-// What each node believes of the others, and how the last news got around.
+// The Gossip tab: draws each node's view of the others, and how the latest change ("news") spread among the nodes.
+// In a `News`, `of` lists the nodes that should learn it, and `knows` those that have, each with its sender (`by`).
 import { colour, h, initials, lesson, onColour, s, token } from "./draw.js";
 import { and } from "./requests.js";
 
-const ROUND = 1000; // milliseconds
+const ROUND = 1000; // the length of a gossip round, in milliseconds
 const STATES = { up: ["✓", "up"], suspected: ["✕", "suspected"], unreachable: ["✕", "unreachable"], probing: ["?", "being probed"] };
 
-/** @param {HTMLElement} root */
+/** `rumour` describes the example's button that starts a change, if any. @param {HTMLElement} root */
 export function drawGossip(root, { cluster, rumour }) {
   const { ids, nodes } = cluster;
   const cell = (id, other) => {
@@ -14,16 +15,16 @@ export function drawGossip(root, { cluster, rumour }) {
     const belief = nodes.get(id).beliefs[other];
     if (!belief) return h("td", { class: "belief" });
     const [mark, words] = STATES[belief.state] ?? ["?", belief.state];
-    const wrong = cluster.isWrong(other, belief);
+    const wrong = cluster.isWrongBelief(other, belief);
     const age = Math.max(0, Math.round((Date.now() - belief.since) / 1000));
     return h("td", { class: `belief ${belief.state} ${wrong ? "wrong" : ""}`, title: `${id} believes that ${other} is ${words}${belief.why ? `: ${belief.why}` : ""}` },
       h("span", { class: "visually-hidden" }, words), h("span", { "aria-hidden": "true" }, mark, belief.state === "up" ? "" : h("small", {}, ` ${age} s`)));
   };
-  const rows = ids.map((id) => h("tr", { class: cluster.isUp(id) ? "" : "silent" }, h("th", { scope: "row" }, token(id)),
+  const rows = ids.map((id) => h("tr", { class: cluster.isUp(id) ? "" : "unresponsive" }, h("th", { scope: "row" }, token(id)),
     cluster.isUnseen(id) ? h("td", { class: "belief", colspan: ids.length, title: `What ${id} believes is unknown: the dashboard cannot reach it` }, "not seen") : ids.map((other) => cell(id, other))));
   const matrix = h("table", { class: ids.length > 8 ? "beliefs dense" : "beliefs" }, h("thead", {}, h("tr", {}, h("td", {}, ""), ids.map((id) => h("th", { scope: "col" }, token(id))))), h("tbody", {}, rows));
   root.replaceChildren(h("div", { class: "gossip" },
-    h("div", {}, spread(cluster, rumour && h("button", { type: "button", id: "rumour", "aria-disabled": String(rumour.isOff), onclick: () => rumour.isOff || rumour.run() }, rumour.text))),
+    h("div", {}, drawLatestNews(cluster, rumour && h("button", { type: "button", id: "rumour", "aria-disabled": String(rumour.isOff), onclick: () => rumour.isOff || rumour.run() }, rumour.text))),
     h("div", {}, h("h3", {}, lesson("Failure detection: each node’s view (row)")), matrix)));
 }
 
@@ -32,8 +33,8 @@ export function drawGossip(root, { cluster, rumour }) {
 export const seconds = (millis) => `${(millis / 1000).toFixed(1)} s`;
 
 /**
- * The moments at which the number of nodes that knew had doubled, and the last one, to a tenth of a second.
- * Nodes do not gossip in step, so news can pass through several of them within one round.
+ * Returns the times at which the number of informed nodes had doubled, and the final time, rounded up to 0.1 s.
+ * Gossip rounds are not synchronized, so a change can pass through several nodes within one round.
  * @param {News["knows"]} knows
  */
 export function doublings(knows) {
@@ -42,24 +43,25 @@ export function doublings(knows) {
   return [...new Set(moments)].map((after) => ({ after, count: times.filter((time) => time <= after).length }));
 }
 
-/** Who found out by itself that a member is silent, or answers again: what most nodes have begun to believe a moment ago. */
-function noticed({ ids, nodes }) {
+/** Returns the latest failure or recovery as news. A "belief" is the state in which one node sees another. */
+function failureDetectorNews({ ids, nodes }) {
   const beliefs = ids.flatMap((id) => Object.entries(nodes.get(id).beliefs).map(([about, { state, since }]) => ({ id, about, state, since })));
   const newest = Math.max(...beliefs.map(({ since }) => since));
   const recent = beliefs.filter(({ since }) => since > newest - 10 * ROUND);
   const isStart = recent.length === beliefs.length && beliefs.every(({ state }) => state === "up");
+  // For each belief of the last two rounds, collect the recent ones that agree with it. The largest group is the news.
   const alike = isStart ? [] : recent.filter(({ since }) => since > newest - 2 * ROUND).map((one) => recent.filter(({ about, state }) => about === one.about && state === one.state));
   const most = alike.reduce((all, one) => (one.length > all.length ? one : all), []);
   const first = Math.min(...most.map(({ since }) => since));
   const { about, state } = most.sort((a, b) => a.since - b.since).at(-1) ?? { about: "", state: "" };
-  // For some it may be no news.
+  // Some nodes may have held this belief already.
   const knew = beliefs.filter((one) => one.about === about && one.state === state && !most.includes(one));
   const knows = [...knew.map(({ id }) => ({ id, after: 0 })), ...most.map(({ id, since }) => ({ id, after: since - first }))];
   return { title: `${about} is ${(STATES[state] ?? ["", state])[1]}`, at: newest, of: ids.filter((id) => id !== about), how: lesson("Each node detects this on its own, from heartbeats."), knows };
 }
 
-/** Who was told of the last change of the cluster, by whom, and when. @returns {News} */
-export function told({ ids, members }) {
+/** Returns the latest cluster change as news: which node learned of it when, and from whom. @returns {News} */
+export function clusterChangeNews({ ids, members }) {
   const first = Math.min(...members.told.map(({ at }) => at));
   const knows = members.told.filter(({ node }) => ids.includes(node))
     .map(({ node, by, at }) => ({ id: node, by, after: Math.max(by ? 1 : 0, at - first) }));
@@ -69,22 +71,22 @@ export function told({ ids, members }) {
   return { title: members.news || "The cluster has changed", at: Math.max(...members.told.map(({ at }) => at)), of: ids, how, knows };
 }
 
-/** The last news, in a picture and in words. */
-function spread(cluster, button) {
-  const [own, heard] = [noticed(cluster), told(cluster)];
+/** Draws and describes how the latest news spread. */
+function drawLatestNews(cluster, button) {
+  const [detected, gossiped] = [failureDetectorNews(cluster), clusterChangeNews(cluster)];
   /** @type {News} */
-  const { title, of, how, knows } = heard.at > own.at - 2 * ROUND ? heard : own;
+  const { title, of, how, knows } = gossiped.at > detected.at - 2 * ROUND ? gossiped : detected;
   if (!knows.length) return [h("h3", {}, "No changes yet"), button, h("p", { class: "muted" }, lesson("Every second, each node exchanges its state with a random other node."))];
-  // A node that is not seen is known to know only if it told others.
+  // A node that the dashboard cannot reach counts only if it is known to have the news.
   const seen = of.filter((id) => !cluster.isUnseen(id) || knows.some((one) => one.id === id));
   const all = seen.length < of.length ? `${and(seen)} ${seen.length === 1 ? "knows" : "know"}` : `${of.length === cluster.ids.length ? "All nodes" : "All others"} know`;
   const last = Math.max(...doublings(knows).map(({ after }) => after));
   const count = knows.length < seen.length ? `${knows.length} of ${seen.length} ${knows.length === 1 ? "knows" : "know"}.` : `${all} ${last ? `after ${seconds(last)}` : "at once"}.`;
-  return [h("h3", {}, `Last change: ${title}`), button, picture(cluster, knows, `${title}. ${count}`), h("p", { class: "muted" }, `${count} `, how)];
+  return [h("h3", {}, `Last change: ${title}`), button, drawSpread(cluster, knows, `${title}. ${count}`), h("p", { class: "muted" }, `${count} `, how)];
 }
 
-/** A row for each doubling, with lines from teller to told, and how many know. */
-function picture(cluster, knows, label) {
+/** Draws a row for each doubling, with the number of informed nodes and a line from each sender to its receiver. */
+function drawSpread(cluster, knows, label) {
   const { ids } = cluster;
   const isDense = ids.length > 8;
   const [gap, radius, step] = isDense ? [Math.min(22, 270 / ids.length), 5, 30] : [26, 11, 40];
@@ -93,7 +95,7 @@ function picture(cluster, knows, label) {
   const x = (id) => 60 + ids.indexOf(id) * gap + radius;
   const y = (row) => 14 + row * step;
   const width = 60 + ids.length * gap + 20;
-  // Within one row the line is a bow.
+  // A sender and a receiver in the same row are connected by an arc.
   const line = ({ id, by }) => (rowOf(by) === rowOf(id)
     ? `M${x(by)} ${y(rowOf(id))}Q${(x(by) + x(id)) / 2} ${y(rowOf(id)) + step} ${x(id)} ${y(rowOf(id))}`
     : `M${x(by)} ${y(rowOf(id) - 1)}L${x(id)} ${y(rowOf(id))}`);

@@ -1,5 +1,5 @@
 // @ts-check
-// Which node holds hints for which replica, until they can be delivered.
+// The Hints tab: lists which node holds hints for which replica, and why they have not been delivered yet.
 import { h, lesson, token } from "./draw.js";
 import { and } from "./requests.js";
 
@@ -8,11 +8,12 @@ const SHOWN_MAX = 100;
 /** @param {HTMLElement} root */
 export function drawHints(root, { cluster }) {
   const age = (since) => `${Math.max(0, Math.round((Date.now() - since) / 1000)).toLocaleString("en")} s`;
-  const why = (holder, target) => (!cluster.isUp(target) ? "down" : cluster.reaches(holder, target) ? "being delivered" : "unreachable");
+  const reason = (holder, target) => (!cluster.isUp(target) ? "down" : cluster.reaches(holder, target) ? "being delivered" : "unreachable");
   const hints = cluster.hints();
   const rows = hints.slice(-SHOWN_MAX).map(({ holder, target, key, since }) => h("li", {},
-    token(holder), h("span", {}, "holds ", h("code", {}, key), " for"), token(target, cluster.isUp(target) ? "" : "off"), h("span", { class: "muted" }, `${why(holder, target)} · waiting for ${age(since)}`)));
-  // What the nodes count themselves: it also holds the writes of other stores, and those that an owner still has to send.
+    token(holder), h("span", {}, "holds ", h("code", {}, key), " for"), token(target, cluster.isUp(target) ? "" : "off"), h("span", { class: "muted" }, `${reason(holder, target)} · waiting for ${age(since)}`)));
+  // Add a summary row if a node counts more hints than are listed, as it does for other stores. Also add one for
+  // "missed writes": writes that a primary has not acknowledged, which their coordinator delivers later.
   const totals = [...cluster.nodes.values()].flatMap(({ id, hints: kept, missedWrites }) => [
     ...Object.entries(kept).filter(([target, count]) => count > hints.filter((hint) => hint.holder === id && hint.target === target).length).map(([target, count]) => [id, "holds", count, "for", target]),
     ...Object.entries(missedWrites).map(([target, count]) => [id, "still has to deliver", count, "to", target])]);

@@ -1,5 +1,6 @@
 // @ts-check
-// The page: one key, one cluster, and what just happened.
+// The page of one store: handles the user's actions and the cluster's events, and renders the selected key and tab.
+// A "story" is a request or a data transfer that the page replays in slow motion (see requests.js).
 import { Cluster, Refused, and } from "./cluster.js";
 import { createRing } from "./ring.js";
 import { createTrace } from "./trace.js";
@@ -15,8 +16,8 @@ import { drawLog } from "./log.js";
 import { openMenu, updateMenu } from "./menu.js";
 import { createPlayer } from "./player.js";
 import { closeMessage, openMessage } from "./message.js";
-import { earlier } from "./earlier.js";
-import { drawCode, note } from "./code.js";
+import { storyFromLog } from "./earlier.js";
+import { drawCode, recordAction } from "./code.js";
 import * as address from "./address.js";
 import { changeWords, createMembers } from "./members.js";
 import { h, isStill, lesson, sentences, whenReleased } from "./draw.js";
@@ -25,21 +26,24 @@ import { millis } from "./requests.js";
 const $ = (/** @type {string} */ id) => /** @type {any} */ (document.getElementById(id));
 const EXAMPLES = ["laptop", "mouse", "phone", "screen", "cable", "lamp"];
 let TABS = { versions: "Versions", hints: "Hints", trees: "Trees", gossip: "Gossip", quorum: "Quorum", log: "Log", code: "Code" };
-/** What the paper calls it. */
+/** The paper's term and section for each tab. */
 const TERMS = { versions: "Vector clocks, §4.4", hints: "Hinted handoff, §4.6", trees: "Merkle trees, §4.7", gossip: "Gossip, §4.8", quorum: "N, R and W, §4.5", log: "" };
-const SILENCE = 5; // seconds without a word from the server, after which the page says so
+const OFFLINE_SECONDS = 5; // the page shows that it is offline after this long without a message from the server
 const RESTARTING = "Restarting nodes…";
-const KEYS_MAX = 200; // that are offered while a person types
-const PAUSE = 5000; // milliseconds without a request of others, after which the next one is replayed
+const KEYS_MAX = 200; // the number of keys that the key field suggests
+const QUIET_MILLIS = 5000; // other clients' requests are replayed again once they have paused for this long
 
 const tall = matchMedia("(min-height: 940px) and (min-width: 1000px)");
 const cluster = new Cluster();
-const page = { key: "cart_42", chosen: /** @type {string[]} */ ([]), tab: "versions", panel: "", history: [], rounds: 0, pair: null, via: "", example: 0, playing: Promise.resolve(), opening: /** @type {Promise<any>} */ (Promise.resolve()), heard: 0, replays: 0, result: null, ownersSaid: "" };
+// The page's state. `chosen`: the ids (dots) of the versions that the next put replaces. `via`: the node that gets
+// requests, or "" for any. `history`: the inputs of the last drawn version graph. `pair`: the nodes in the Trees tab.
+// `pendingStory`: another client's request whose result is shown without a replay.
+const page = { key: "cart_42", chosen: /** @type {string[]} */ ([]), tab: "versions", panel: "", history: [], gossipRounds: 0, pair: null, via: "", example: 0, playing: Promise.resolve(), opening: /** @type {Promise<any>} */ (Promise.resolve()), lastForeignRequestAt: 0, foreignReplays: 0, pendingStory: null, shownPrimaries: "" };
 let player, ring, trace, guide, members;
 
-// --- what a person can do
+// --- user actions
 
-/** Runs what a person asked for; a refusal is said and returned, not thrown. */
+/** Runs a user action. If the server rejects it, the error is shown and returned instead of thrown. */
 async function attempt(run) {
   try {
     return await run();
@@ -62,16 +66,16 @@ const openKey = (key) => (page.opening = attempt(async () => {
   page.pair = null;
   page.chosen = cluster.latest(key).map(({ dot }) => dot);
   ring.select(key);
-  sayOwners();
+  sayPrimaries();
   render();
 }));
 
-/** Said again if the owners change before anything else is said. */
-function sayOwners() {
+/** Shows the key's primaries in the headline. `render` updates it if they change while it is still shown. */
+function sayPrimaries() {
   say(`${and(cluster.primaries(page.key))} ${!cluster.keys.has(page.key) ? "will store" : cluster.config.n === 1 ? "stores" : "store"} ${page.key}`,
     lesson(cluster.showsValues ? "The key is hashed to a point on the ring. The first N nodes of its preference list store it."
       : "Type a key to see its versions. This dashboard is not allowed to list the keys of this store, and shows only the sizes of values."));
-  page.ownersSaid = cluster.primaries(page.key).join();
+  page.shownPrimaries = cluster.primaries(page.key).join();
 }
 
 function showLegend() {
@@ -87,10 +91,10 @@ function showLegend() {
     sign(h("span", { class: "stripes" }), `the ring: ${cluster.partitions} partitions, coloured by node; each dot is a key`)));
 }
 
-/** Without a value, it takes the one that is typed, and then suggests another. */
+/** Writes the given value. Without one, it writes the typed value, and then suggests another example. */
 const put = (given) => attempt(async () => {
   const value = given ?? $("value").value;
-  await page.opening; // only then is it known what the put replaces
+  await page.opening; // the versions to replace are known only once the key is open
   const done = await cluster.put(page.key, value, page.chosen, page.via);
   if (!done.ok) return done;
   page.chosen = done.version ? [done.version.dot] : cluster.heads(page.key).map(({ dot }) => dot);
@@ -115,7 +119,7 @@ const erase = () => attempt(async () => {
   return done;
 });
 
-/** Puts one value in the place of all siblings. */
+/** Writes one value that replaces all siblings. */
 function merge(value = reconcile(cluster.heads(page.key))) {
   page.chosen = cluster.latest(page.key).map(({ dot }) => dot);
   return put(value);
@@ -123,7 +127,7 @@ function merge(value = reconcile(cluster.heads(page.key))) {
 
 const kill = (id) => attempt(async () => {
   await cluster.kill(id);
-  if (!cluster.isUp(id)) say(`${id} is down`, lost(id));
+  if (!cluster.isUp(id)) say(`${id} is down`, describeLoss(id));
   refresh();
   render();
 });
@@ -131,22 +135,22 @@ const kill = (id) => attempt(async () => {
 const revive = (id) => attempt(async () => {
   const started = performance.now();
   const { hintsDelivered } = await cluster.revive(id);
-  const isShown = hintsDelivered && (await cluster.handedOver(started));
-  if (!isShown && cluster.isUp(id)) say(`${id} is back`, hintsDelivered ? `${hintsDelivered === 1 ? "A hint was" : `${hintsDelivered} hints were`} delivered to it.` : missed(id));
+  const isShown = hintsDelivered && (await cluster.awaitHandoff(started));
+  if (!isShown && cluster.isUp(id)) say(`${id} is back`, hintsDelivered ? `${hintsDelivered === 1 ? "A hint was" : `${hintsDelivered} hints were`} delivered to it.` : explainNoHint(id));
   refresh();
   render();
 });
 
 const power = (id) => (cluster.isUp(id) ? kill(id) : revive(id));
 
-/** Why no hint was delivered. */
-function missed(id) {
+/** Explains why no hint was delivered to a restarted node. */
+function explainNoHint(id) {
   const away = cluster.hints().filter(({ target, holder }) => target === id && !cluster.reaches(holder, id)).map(({ holder }) => holder);
   if (away.length) return `A hint for it is on ${and([...new Set(away)])}, which cannot be reached.`;
   return cluster.waitingFor()[id] ? "Its missed writes have not been delivered yet." : "No hint was waiting for it.";
 }
 
-function lost(id) {
+function describeLoss(id) {
   const { hint } = cluster.holdings(page.key)[id];
   if (hint) return `It held a hint of ${page.key} for ${and(hint.for)}.`;
   if (!cluster.primaries(page.key).includes(id)) return `It is not a primary replica of ${page.key}.`;
@@ -163,8 +167,8 @@ const compare = () => attempt(async () => {
   return { keysRepaired };
 });
 
-/** What is in a picture that plays, or is about to, must not be seen before. */
-const refresh = () => (page.isPlaying || cluster.busy || cluster.isDelivering ? ring.draw() : ring.sync());
+/** Redraws the ring. While a replay is running or expected, the nodes show their old versions until it updates them. */
+const refresh = () => (page.playingStory || cluster.ownRequestCount || cluster.isDelivering ? ring.draw() : ring.sync());
 
 const configure = (change) => attempt(async () => {
   let isSlow = false;
@@ -188,80 +192,81 @@ const split = (side) => attempt(async () => {
   ring.sync();
   render();
 });
-const work = (isOn, chaos) => attempt(async () => { await cluster.work(isOn, chaos); render(); });
+const work = (isOn, chaos) => attempt(async () => { await cluster.setWorkload(isOn, chaos); render(); });
 const heal = () => attempt(async () => {
   const started = performance.now();
   const waited = Object.keys(cluster.waitingFor()).length;
   if (cluster.ids.some((id) => !cluster.isUp(id))) say(RESTARTING);
   await cluster.heal();
-  if (waited) await cluster.handedOver(started);
+  if (waited) await cluster.awaitHandoff(started);
   const isWaiting = Object.keys(cluster.waitingFor()).length > 0;
   // Healing takes a while, and something else may have broken meanwhile.
-  if (!page.isPlaying && !cluster.isBroken) say("Everything works again", isWaiting ? "Missed writes are being delivered." : waited ? "Missed writes were delivered." : "No missed write is waiting.");
-  else if ($("said").firstChild.textContent === RESTARTING) sayOwners();
+  if (!page.playingStory && !cluster.isBroken) say("Everything works again", isWaiting ? "Missed writes are being delivered." : waited ? "Missed writes were delivered." : "No missed write is waiting.");
+  else if ($("said").firstChild.textContent === RESTARTING) sayPrimaries();
   refresh();
   render();
 });
 
-// --- what the cluster says
+// --- cluster events
 
-function listen(event) {
+function handleClusterEvent(event) {
   if (event.type === "trace") replay(event.trace);
-  if (event.type === "foreign" && event.trace.key === page.key) watch(event.trace);
-  if (event.type === "movement" && concerns(event.movement) && !player.isPaused) replay(event.movement);
-  if (event.type === "gossip" && (page.tab === "gossip" || cluster.workload.running)) whisper();
+  if (event.type === "foreign" && event.trace.key === page.key) handleForeignRequest(event.trace);
+  if (event.type === "movement" && concernsOpenKey(event.movement) && !player.isPaused) replay(event.movement);
+  if (event.type === "gossip" && (page.tab === "gossip" || cluster.workload.running)) animateGossip();
   if (event.type === "written" && cluster.workload.running) ring.flow(cluster.written);
-  if (event.type === "action") { note(event.call, cluster); schedule(); }
-  if (event.type === "change") schedule();
+  if (event.type === "action") { recordAction(event.call, cluster); scheduleRender(); }
+  if (event.type === "change") scheduleRender();
   if (event.type === "reload") openKey(page.key);
 }
 
-/** Other clients may use the key all the time: after two replays only the results are shown, until there is a pause. */
-function watch(story) {
+/** Replays the first two of a burst of other clients' requests. For the others, only the result is shown. */
+function handleForeignRequest(story) {
   const now = performance.now();
-  if (now - page.heard > PAUSE) page.replays = 0;
-  page.heard = now;
-  if (page.isPlaying) return;
-  if (page.replays++ < 2) replay(words(story)); else page.result = story;
+  if (now - page.lastForeignRequestAt > QUIET_MILLIS) page.foreignReplays = 0;
+  page.lastForeignRequestAt = now;
+  if (page.playingStory) return;
+  if (page.foreignReplays++ < 2) replay(withSummary(story)); else page.pendingStory = story;
 }
 
-const concerns = ({ keys, partition }) => keys?.includes(page.key) || partition === cluster.partitionOf(page.key);
+/** Whether a "movement" (a handoff, repair or partition copy) involves the selected key. */
+const concernsOpenKey = ({ keys, partition }) => keys?.includes(page.key) || partition === cluster.partitionOf(page.key);
 
-/** Requests of others have no answer here: the trace alone has to say it. */
-function words(story) {
-  const did = story.acks.map(({ id }) => id);
-  return { ...story, summary: story.ok ? { title: `${and([...new Set(did)])} ${story.kind === "get" ? "responded" : "stored it"}`, text: `This was another client’s ${story.kind}.` } : { title: "Rejected", text: story.problem } };
+/** Summarizes another client's request from its trace alone, because the page does not see the response. */
+function withSummary(story) {
+  const responders = story.acks.map(({ id }) => id);
+  return { ...story, summary: story.ok ? { title: `${and([...new Set(responders)])} ${story.kind === "get" ? "responded" : "stored it"}`, text: `This was another client’s ${story.kind}.` } : { title: "Rejected", text: story.problem } };
 }
 
-/** Many events within a moment are one drawing. */
-function schedule() {
-  if (page.drawing) return;
-  page.drawing = true;
+/** Renders after a short delay, so that a burst of events causes only one redraw. */
+function scheduleRender() {
+  if (page.isRenderScheduled) return;
+  page.isRenderScheduled = true;
   setTimeout(() => {
-    page.drawing = false;
-    if (page.result && !page.isPlaying) headline(...take(words(page.result)));
-    page.result = null;
+    page.isRenderScheduled = false;
+    if (page.pendingStory && !page.playingStory) headline(...selectStory(withSummary(page.pendingStory)));
+    page.pendingStory = null;
     refresh();
     if (!document.hidden) render();
   }, 120);
 }
 
-/** Makes a story the one that is shown. Returns how it ended, in words. */
-function take(story) {
-  page.last = story;
+/** Shows a story in the sequence diagram, and returns the arguments of `headline` that describe its result. */
+function selectStory(story) {
+  page.lastStory = story;
   closeMessage();
   trace.show({ ok: true, list: cluster.ids, outcome: {}, ...story });
   return story.summary ? [story.summary.title, story.summary.text, story.summary.values] : movementWords(story);
 }
 
 function replay(story) {
-  const [title, text, values] = take(story);
+  const [title, text, values] = selectStory(story);
   headline(story.summary ? `${story.kind === "get" ? "Get" : story.kind === "put" ? "Put" : "Delete"} ${story.key}` : title, story.micros ? `This is slow motion: the request took ${millis(story.micros)}.` : lesson("This is slow motion."));
   document.body.classList.add("replaying");
-  page.isPlaying = story;
+  page.playingStory = story;
   page.playing = ring.play(story, { millis: story.summary ? 2600 : 1500, frame: trace.frame }).then(() => {
-    if (page.isPlaying !== story) return;
-    page.isPlaying = null;
+    if (page.playingStory !== story) return;
+    page.playingStory = null;
     document.body.classList.remove("replaying");
     headline(title, text, values);
     $("live").textContent = `${title}. ${$("said").querySelector("p").textContent}`;
@@ -270,11 +275,11 @@ function replay(story) {
 }
 
 /** Replays the request of a line in the log, on the ring of its key. */
-const recall = (line) => attempt(async () => {
+const replayLogLine = (line) => attempt(async () => {
   const found = await cluster.trace(line.traceId);
   if (found.key !== page.key) await pickKey(found.key);
   $("said").scrollIntoView({ block: "nearest" });
-  replay(earlier(cluster, found, line));
+  replay(storyFromLog(cluster, found, line));
 });
 
 function inspect(story, message, anchor) {
@@ -284,17 +289,17 @@ function inspect(story, message, anchor) {
 
 function movementWords({ kind, messages, count }) {
   const first = messages[0];
-  const what = count === 1 ? "a write" : `${count} writes`;
+  const writes = count === 1 ? "a write" : `${count} writes`;
   const names = (end) => [...new Set(messages.filter(({ hint }) => hint).map((message) => message[end]))].sort();
   if (kind === "copy") return [`${first.to} copied ${first.text} from ${first.from}`, "It did not have the partition, so it copied all of it without comparing Merkle trees."];
   return kind === "handoff"
-    ? [`${and(names("from"))} delivered ${what} to ${and(names("to"))}`, lesson("Hinted handoff delivers missed writes once their replica can be reached again.")]
+    ? [`${and(names("from"))} delivered ${writes} to ${and(names("to"))}`, lesson("Hinted handoff delivers missed writes once their replica can be reached again.")]
     : [`${first.from} and ${first.to} found ${first.text} that differed, and repaired ${count === 1 ? "it" : "them"}`, lesson("Anti-entropy compares Merkle trees to find the keys that differ.")];
 }
 
-/** Says something that has no picture. The last picture belongs to the last headline, so it goes, even while it plays. */
+/** Shows a headline that has no replay. It also ends the current replay, and shows the legend in its place. */
 function say(title, ...text) {
-  page.isPlaying = null;
+  page.playingStory = null;
   document.body.classList.remove("replaying");
   ring.stop();
   showLegend();
@@ -302,7 +307,7 @@ function say(title, ...text) {
 }
 
 function headline(title, text, values = []) {
-  page.ownersSaid = "";
+  page.shownPrimaries = "";
   $("said").replaceChildren(h("h2", {}, title), h("p", {}, drawValues(values), text));
 }
 
@@ -311,27 +316,27 @@ function headline(title, text, values = []) {
 function render() {
   if (page.via && (!cluster.ids.includes(page.via) || cluster.isLeaving(page.via))) ui.via("");
   updateMenu(cluster, showMenu);
-  if (page.ownersSaid && page.ownersSaid !== cluster.primaries(page.key).join()) sayOwners();
+  if (page.shownPrimaries && page.shownPrimaries !== cluster.primaries(page.key).join()) sayPrimaries();
   renderHealth();
   renderTunables();
   renderWorkload();
   members.render();
   renderTabs();
-  // A history can be long, and other things change all the time.
+  // A long version history is expensive to draw, so it is redrawn only when its inputs change.
   const history = [page.key, cluster.versions.get(page.key), cluster.details.get(page.key), page.chosen, $("panel").clientWidth];
   const isNew = history.some((part, i) => part !== page.history[i]);
   page.history = history;
-  if (isNew) renderAfter();
+  if (isNew) renderReplacesSelect();
   if (isNew || page.tab !== "versions" || page.panel !== page.tab) renderPanel();
   $("so-far").hidden = page.tab === "log";
-  if (tall.matches && page.tab !== "log") drawLog($("so-far"), { cluster, recall, plain: true });
+  if (tall.matches && page.tab !== "log") drawLog($("so-far"), { cluster, replayLogLine, plain: true });
   guide?.render();
   const keys = cluster.keys.size > KEYS_MAX ? cluster.spots : [...cluster.keys.keys()];
   if ($("keys").children.length !== Math.min(KEYS_MAX, keys.length)) $("keys").replaceChildren(...keys.slice(-KEYS_MAX).map((key) => h("option", { value: key })));
 }
 
 function renderHealth() {
-  const silent = cluster.unseen.filter((id) => cluster.isUp(id));
+  const unresponsive = cluster.unseen.filter((id) => cluster.isUp(id));
   const paused = cluster.ids.filter((id) => cluster.isPaused(id));
   const down = cluster.ids.filter((id) => !cluster.isUp(id) && !paused.includes(id));
   const waits = waitingWords(cluster);
@@ -340,12 +345,13 @@ function renderHealth() {
   const disks = cluster.slowDisks;
   const copies = [...cluster.nodes.values()].reduce((sum, { recovering }) => sum + recovering, 0);
   const change = changeWords(cluster);
-  const parts = [change && `${change}${copies ? `, ${copies} ${copies === 1 ? "replica" : "replicas"} to check` : ""}`, down.length ? `${and(down)} ${down.length === 1 ? "is" : "are"} down` : "", paused.length ? `${and(paused)} ${paused.length === 1 ? "is" : "are"} paused` : "", cuts ? ui.regions?.cutWords() || `${cuts} ${cuts === 1 ? "link is" : "links are"} cut` : "", slow ? "Some links are slow or lossy" : "", disks.length ? `${and(disks)} ${disks.length === 1 ? "has a slow disk" : "have slow disks"}` : "", silent.length ? `The dashboard cannot reach ${and(silent)}` : "", waits].filter(Boolean);
+  const parts = [change && `${change}${copies ? `, ${copies} ${copies === 1 ? "replica" : "replicas"} to check` : ""}`, down.length ? `${and(down)} ${down.length === 1 ? "is" : "are"} down` : "", paused.length ? `${and(paused)} ${paused.length === 1 ? "is" : "are"} paused` : "", cuts ? ui.regions?.cutWords() || `${cuts} ${cuts === 1 ? "link is" : "links are"} cut` : "", slow ? "Some links are slow or lossy" : "", disks.length ? `${and(disks)} ${disks.length === 1 ? "has a slow disk" : "have slow disks"}` : "", unresponsive.length ? `The dashboard cannot reach ${and(unresponsive)}` : "", waits].filter(Boolean);
   $("health").textContent = cluster.unseen.length === cluster.ids.length ? "The dashboard cannot reach any node" : parts.length ? parts.join(". ") : `All ${cluster.ids.length} nodes are up`;
   $("health").className = `health ${down.length || paused.length || cuts ? "bad" : parts.length ? "some" : ""}`;
   $("heal").hidden = !cluster.isDemo || !cluster.isBroken;
 }
 
+/** Draws the + and − buttons of N, R and W. Hovering over one previews what that setting would guarantee. */
 function renderTunables() {
   const { n, r, w } = cluster.config;
   const limit = { n: Math.min(ui.regions ? 6 : 5, cluster.ids.length), r: n, w: n };
@@ -356,8 +362,8 @@ function renderTunables() {
         const button = h("button", { type: "button", "aria-label": `${by > 0 ? "More" : "Fewer"} ${names[name]}`, "data-by": by,
           onclick: () => configure({ [name]: cluster.config[name] + by }) }, by > 0 ? "+" : "−");
         const look = () => { if (!button.disabled) renderConsequence({ ...cluster.config, [name]: cluster.config[name] + by }, true); };
-        const back = () => renderConsequence(cluster.config);
-        for (const [on, run] of /** @type {[string, () => void][]} */ ([["pointerenter", look], ["focus", look], ["pointerleave", back], ["blur", back]])) button.addEventListener(on, run);
+        const endPreview = () => renderConsequence(cluster.config);
+        for (const [on, run] of /** @type {[string, () => void][]} */ ([["pointerenter", look], ["focus", look], ["pointerleave", endPreview], ["blur", endPreview]])) button.addEventListener(on, run);
         return button;
       };
       return h("div", { class: "tunable", title: names[name], "data-name": name }, h("b", {}, name.toUpperCase()), h("span", { class: "word" }, { n: "replicas", r: "to read", w: "to write" }[name]), step(-1), h("output", {}), step(1));
@@ -385,7 +391,7 @@ function renderWorkload() {
   const count = (value) => value.toLocaleString("en");
   $("writing").checked = running;
   $("chaos").checked = chaos;
-  // Nothing can be searched for while something is broken.
+  // The server cannot check for lost writes while a fault is active.
   const checked = found || lost ? `${count(found)} found, ${count(lost)} lost` : "checked after healing";
   $("counts").replaceChildren(acknowledged || refused ? `${count(acknowledged)} accepted${refused ? `, ${count(refused)} rejected` : ""}, ${checked}` : lesson("Write in the background"));
   $("score").hidden = !running;
@@ -394,13 +400,13 @@ function renderWorkload() {
   $("score").replaceChildren(h("span", {}, h("b", {}, count(acknowledged)), " writes accepted"), " ", h("span", {}, h("b", {}, isUnknown ? "?" : count(lost)), isUnknown ? " lost: not checked yet" : " lost"));
 }
 
-/** A put can replace a version whose context is known here, or all that are there. */
-const canFollow = (version, heads) => !!version.context || (heads.length === 1 && heads[0] === version);
+/** Whether a put can replace just this version: the page knows its context, or it is the only current one. */
+const canReplace = (version, heads) => !!version.context || (heads.length === 1 && heads[0] === version);
 
-function renderAfter() {
+function renderReplacesSelect() {
   const history = cluster.versions.get(page.key) ?? [];
   const heads = cluster.latest(page.key);
-  const options = [...(heads.length > 1 ? [{ dots: heads.map(({ dot }) => dot), text: heads.length === 2 ? "both" : "all" }] : []), ...[...history].reverse().filter((version) => canFollow(version, heads)).map(({ dot, name }) => ({ dots: [dot], text: name })), { dots: [], text: "nothing" }];
+  const options = [...(heads.length > 1 ? [{ dots: heads.map(({ dot }) => dot), text: heads.length === 2 ? "both" : "all" }] : []), ...[...history].reverse().filter((version) => canReplace(version, heads)).map(({ dot, name }) => ({ dots: [dot], text: name })), { dots: [], text: "nothing" }];
   $("after-box").hidden = !history.length;
   $("after").replaceChildren(...options.map(({ dots, text }) => h("option", { value: dots.join(), selected: dots.join() === page.chosen.join() }, text)));
 }
@@ -409,9 +415,9 @@ function renderAfter() {
 const differs = () => cluster.primaries(page.key).filter((id) => !cluster.isUnseen(id)).some((id, _, all) => cluster.compare(page.key, all[0], id).differs);
 
 function renderTabs() {
-  const news = { versions: cluster.heads(page.key).length > 1, hints: cluster.hints().length > 0, trees: differs(), gossip: cluster.isAnyoneWrong() };
+  const news = { versions: cluster.heads(page.key).length > 1, hints: cluster.hints().length > 0, trees: differs(), gossip: cluster.hasWrongBelief() };
   if (!$("tabs").children.length) {
-    $("tabs").append(...Object.entries(TABS).map(([name, text]) => h("button", { type: "button", role: "tab", id: `tab-${name}`, "aria-controls": "panel", onclick: () => pickTab(name), onkeydown: arrows }, text)));
+    $("tabs").append(...Object.entries(TABS).map(([name, text]) => h("button", { type: "button", role: "tab", id: `tab-${name}`, "aria-controls": "panel", onclick: () => pickTab(name), onkeydown: onTabKeyDown }, text)));
   }
   for (const tab of $("tabs").children) {
     const name = tab.id.slice(4);
@@ -423,19 +429,19 @@ function renderTabs() {
   $("panel").setAttribute("aria-labelledby", `tab-${page.tab}`);
 }
 
-// Back undoes what a person picks, but not each thing that a story opens.
+// The user's choices enter the browser history; the keys and tabs that a tour opens do not.
 const pickTab = (tab) => { address.set({ tab }, { push: true }); showTab(tab); };
 const pickKey = (key) => { address.set({ key }, { push: true }); return openKey(key); };
 
 function showTab(name) {
   address.set({ tab: name });
   page.tab = name;
-  page.rounds = 0;
+  page.gossipRounds = 0;
   render();
   compareAll();
 }
 
-function arrows(event) {
+function onTabKeyDown(event) {
   const by = { ArrowRight: 1, ArrowLeft: -1 }[event.key];
   if (!by) return;
   const names = Object.keys(TABS);
@@ -450,26 +456,26 @@ function drawPanel() {
   page.panel = page.tab;
   const focused = [...panel.querySelectorAll("button, input")].indexOf(document.activeElement);
   const common = { cluster, key: page.key };
-  if (page.tab === "versions") drawVersions(panel, { ...common, chosen: page.chosen, choose: (dots) => { page.chosen = dots; render(); }, merge, canFollow });
+  if (page.tab === "versions") drawVersions(panel, { ...common, chosen: page.chosen, choose: (dots) => { page.chosen = dots; render(); }, merge, canReplace });
   if (page.tab === "tour" && panel.firstChild !== guide.contents) panel.replaceChildren(guide.contents);
   if (page.tab === "hints") drawHints(panel, common);
   if (page.tab === "trees") drawTrees(panel, { ...common, pair: page.pair, choose: (pair) => { page.pair = pair; render(); }, compare });
   if (page.tab === "trees") panel.prepend(wholeRing(cluster));
   if (page.tab === "gossip") drawGossip(panel, { ...common, rumour: ui.rumours?.offer() });
   if (page.tab === "quorum") drawQuorum(panel, { cluster, configure, isSure: (config) => outlook(cluster, page.key, config).isSure });
-  if (page.tab === "log") drawLog(panel, { cluster, recall });
+  if (page.tab === "log") drawLog(panel, { cluster, replayLogLine });
   if (page.tab === "code") drawCode(panel, common);
   if (focused >= 0) panel.querySelectorAll("button, input")[focused]?.focus({ preventScroll: true });
 }
 
-/** Which nodes talk: a few rounds to show the idea, then only news. */
-function whisper() {
+/** Animates gossip that carries a change. In a tab's first four rounds and during background writes, all is shown. */
+function animateGossip() {
   if (ui.rumours?.isRunning) return;
-  const isIdea = page.rounds++ < 4 || cluster.workload.running;
-  ring.whisper(cluster.talks.filter(({ changed }) => changed || isIdea).map(({ from, to, changed }) => ({ from, to, isNews: changed })));
+  const showsAll = page.gossipRounds++ < 4 || cluster.workload.running;
+  ring.whisper(cluster.talks.filter(({ changed }) => changed || showsAll).map(({ from, to, changed }) => ({ from, to, isNews: changed })));
 }
 
-/** The whole ring is compared only while a person looks at the trees. */
+/** Compares the Merkle trees of the whole ring, but only while the Trees tab is open. */
 async function compareAll() {
   if (page.isComparing) return;
   page.isComparing = true;
@@ -477,34 +483,34 @@ async function compareAll() {
   page.isComparing = false;
   if (JSON.stringify(found) === JSON.stringify(cluster.wholeRing)) return;
   cluster.wholeRing = found;
-  schedule();
+  scheduleRender();
 }
 
-/** Ages grow, and silence is told, also when nothing happens. */
+/** Runs every second: updates the displayed ages, and disables the page while the server is unresponsive. */
 function tick() {
-  const isSilent = cluster.silence >= SILENCE;
-  if (isSilent) {
-    $("health").textContent = `No response from the cluster for ${cluster.silence} s. Retrying.`;
+  const isUnresponsive = cluster.secondsSinceLastMessage >= OFFLINE_SECONDS;
+  if (isUnresponsive) {
+    $("health").textContent = `No response from the cluster for ${cluster.secondsSinceLastMessage} s. Retrying.`;
     $("health").className = "health bad";
   }
-  if (isSilent !== document.body.classList.contains("offline")) {
-    document.body.classList.toggle("offline", isSilent);
-    for (const part of document.querySelectorAll("main, .story, .tunables")) /** @type {HTMLElement} */ (part).inert = isSilent;
-    if (!isSilent) render();
+  if (isUnresponsive !== document.body.classList.contains("offline")) {
+    document.body.classList.toggle("offline", isUnresponsive);
+    for (const part of document.querySelectorAll("main, .story, .tunables")) /** @type {HTMLElement} */ (part).inert = isUnresponsive;
+    if (!isUnresponsive) render();
   }
-  // A key that was opened while no node ran has no owners yet.
+  // A key that was opened while no node was running has no preference list yet.
   if (page.isUnplaced && cluster.ids.some((id) => cluster.isUp(id) && !cluster.isLeaving(id))) openKey(page.key);
-  if (!isSilent && !document.hidden) compareAll();
-  if (!isSilent && !document.hidden && (page.tab === "hints" || page.tab === "gossip")) renderPanel();
+  if (!isUnresponsive && !document.hidden) compareAll();
+  if (!isUnresponsive && !document.hidden && (page.tab === "hints" || page.tab === "gossip")) renderPanel();
 }
 
-// --- one node, closely
+// --- the menu of a node
 
 const showMenu = (id) => openMenu(id, { cluster, ring, via: page.via, kill, revive, cut, split, attempt, members, enter: (node) => { page.via = node; ring.enter(node); }, done: () => { ring.sync(); render(); } });
 
-// --- stories
+// --- `ui`: the operations with which the example's tours drive the page
 
-/** Waits for a condition. Returns whether it holds. */
+/** Waits up to `seconds` for a condition, and returns whether it holds. */
 const until = async (check, seconds) => {
   for (let tries = 0; tries < seconds * 10 && !check(); tries++) await new Promise((done) => setTimeout(done, 100));
   return check();
@@ -531,39 +537,39 @@ const ui = {
   slow: (id, from, delayMillis) => attempt(() => cluster.change("POST", "network", { from, to: id, delayMillis })),
   merge,
   attempt,
-  /** Whether the reader has left the step that is under way. Then it waits for nothing. */
+  /** Whether the user has left the running step of a tour. If so, `until` returns at once. */
   isAbandoned: false,
   async until(check, seconds) { await until(() => check() || ui.isAbandoned, seconds); return check(); },
   /** Waits for the end of the replays; one may follow another. */
-  async idle() { for (let playing; playing !== page.playing;) await (playing = page.playing); },
-  /** Shows which button a person would press. */
-  async point(target) {
+  async awaitReplays() { for (let playing; playing !== page.playing;) await (playing = page.playing); },
+  /** Highlights the button that a user would press. */
+  async highlightButton(target) {
     const button = typeof target === "string" ? $(target) : target;
     if (!button) return;
     button.classList.add("pressed");
     await pause(260);
     button.classList.remove("pressed");
   },
-  async kill(id) { await ui.point(ring.power(id)); await kill(id); },
-  async revive(id) { await ui.point(ring.power(id)); await revive(id); },
-  async heal() { await ui.point("heal"); await heal(); },
+  async kill(id) { await ui.highlightButton(ring.power(id)); await kill(id); },
+  async revive(id) { await ui.highlightButton(ring.power(id)); await revive(id); },
+  async heal() { await ui.highlightButton("heal"); await heal(); },
   split,
-  async calm() { await until(() => !cluster.isDelivering, 1); ring.stop(); await ui.idle(); ring.sync(); },
-  /** Draws the state that a caption is about to describe. */
+  async endReplays() { await until(() => !cluster.isDelivering, 1); ring.stop(); await ui.awaitReplays(); ring.sync(); },
+  /** Brings the page up to date, so that it matches the tour's next caption. */
   async refresh() { await compareAll(); render(); },
   hidePreview: () => members.hide(),
   preview: () => members.preview(),
-  async add() { await ui.point("add"); return members.add(); },
-  async remove(id) { await ui.point(ring.disc(id)); return members.remove(id); },
-  /** Gives the Merkle trees of the key something to compare. */
+  async add() { await ui.highlightButton("add"); return members.add(); },
+  async remove(id) { await ui.highlightButton(ring.disc(id)); return members.remove(id); },
+  /** Writes more keys into the key's partition, so that its Merkle trees have something to compare. */
   async fill() {
     say(`Writing more keys beside ${page.key}`, lesson("They are in the same partition, and so in the same Merkle tree."));
     await attempt(() => cluster.fill(page.key));
   },
   differs,
-  async compare() { await ui.point("compare"); return (await compare()).keysRepaired; },
-  /** Waits until these nodes and the others have found out about each other. Returns whether they have. */
-  believes(side, check) {
+  async compare() { await ui.highlightButton("compare"); return (await compare()).keysRepaired; },
+  /** Waits until `check` accepts how the nodes in `side` and the others see each other, such as "up", or for 20 s. */
+  awaitBeliefs(side, check) {
     const thinks = (id, other) => check(cluster.nodes.get(id)?.beliefs[other]?.state);
     return ui.until(() => cluster.ids.every((id) => side.includes(id) || side.every((other) => thinks(id, other) && thinks(other, id))), 20);
   },
@@ -571,14 +577,14 @@ const ui = {
 
 // --- start
 
-/** Shows the key and the tab that the address names. */
+/** Shows the key and the tab that the URL names. `usualKey` is the default key. */
 async function followAddress(usualKey) {
   const [key, tab] = [address.get("key") || usualKey, Object.hasOwn(TABS, address.get("tab")) ? address.get("tab") : "versions"];
   if (key !== page.key || !cluster.places.has(key)) await openKey(key);
   showTab(tab);
 }
 
-/** In a real cluster the page is one of several, at stores/NAME/. */
+/** Shows the store's name. In a real cluster, each store has its own page at stores/NAME/. */
 function showStore() {
   const store = location.pathname.split("/").at(-2);
   document.title = `${store} · Dynamo`;
@@ -598,10 +604,10 @@ async function start() {
     setTimeout(start, 2000);
     return;
   }
-  // Only the example serves the stories.
+  // Only the example serves the tours.
   const stories = cluster.isDemo && await import("./stories.js");
   if (stories) ui.regions = await stories.createRegions({ cluster, attempt, say });
-  player = createPlayer($("player"), () => replay(page.last));
+  player = createPlayer($("player"), () => replay(page.lastStory));
   ring = createRing($("ring"), cluster, { pick: pickKey, open: showMenu, power, cut, inspect }, player, ui.regions);
   trace = createTrace($("trace"), inspect);
   members = createMembers($("add"), { cluster, ring, attempt, say, until });
@@ -611,7 +617,7 @@ async function start() {
     TABS = { tour: "Tour", ...TABS };
     if (isFirstVisit) address.set({ story: "start" });
   }
-  cluster.on(listen);
+  cluster.on(handleClusterEvent);
   tall.onchange = render;
   $("console").onsubmit = async (event) => { event.preventDefault(); if ($("key").value !== page.key) await pickKey($("key").value); await (cluster.isDemo ? put() : get()); };
   $("key").onchange = (event) => { if (event.target.value.trim()) pickKey(event.target.value.trim()); };
@@ -625,7 +631,7 @@ async function start() {
   document.querySelector(".story").hidden = !cluster.isDemo;
   const usualKey = cluster.isDemo ? page.key : cluster.keys.keys().next().value ?? "any-key";
   if (!cluster.isDemo) showStore();
-  // A key that was typed while the page was loading wins over the address, and over a story that would open its own.
+  // A key that was typed while the page was loading overrides the key of the URL and of a tour.
   if ($("key").value.trim()) address.set({ key: $("key").value.trim(), step: "" });
   await followAddress(usualKey);
   address.onChange(() => followAddress(usualKey));

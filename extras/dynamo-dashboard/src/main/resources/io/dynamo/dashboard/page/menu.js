@@ -1,40 +1,40 @@
 // @ts-check
-// One node, closely: what can be done to it and to its links.
+// The popover menu of a node: describes the node, and offers actions on it and on its links.
 import { h, token } from "./draw.js";
 
-/** What else can happen to a link. */
+/** The faults that the menu offers for a single link, by label. */
 const FAULTS = { "100 ms latency": { delayMillis: 100 }, "20 % packet loss": { lossPercent: 20 }, "cut in one direction": { cut: true, oneWay: true }, "no fault": {} };
 
-/** What the buttons of a menu depend on. */
-const situation = (cluster, id) => JSON.stringify([cluster.isUp(id), cluster.isPaused(id), cluster.slowDisks.includes(id),
+/** Returns the state that the menu's buttons depend on, as a string that can be compared. */
+const menuState = (cluster, id) => JSON.stringify([cluster.isUp(id), cluster.isPaused(id), cluster.slowDisks.includes(id),
   cluster.faults.filter(({ from, to }) => from === id || to === id), cluster.members.change, cluster.config.n]);
 
-function about(cluster, id) {
+function describeNode(cluster, id) {
   const { partitions, hints, diskDelayMillis: slow } = cluster.nodes.get(id);
   const kept = Object.values(hints).reduce((a, b) => a + b, 0);
   return [`Has ${partitions} virtual nodes, out of ${cluster.partitions} partitions.`, cluster.isUnseen(id) && `The dashboard cannot reach it: ${cluster.nodes.get(id).unseen}.`,
     kept && `Holds ${kept} ${kept === 1 ? "hint" : "hints"} for other nodes.`, slow && `Its disk needs ${slow} ms more for each write.`].filter(Boolean).join(" ");
 }
 
-/** Keeps an open menu true. One that was made for other members closes: its buttons would name a node that has left. */
+/** Updates an open menu. It closes after a membership change, because its buttons may name a node that has left. */
 export function updateMenu(cluster, reopen) {
   const menu = /** @type {any} */ (document.getElementById("menu"));
   const { node, members, situation: shown } = menu.dataset;
   if (!menu.matches(":popover-open")) return;
   if (members !== cluster.ids.join()) menu.hidePopover();
-  else if (shown !== situation(cluster, node)) reopen(node);
-  else menu.querySelector("p").textContent = about(cluster, node);
+  else if (shown !== menuState(cluster, node)) reopen(node);
+  else menu.querySelector("p").textContent = describeNode(cluster, node);
 }
 
-/** @param {string} id @param {any} page */
+/** Opens or redraws a node's menu. `page` has the actions of main.js. @param {string} id @param {any} page */
 export function openMenu(id, page) {
   const { cluster, ring, via, kill, revive, cut, split, attempt, enter, done, members } = page;
   const menu = /** @type {any} */ (document.getElementById("menu"));
   const slow = cluster.slowDisks.includes(id);
   const others = cluster.ids.filter((other) => other !== id);
   const isCut = others.some((other) => cluster.cuts.has(cluster.link(id, other)));
-  const isBad = cluster.faults.some(({ from, to }) => from === id || to === id);
-  /** A link is changed, and the menu stays, unless the person has closed it meanwhile. */
+  const hasLinkFault = cluster.faults.some(({ from, to }) => from === id || to === id);
+  /** Cuts or restores a link, and redraws the menu unless the user has closed it meanwhile. */
   const toggle = async (other) => {
     await cut(id, other);
     if (!menu.matches(":popover-open")) return;
@@ -54,16 +54,16 @@ export function openMenu(id, page) {
     h("button", { type: "button", onclick: act(() => cluster.change("POST", `nodes/${id}/disk`, { delayMillis: slow ? 0 : 100 })) }, slow ? "Restore its disk" : "Slow its disk by 100 ms"),
     h("select", { "aria-label": `Change a link of ${id}`, onchange: (event) => { const [to, fault] = event.target.value.split(": "); act(() => network({ to, ...FAULTS[fault] }))(); } }, h("option", {}, "Change one link"),
       others.map((other) => h("optgroup", { label: `Link to ${other}` }, Object.keys(FAULTS).map((fault) => h("option", {}, `${other}: ${fault}`))))),
-    isBad && h("button", { type: "button", onclick: act(() => network({ to: others })) }, "Restore its links"),
+    hasLinkFault && h("button", { type: "button", onclick: act(() => network({ to: others })) }, "Restore its links"),
     !isCut && h("button", { type: "button", onclick: act(() => split([id])) }, "Isolate it"),
-    !isBad && h("button", { type: "button", onclick: act(() => network({ to: others, delayMillis: 100 })) }, "Slow its links by 100 ms"),
+    !hasLinkFault && h("button", { type: "button", onclick: act(() => network({ to: others, delayMillis: 100 })) }, "Slow its links by 100 ms"),
     !cluster.isLeaving(id) && h("button", { type: "button", onclick: act(() => enter(via === id ? "" : id)) }, via === id ? "Send requests to any node" : "Send my requests here"),
     members.previews(h("button", { type: "button", disabled: !!cluster.members.change || cluster.ids.length <= cluster.config.n, onclick: act(() => members.remove(id)) }, "Remove from the cluster"), id),
   ].filter(Boolean);
-  Object.assign(menu.dataset, { node: id, members: cluster.ids.join(), situation: situation(cluster, id) });
+  Object.assign(menu.dataset, { node: id, members: cluster.ids.join(), situation: menuState(cluster, id) });
   menu.replaceChildren(
     h("h3", {}, token(id), cluster.isUp(id) ? " is up" : cluster.isPaused(id) ? " is paused" : " is down"),
-    h("p", {}, about(cluster, id)),
+    h("p", {}, describeNode(cluster, id)),
     ...(cluster.isDemo ? controls() : []));
   const box = ring.disc(id).getBoundingClientRect();
   if (!menu.matches(":popover-open")) menu.showPopover();

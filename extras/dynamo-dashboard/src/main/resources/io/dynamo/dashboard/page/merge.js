@@ -1,12 +1,12 @@
 // @ts-check
-// Three ways to turn siblings into one value. The result is shown before it is written.
+// The form that reconciles siblings into one value, with three strategies. It shows the result before writing it.
 import { h, lesson } from "./draw.js";
 import { and } from "./requests.js";
 
 const isObject = (value) => value !== null && typeof value === "object" && !Array.isArray(value);
 const distinct = (values) => [...new Map(values.map((value) => [JSON.stringify(value), value])).values()];
 
-/** Objects are joined field by field, and numbers give the largest. Anything else that differs becomes a list of all items. */
+/** Merges objects field by field, and numbers to their maximum. Other differing values become a list of all items. */
 function join(all) {
   const values = distinct(all);
   if (values.length === 1) return values[0];
@@ -39,13 +39,13 @@ const STRATEGIES = {
   },
 };
 
-/** The value that a strategy makes of siblings. @param {"edit" | "last" | "merge"} strategy */
+/** Returns the siblings' reconciled value. @param {"edit" | "last" | "merge"} strategy */
 export const reconcile = (siblings, strategy = "merge") => (siblings.length ? STRATEGIES[strategy].value(siblings) : "null");
 
-/** What the person has chosen and typed outlives a redrawing, until there are other siblings. */
+/** The user's strategy and text, which survive a redraw. `of` identifies the siblings that they apply to. */
 let draft = { of: "", strategy: "", text: "" };
 
-/** @param {(value: string) => void} put */
+/** Builds the form. `put` writes the reconciled value. @param {(value: string) => void} put */
 export function mergeForm(siblings, put) {
   const of = siblings.map(({ dot, at }) => `${dot} ${at}`).join();
   const result = h("input", { id: "merged", "aria-label": "The result", spellcheck: "false", oninput: () => { draft.text = result.value; } });

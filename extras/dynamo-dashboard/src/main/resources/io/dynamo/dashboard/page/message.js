@@ -1,13 +1,14 @@
 // @ts-check
-// One message, closely: what it was for, what it carried, and when.
+// The popover that describes one message of a replay: its purpose, the versions that it carried, and its timing.
+// `sent` is the message as it was traced. It is missing for messages of the user ("you") and of background transfers.
 import { h, token } from "./draw.js";
 import { millis } from "./requests.js";
 import { drawClock } from "./versions.js";
 
-/** Who sent a message to whom. */
+/** Returns the sender and the receiver as text. */
 export const route = ({ from, to }) => `${from === "you" ? "You" : from} to ${to}`;
 
-/** What a message is for, in a sentence. */
+/** Returns a sentence that explains the purpose of a message. */
 export function purpose({ kind }, { from, to, what, sent, hint, key, text, lost }) {
   if (from === "you") return `Your ${kind} request.`;
   if (to === "you") return what === "refused" ? "The request has failed." : kind === "get" ? "The result of the read." : "The write has succeeded.";
@@ -28,13 +29,13 @@ function timing({ sent, lost, isLate }) {
   return `Sent after ${millis(sent.at)}. ${fate}`;
 }
 
-/** The versions in a message. Between a person and a node they are those of the request or of its result. */
+/** Returns the versions in a message. A message from or to the user carries those of the request or its result. */
 export function carried(cluster, story, { from, to, sent }) {
   if (from === "you" || sent?.what === "forward") return story.version ? [story.version] : [];
   return to === "you" ? story.found ?? [] : cluster.versionsOf(story.key, sent?.versions ?? []);
 }
 
-/** Opens the card of a message beside the element that stands for it. @param {Element} anchor */
+/** Opens the popover of a message next to the element that was clicked. @param {Element} anchor */
 export function openMessage(cluster, story, message, anchor) {
   const card = /** @type {HTMLElement} */ (document.getElementById("message"));
   const who = (id) => (id === "you" ? "You" : token(id));
@@ -48,7 +49,7 @@ export function openMessage(cluster, story, message, anchor) {
     h("p", {}, unknown > 0 && `The page does not know ${unknown} of its versions. `, timing(message)));
   card.togglePopover(true);
   const box = anchor.getBoundingClientRect();
-  const { top, bottom } = anchor.closest(".trace-box")?.getBoundingClientRect() ?? box; // the sequence stays in sight
+  const { top, bottom } = anchor.closest(".trace-box")?.getBoundingClientRect() ?? box; // do not cover the diagram
   const isBelow = bottom + card.offsetHeight + 20 < innerHeight;
   card.style.left = `${Math.max(12, Math.min(box.left + (box.width - card.offsetWidth) / 2, innerWidth - card.offsetWidth - 12))}px`;
   card.style.top = `${Math.max(12, isBelow ? bottom + 4 : top - card.offsetHeight - 8)}px`;

@@ -1,25 +1,25 @@
 // @ts-check
-// The one clock of a replay. A person can pause it, slow it down, and move it back and forth.
+// The controls and the clock of a replay. The user can pause it, slow it down, and seek in it.
 import { h, isStill } from "./draw.js";
 
-const SLOWER = 4; // times
+const SLOWER = 4; // the factor by which the Slower button slows a replay
 
 /**
- * @typedef {object} Film
- * @property {number} millis how long it plays at the usual speed
- * @property {(part: number) => void} draw shows one moment, from 0 to 1; moments come in any order
- * @property {() => void} end shows the present again
+ * @typedef {object} Film an animation that the player can play
+ * @property {number} millis its duration at normal speed
+ * @property {(part: number) => void} draw draws the frame at a position from 0 to 1; calls may come in any order
+ * @property {() => void} end restores the live view of the cluster
  */
 
-/** @param {HTMLElement} root @param {() => void} again starts the last replay anew */
+/** @param {HTMLElement} root @param {() => void} again restarts the last replay */
 export function createPlayer(root, again) {
-  /** @type {Film | null} */
+  /** @type {Film | null} the film that is playing or paused, or null if there is none */
   let film = null;
-  let part = 1;
+  let progress = 1;
   let speed = 1;
   let isPaused = false;
-  let isAskedFor = false;
-  let frame = 0;
+  let isUserRequested = false;
+  let frame = 0; // the id of the pending animation frame
 
   const button = h("button", { type: "button", id: "again", onclick: () => (!film ? restart() : isPaused ? resume() : pause()) });
   const slider = h("input", { type: "range", id: "moment", min: 0, max: 1, step: "any", "aria-label": "Moment of the replay", oninput: () => seek(slider.valueAsNumber) });
@@ -31,16 +31,16 @@ export function createPlayer(root, again) {
     stop();
     return new Promise((resolve) => {
       film = { ...next, end() { next.end(); resolve(undefined); } };
-      part = 0;
-      if (!isAskedFor && (isStill() || document.hidden)) stop();
+      progress = 0;
+      if (!isUserRequested && (isStill() || document.hidden)) stop();
       else resume();
     });
   }
 
-  /** A replay that a person asks for also plays where motion is reduced. */
+  /** Restarts the last replay at the user's request, which overrides the preference for reduced motion. */
   function restart() {
-    isAskedFor = true;
-    try { again(); } finally { isAskedFor = false; }
+    isUserRequested = true;
+    try { again(); } finally { isUserRequested = false; }
   }
 
   function resume() {
@@ -48,7 +48,7 @@ export function createPlayer(root, again) {
     let before = performance.now();
     const step = () => {
       const now = performance.now();
-      show(part + ((now - before) * speed) / (film?.millis ?? 1));
+      show(progress + ((now - before) * speed) / (film?.millis ?? 1));
       before = now;
       if (film) frame = requestAnimationFrame(step);
     };
@@ -69,15 +69,15 @@ export function createPlayer(root, again) {
 
   function show(to) {
     if (to >= 1) { stop(); return; }
-    part = to;
-    film?.draw(part);
+    progress = to;
+    film?.draw(progress);
     render();
   }
 
   function stop() {
     const ended = film;
     film = null;
-    part = 1;
+    progress = 1;
     pause();
     ended?.end();
   }
@@ -86,16 +86,16 @@ export function createPlayer(root, again) {
     button.title = !film ? "Watch again" : isPaused ? "Continue the replay" : "Pause the replay";
     button.setAttribute("aria-label", button.title);
     button.classList.toggle("playing", !!film && !isPaused);
-    slider.value = String(part);
-    slider.setAttribute("aria-valuetext", `${Math.round(part * 100)} %`);
+    slider.value = String(progress);
+    slider.setAttribute("aria-valuetext", `${Math.round(progress * 100)} %`);
     slower.setAttribute("aria-pressed", String(speed < 1));
   }
 
-  // Nothing waits for a paused picture: a click that does more than look ends it.
+  // A click on the page's controls ends a paused replay, so that actions never wait for it.
   addEventListener("click", (event) => {
     const target = /** @type {Element} */ (event.target);
     if (!isPaused || !target.closest(".top, .story, .stage, #panel") || target.closest(".packet")) return;
-    if (target.closest("[aria-disabled=true]")) event.stopPropagation(); // or the end of the replay would enable it in time for this click
+    if (target.closest("[aria-disabled=true]")) event.stopPropagation(); // ending the replay would enable the button for this click
     stop();
   }, { capture: true });
 

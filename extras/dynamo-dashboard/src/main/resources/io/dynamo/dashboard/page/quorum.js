@@ -1,5 +1,5 @@
 // @ts-check
-// N, R and W: what a setting promises, and what the background writes have measured with it.
+// The Quorum tab: shows what each choice of R and W guarantees, and what the background writes have measured with it.
 import { h, lesson } from "./draw.js";
 
 const ms = (micros) => (micros / 1000).toFixed(micros < 10_000 ? 1 : 0);
@@ -8,13 +8,14 @@ const percent = (share) => (share && share < 0.001 ? "<0.1" : (share * 100).toFi
 const missed = ({ stale, reads }) => `${stale.toLocaleString("en")} of ${reads.toLocaleString("en")}`;
 
 /**
- * @param {boolean} isSure whether, as the cluster is now, a read must find the last write
+ * Describes a choice of N, R and W: `label` for the table, `short` and `also` for the header, `long` for the tab.
+ * @param {boolean} isSure whether a read is guaranteed to see the last write in the cluster's current state
  * @returns {{label: string, short: string, also: string, long: (string | Node)[]}}
  */
 export function consequence({ n, r, w }, workload, isSure) {
   const measured = workload.measured.find((one) => one.n === n && one.r === r && one.w === w && one.reads);
   return {
-    // "Always" must not stand beside stale reads that were measured during a fault.
+    // Do not claim "always" if stale reads were measured during an earlier fault.
     label: isSure ? (measured?.stale ? "up to date now" : "up to date") : measured?.stale ? `${percent(measured.stale / measured.reads)} % were stale` : r + w > n ? "may be stale during faults" : "may be stale",
     short: isSure ? (measured?.stale ? "Reads now see the last write." : "Reads always see the last write.") : "Reads may be stale, because R + W ≤ N.",
     also: measured && workload.running ? `${missed(measured)} reads were stale. Median latency: ${ms(measured.readMicros.median)} ms.` : "",
@@ -27,7 +28,7 @@ export function consequence({ n, r, w }, workload, isSure) {
   };
 }
 
-/** @param {HTMLElement} root */
+/** Draws a table with one button per combination of R (rows) and W (columns). @param {HTMLElement} root */
 export function drawQuorum(root, { cluster, configure, isSure }) {
   const { n, r, w } = cluster.config;
   const words = h("div", { class: "finding" });

@@ -1,28 +1,33 @@
 // @ts-check
-// Turns the trace of a request into a picture that people can follow, and into two sentences.
+// Builds "stories". A story is a request or a data transfer, prepared for replay by ring.js and trace.js: its messages
+// on a stretched time axis, its outcome at each node, and a summary for the headline. The node id "you" is the user.
+// A trace has measured times, in microseconds. A story has "story times", in arbitrary units that suit an animation.
 
 /** @typedef {{at: number, took: number, from: string, to: string, what: string, hint?: string, lost?: boolean, isLate?: boolean, key?: string, text?: string, sent?: any}} Message */
 
 export const millis = (micros) => `${(micros / 1000).toFixed(micros < 10_000 ? 1 : 0)} ms`;
 export const and = (words) => (words.length > 1 ? `${words.slice(0, -1).join(", ")} and ${words.at(-1)}` : words[0] ?? "");
 
-const YOU = 900; // how long the way between a person and the node is drawn
-const FLIGHT = 450; // how long the way between two nodes is drawn at least
+const USER_FLIGHT = 900; // the story time of a message between the user and a node
+const FLIGHT_MIN = 450; // the minimum story time of a message between two nodes
 
-/** Within a microsecond a node can get a message and answer it. Here each takes at least one, so that their order can be drawn. */
+/**
+ * Makes measured times causal: a message takes at least 1 µs, and starts after those that its sender had received.
+ * `at` and `until` are the adjusted start and end, `ended` is the measured end, and `sent` is the original message.
+ */
 function inOrder(messages) {
   const placed = [];
   for (const message of messages) {
-    const came = placed.filter(({ to, ended }) => to === message.from && ended <= message.at);
-    const at = Math.max(message.at, ...came.map(({ until }) => until));
+    const received = placed.filter(({ to, ended }) => to === message.from && ended <= message.at);
+    const at = Math.max(message.at, ...received.map(({ until }) => until));
     placed.push({ ...message, sent: message, at, until: at + Math.max(1, message.took), ended: message.at + message.took });
   }
   return placed;
 }
 
 /**
- * Nodes answer within microseconds or after a second. So that both can be seen, the picture keeps the order of what happened
- * and draws long waits shorter than they were. Numbers in words are always the measured ones.
+ * Returns a function from measured time to story time. Latencies range from microseconds to seconds, so gaps
+ * are scaled logarithmically, which keeps the order of events. Texts always show the measured times.
  */
 function stretch(messages, quorumAt) {
   const points = [...new Set([...(quorumAt ? [quorumAt] : []), ...messages.flatMap(({ at, until }) => [at, until])])].sort((a, b) => a - b);
@@ -31,41 +36,42 @@ function stretch(messages, quorumAt) {
   points.forEach((time, i) => {
     if (i) now += 40 + 150 * Math.log2(1 + (time - points[i - 1]) / 80);
     const landing = messages.filter(({ from, to, until, lost }) => until === time && from !== to && !lost);
-    now = Math.max(now, ...landing.map(({ at }) => drawn.get(at) + FLIGHT));
+    now = Math.max(now, ...landing.map(({ at }) => drawn.get(at) + FLIGHT_MIN));
     drawn.set(time, now);
   });
   return (time) => drawn.get(time) ?? 0;
 }
 
-/** The trace as ring and sequence draw it. */
-export function picture(trace, config) {
+/** Converts a request's trace into a story. */
+export function storyOf(trace, config) {
   const kind = trace.operation;
   const isRead = kind === "get";
-  const back = (what) => what === "ack" || what === "answer" || what === "refused";
+  const isResponse = (what) => what === "ack" || what === "answer" || what === "refused";
   const all = trace.messages ?? [];
   const placed = inOrder(all);
   const acked = placed.filter(({ to, what, lost }) => !lost && (what === "ack" || what === "answer") && to === trace.coordinator);
-  const enough = trace.quorumAt && Math.max(trace.quorumAt, ...acked.filter(({ ended }) => ended <= trace.quorumAt).map(({ until }) => until));
-  const scale = stretch(placed, enough);
-  const start = YOU;
+  // If `inOrder` has delayed a response that belongs to the quorum, delay the moment of the quorum as well.
+  const quorumTime = trace.quorumAt && Math.max(trace.quorumAt, ...acked.filter(({ ended }) => ended <= trace.quorumAt).map(({ until }) => until));
+  const scale = stretch(placed, quorumTime);
+  const start = USER_FLIGHT;
   /** @type {Message[]} */
   const messages = placed.filter(({ from, to }) => from !== to).map(({ at, until, ended, took, from, to, what, hintFor, lost, sent }) => ({
-    sent, // as it was measured
-    at: start + scale(at), took: Math.max(FLIGHT, scale(until) - scale(at)), from, to, lost,
-    isLate: lost && back(what) && ended - took >= trace.doneAt, // then nobody waited for it any more
-    what: what === "forward" ? (isRead ? "read" : "write") : what === "repair" ? "write" : what, hint: hintFor.length && !back(what) ? hintFor.join(", ") : undefined }));
-  const quorumAt = enough ? start + scale(enough) : 0;
+    sent, // the original message, with its measured times
+    at: start + scale(at), took: Math.max(FLIGHT_MIN, scale(until) - scale(at)), from, to, lost,
+    isLate: lost && isResponse(what) && ended - took >= trace.doneAt, // sent after the request had ended
+    what: what === "forward" ? (isRead ? "read" : "write") : what === "repair" ? "write" : what, hint: hintFor.length && !isResponse(what) ? hintFor.join(", ") : undefined }));
+  const quorumAt = quorumTime ? start + scale(quorumTime) : 0;
   const acks = acked.map(({ until, ended, from }) => ({ id: from, at: start + scale(until), micros: ended }));
   const entry = trace.entry || trace.coordinator;
-  if (entry) messages.unshift({ at: 0, took: YOU, from: "you", to: entry, what: isRead ? "read" : "write" });
+  if (entry) messages.unshift({ at: 0, took: USER_FLIGHT, from: "you", to: entry, what: isRead ? "read" : "write" });
   const ok = trace.ok !== false && !trace.problem;
-  if (entry) messages.push({ at: Math.max(quorumAt, start) + 30, took: YOU, from: entry, to: "you", what: ok ? "done" : "refused" });
+  if (entry) messages.push({ at: Math.max(quorumAt, start) + 30, took: USER_FLIGHT, from: entry, to: "you", what: ok ? "done" : "refused" });
   return { id: trace.id, kind, key: trace.key, ok, problem: trace.problem ?? "", entry, coordinator: trace.coordinator, list: trace.preferenceList, messages, acks, start, quorumAt,
     config: { ...config, n: trace.n || config.n, [isRead ? "r" : "w"]: trace.required || config[isRead ? "r" : "w"] },
-    micros: trace.quorumAt, endAt: Math.max(quorumAt + YOU, ...messages.map(({ at, took }) => at + took)), outcome: outcomes(trace, all) };
+    micros: trace.quorumAt, endAt: Math.max(quorumAt + USER_FLIGHT, ...messages.map(({ at, took }) => at + took)), outcome: outcomes(trace, all) };
 }
 
-/** What became of the request at each node. */
+/** Returns a short text for each node that says how the request ended there. */
 function outcomes(trace, messages) {
   const outcome = {};
   const isRead = trace.operation === "get";
@@ -77,14 +83,14 @@ function outcomes(trace, messages) {
     if (what === "ack") outcome[from] = hintFor.length ? `hint for ${hintFor.join(", ")}` : `stored after ${millis(at + took)}`;
     if (what === "answer" && isRead) outcome[from] ??= lost ? "responded too late" : `responded after ${millis(at + took)}`;
   }
-  // A hint also names owners that nobody asked, as they were known to be silent.
+  // A hint also names primaries that got no request because they were known to be unresponsive.
   for (const target of messages.flatMap(({ hintFor }) => hintFor)) outcome[target] ??= "unreachable";
   for (const { to, what } of messages) if (what === "repair") outcome[to] = "stale, repaired";
   return outcome;
 }
 
-/** Adds versions and words, as the answer gives them. */
-export function named(story, answer, problem, versions, latest) {
+/** Adds the versions and the summary to a story, from the response to its request. */
+export function withResponse(story, answer, problem, versions, latest) {
   const byName = (name) => versions.find((version) => version.name === name);
   if (problem) {
     const title = problem.status === 503 ? "Rejected" : problem.title;
@@ -92,7 +98,7 @@ export function named(story, answer, problem, versions, latest) {
   }
   if (story.kind === "get") {
     const found = answer.siblings.map(({ version }) => byName(version)).filter(Boolean);
-    // A read returns no tombstones. It is taken to have seen them, unless it returns a version that was replaced.
+    // A read returns no tombstones. Assume that it saw them, unless it returned a version that has been replaced.
     const isOld = found.some((version) => !latest.includes(version));
     const seen = [...found, ...latest.filter(({ deleted }) => deleted && !isOld)];
     const missed = latest.filter((version) => !seen.includes(version));
@@ -104,19 +110,20 @@ export function named(story, answer, problem, versions, latest) {
 const names = (versions) => and(versions.map(({ name }) => name));
 const distinct = (words) => [...new Set(words)];
 
-/** The nodes whose answers had come when the request was answered. */
+/** Returns the nodes that had responded when the quorum was reached. */
 const quorum = ({ acks, micros }) => distinct(acks.filter((ack) => ack.micros <= micros).map(({ id }) => id));
 
 function readWords(story, { siblings, repaired }) {
   const values = siblings.map(({ version, value }) => ({ name: version, value: JSON.stringify(value) }));
   const answered = quorum(story);
   const others = answered.filter((id) => !story.list.slice(0, story.config.n).includes(id));
-  const standing = others.length === 1 ? "a fallback node" : "fallback nodes";
-  const who = !others.length ? "" : others.length === answered.length ? `, as ${standing}` : `, ${and(others)} as ${standing}`;
+  const role = others.length === 1 ? "a fallback node" : "fallback nodes";
+  const who = !others.length ? "" : others.length === answered.length ? `, as ${role}` : `, ${and(others)} as ${role}`;
   const text = [answered.length && `${and(answered)} responded${who}.`, repaired.length && `Read repair updates ${and(repaired)}.`];
   return { text: text.filter(Boolean).join(" "), values };
 }
 
+/** `count` siblings were returned, of which the page knows those in `found`. `seen` also has tombstones. */
 function readTitle(count, found, seen, missed) {
   if (found.length < count) return `The read found ${count === 1 ? "one version" : `${count} versions`}`;
   if (missed.length) return `The read found ${names(found) || "nothing"}, and missed ${names(missed)}`;
@@ -126,29 +133,29 @@ function readTitle(count, found, seen, missed) {
 
 function writeWords(story, { version, replicas, detail }) {
   if (!replicas) return { title: "There is nothing to delete", text: `Reason: ${detail}.` };
-  const inLine = (ids) => distinct(ids).sort((a, b) => story.list.indexOf(a) - story.list.indexOf(b));
+  const inPreferenceOrder = (ids) => distinct(ids).sort((a, b) => story.list.indexOf(a) - story.list.indexOf(b));
   const done = replicas.filter(({ ok, late }) => ok || late);
-  const stored = inLine(done.filter(({ hintFor }) => !hintFor).map(({ node }) => node));
+  const stored = inPreferenceOrder(done.filter(({ hintFor }) => !hintFor).map(({ node }) => node));
   const hints = done.filter(({ hintFor }) => hintFor);
-  const holders = inLine(hints.map(({ node }) => node));
-  const targets = inLine(hints.flatMap(({ hintFor }) => hintFor.split(", "))).filter((id) => !stored.includes(id));
+  const holders = inPreferenceOrder(hints.map(({ node }) => node));
+  const targets = inPreferenceOrder(hints.flatMap(({ hintFor }) => hintFor.split(", "))).filter((id) => !stored.includes(id));
   const what = story.kind === "delete" ? `The tombstone ${version ?? ""}`.trim() : version ?? "The write";
   const where = stored.length ? `is stored on ${and(stored)}` : holders.length ? "has reached no primary replica" : "is stored";
   const kept = targets.length ? `; ${and(holders)} ${holders.length === 1 ? "has a hint" : "have hints"} for ${and(targets)}` : "";
-  const had = quorum(story);
-  return { title: `${what} ${where}${kept}`, text: had.length ? `It succeeded after ${millis(story.micros)}, once ${and(had)} had acknowledged it.` : "Enough nodes have acknowledged it." };
+  const acknowledgers = quorum(story);
+  return { title: `${what} ${where}${kept}`, text: acknowledgers.length ? `It succeeded after ${millis(story.micros)}, once ${and(acknowledgers)} had acknowledged it.` : "Enough nodes have acknowledged it." };
 }
 
-/** Hints that were delivered. */
-export function handoff(deliveries) {
+/** Returns the story of delivered hints. */
+export function handoffStory(deliveries) {
   const messages = deliveries.slice(0, 12).flatMap(({ from, to, key }, i) => [
     { at: i * 90, took: 600, from, to, what: "write", hint: to, key }, { at: i * 90 + 660, took: 300, from: to, to: from, what: "ack", key }]);
   const keys = distinct(deliveries.map(({ key }) => key));
   return { kind: "handoff", ok: true, messages, count: keys.length, endAt: Math.max(...messages.map(({ at, took }) => at + took)), keys };
 }
 
-/** Two replicas that were found to differ; which of them had missed something is not told. Or a new owner that copied a partition. */
-export function repair({ a, b, keysDiffering, partition, copied }) {
+/** Returns the story of an anti-entropy repair between two replicas, or of a new replica that copied a partition. */
+export function repairStory({ a, b, keysDiffering, partition, copied }) {
   const text = keysDiffering === 1 ? "1 key" : `${keysDiffering} keys`;
   if (copied) {
     const messages = [{ at: 0, took: 600, from: b, to: a, what: "write", text }];

@@ -1,19 +1,22 @@
 // @ts-check
-// The stage: the ring outside, the nodes inside, and what travels between them.
+// Draws the ring, the nodes inside it, and the messages that travel between them during a replay.
+// The "band" is the circle of partitions, rotated so that the selected key is at the top. The "lens" magnifies the
+// partitions that follow the key. "Chips" label a node's versions, and "whispers" are the dots of background traffic.
+// A "turn" is an angle from 0 to 1. A "story" is a request or a data transfer whose messages are replayed as "packets".
 import { chevron, colour, curve, h, initials, isStill, onColour, polar, s, slice, whenReleased } from "./draw.js";
 import { carried } from "./message.js";
 
-const BAND = 10;
-const LENS = 26;
-const GAP = 9;
-const DOTS_MAX = 500; // above it dots are one path, and no longer targets
-const CROSSES_MAX = 12; // above it they hide each other, and the lines say enough
-const CHIPS_MAX = 3; // at one node; above it they are counted
-const CELL = 0.044; // of a turn, for each partition under the magnifier
+const BAND = 10; // the thickness of the band, in pixels
+const LENS = 26; // the thickness of the lens
+const GAP = 9; // the distance between the band and the lens
+const DOTS_MAX = 500; // with more keys, their dots are drawn as one path and cannot be clicked
+const CROSSES_MAX = 12; // with more cut links, the crosses would overlap and are omitted
+const CHIPS_MAX = 3; // a node with more versions shows only their number
+const CELL = 0.044; // the width of a partition in the lens, in turns
 
 /**
  * @param {HTMLElement} root @param {import("./cluster.js").Cluster} cluster @param {{pick: Function, open: Function, power: Function, cut: Function, inspect: Function}} act @param {any} player
- * @param {any} [regions] places the nodes on a map, and draws it; only the example has one
+ * @param {any} [regions] places the nodes on a map of regions, and draws that map; only the example has one
  */
 export function createRing(root, cluster, act, player, regions) {
   const layers = Object.fromEntries(["map", "band", "links", "whispers", "quorum", "lens", "packets"].map((name) => [name, s("g", { class: name })]));
@@ -21,7 +24,8 @@ export function createRing(root, cluster, act, player, regions) {
   const below = s("svg", { "aria-hidden": "true" }, layers.map, layers.band, layers.links, layers.whispers, layers.quorum, layers.lens);
   const above = s("svg", { class: "above", "aria-hidden": "true" }, layers.packets);
   root.append(below, list, above);
-  const view = { key: "", next: /** @type {string[] | undefined} */ (undefined), shown: {}, turn: 0, moving: new Set(), about: "", size: geometry(root, cluster.ids) };
+  // `next`: the previewed owners. `shown`: the versions drawn at each node. `turn`: the band's rotation, in degrees.
+  const view = { key: "", next: /** @type {string[] | undefined} */ (undefined), shown: {}, turn: 0, moving: new Set(), highlighted: "", size: geometry(root, cluster.ids) };
   const items = new Map();
   const marks = s("g", { class: "marks" });
 
@@ -40,13 +44,13 @@ export function createRing(root, cluster, act, player, regions) {
 
   function drawBand() {
     const { x, y } = view.size;
-    // With many partitions and keys this is the dearest part of the picture, and it hardly ever changes.
+    // The band is the most expensive part to draw and rarely changes, so it is rebuilt only when its inputs change.
     const state = [x, y, cluster.owners, view.next ?? cluster.next, cluster.spots];
-    if (state.some((part, i) => part !== view.band?.[i])) { view.band = state; layers.band.replaceChildren(...band()); about(view.about); }
+    if (state.some((part, i) => part !== view.band?.[i])) { view.band = state; layers.band.replaceChildren(...band()); highlightNode(view.highlighted); }
     const aim = -360 * cluster.turnOf(view.key);
     layers.band.style.transition = view.turned ? "" : "none";
     view.turned = true;
-    view.turn += ((aim - view.turn) % 360 + 540) % 360 - 180;
+    view.turn += ((aim - view.turn) % 360 + 540) % 360 - 180; // rotate the shorter way round
     layers.band.style.transformOrigin = `${x}px ${y}px`;
     layers.band.style.transform = `rotate(${view.turn}deg)`;
   }
@@ -57,7 +61,7 @@ export function createRing(root, cluster, act, player, regions) {
     const pieces = Object.fromEntries(cluster.ids.map((id) => [id, []]));
     cluster.owners.forEach((owner, p) => pieces[owner]?.push(slice(x, y, radius - BAND, radius, (p + 0.1) / count, (p + 0.9) / count)));
     const paths = cluster.ids.map((id) => s("path", { fill: colour(id), "data-node": id, d: pieces[id].join("") }));
-    // Partitions that move, or would, stand out in the colour of their next owner.
+    // Partitions that are moving, or would move in a preview, are highlighted in the colour of their next owner.
     const moves = new Map();
     (view.next ?? cluster.next).forEach((next, p) => { if (next !== cluster.owners[p]) moves.set(next, (moves.get(next) ?? "") + slice(x, y, radius - BAND - 5, radius + 3, (p + 0.05) / count, (p + 0.95) / count)); });
     const taken = [...moves].map(([id, d]) => s("path", { class: "taken", fill: colour(id), d }));
@@ -71,7 +75,7 @@ export function createRing(root, cluster, act, player, regions) {
     return [...paths, ...taken, ...dots, marks];
   }
 
-  /** Partitions whose replicas differ, and keys that the background has just written. */
+  /** Marks the partitions whose replicas differ, and the keys of the latest background writes. */
   function drawMarks() {
     const { x, y, radius } = view.size;
     const count = cluster.owners.length;
@@ -80,12 +84,12 @@ export function createRing(root, cluster, act, player, regions) {
     marks.replaceChildren(...differing.map((d) => s("path", { class: "differs", d })), ...written.map(([cx, cy]) => s("circle", { class: "written", cx, cy, r: 6 })));
   }
 
-  /** Where keys lie on the ring. More of them than the server tells of lie everywhere. */
+  /** Returns the keys' positions. If the server could not list all keys, the positions cover the ring evenly. */
   function turns() {
     return cluster.hasAllKeys ? cluster.spots.map((key) => cluster.keys.get(key)) : Array.from({ length: 2 * DOTS_MAX }, (_, i) => i / (2 * DOTS_MAX));
   }
 
-  /** The partitions after the key, large enough to read: the nodes that the walk clockwise meets. */
+  /** Magnifies the partitions clockwise from the key, whose owners form its preference list. */
   function drawLens() {
     const { x, y, radius } = view.size;
     const count = cluster.owners.length;
@@ -94,27 +98,27 @@ export function createRing(root, cluster, act, player, regions) {
     const inner = radius + GAP;
     const outer = inner + LENS;
     const seen = new Set();
-    const begin = -(turn * count - partition) * CELL;
-    // As far as the walk needs to meet two more than the owners; a node that was met already is passed over.
-    const met = (steps) => new Set(Array.from({ length: steps }, (_, i) => cluster.owners[(partition + i) % count])).size;
-    const until = (wanted) => { let steps = wanted; while (met(steps) < wanted && steps < 7) steps++; return steps; };
-    const steps = until(Math.min(cluster.ids.length, primaries.length + 2));
+    const begin = -(turn * count - partition) * CELL; // start so far back that the key lies at the top
+    // Show enough partitions to include the primaries and two fallbacks. A node that appears again is not counted.
+    const distinctOwners = (steps) => new Set(Array.from({ length: steps }, (_, i) => cluster.owners[(partition + i) % count])).size;
+    const stepsToReach = (wanted) => { let steps = wanted; while (distinctOwners(steps) < wanted && steps < 7) steps++; return steps; };
+    const steps = stepsToReach(Math.min(cluster.ids.length, primaries.length + 2));
     const cells = Array.from({ length: steps }, (_, i) => {
       const id = cluster.owners[(partition + i) % count];
-      const again = seen.has(id);
+      const isRepeated = seen.has(id);
       seen.add(id);
       const from = begin + i * CELL;
       const [tx, ty] = polar(x, y, (inner + outer) / 2, from + CELL / 2 + (i ? 3 : 1) / (2 * Math.PI * radius));
-      const keeps = primaries.includes(id) && !again;
+      const isPrimary = primaries.includes(id) && !isRepeated;
       const down = !cluster.isUp(id);
-      return s("g", { class: `cell ${keeps ? "keeps" : ""} ${again ? "again" : ""} ${down ? "down" : ""}`, style: `--c:${colour(id)};--on:${onColour(id)}` },
+      return s("g", { class: `cell ${isPrimary ? "keeps" : ""} ${isRepeated ? "again" : ""} ${down ? "down" : ""}`, style: `--c:${colour(id)};--on:${onColour(id)}` },
         s("path", { d: chevron(x, y, inner, outer, from + 0.0014, from + CELL - 0.0014, 8 / (2 * Math.PI * radius), i === 0) }),
         s("text", { x: tx, y: ty + 5, "text-anchor": "middle" }, initials(id)));
     });
-    const owners = until(primaries.length) * CELL;
+    const primariesWidth = stepsToReach(primaries.length) * CELL;
     const afterFlag = (Math.min(view.key.length, 20) * 7.9 + 48) / 2 / (2 * Math.PI * (outer + 7));
     const small = radius < 200;
-    const arcs = [["keeps", Math.max(begin, afterFlag), begin + owners, primaries.length === 1 ? "replica" : small ? "replicas" : `${primaries.length} replicas`], ["next", begin + owners, begin + steps * CELL, steps * CELL - owners > CELL * 1.5 ? (small ? "fallbacks" : "fallback nodes") : ""]];
+    const arcs = [["keeps", Math.max(begin, afterFlag), begin + primariesWidth, primaries.length === 1 ? "replica" : small ? "replicas" : `${primaries.length} replicas`], ["next", begin + primariesWidth, begin + steps * CELL, steps * CELL - primariesWidth > CELL * 1.5 ? (small ? "fallbacks" : "fallback nodes") : ""]];
     const words = arcs.filter(([, , , text]) => text).flatMap(([name, from, to, text]) => [
       s("path", { id: `arc-${name}`, d: curve(x, y, outer + 7, +from, +to), fill: "none" }),
       s("text", { class: "arc-text" }, s("textPath", { href: `#arc-${name}`, startOffset: name === "next" ? "50%" : 0, "text-anchor": name === "next" ? "middle" : "start" }, text)),
@@ -128,7 +132,7 @@ export function createRing(root, cluster, act, player, regions) {
       s("text", { x, y: top - 19.5, "text-anchor": "middle" }, label));
     const wedge = s("path", { class: "wedge", d: wedgePath(x, y, radius + 1, inner - 1, begin / CELL / count, begin / CELL / count + steps / count, begin, begin + steps * CELL) });
     const here = cluster.keys.has(view.key) ? [s("circle", { class: "here", cx: x, cy: y - radius + BAND + 8, r: 4 })] : [];
-    // With few partitions the magnifier shows most of the ring, and would hide it.
+    // With few partitions, the wedge between the band and the lens would cover much of the ring.
     layers.lens.replaceChildren(...(steps / count < 0.2 ? [wedge] : []), ...cells, ...words, flag, ...here);
   }
 
@@ -156,7 +160,7 @@ export function createRing(root, cluster, act, player, regions) {
     for (const id of cluster.ids) {
       if (!items.has(id)) {
         const item = h("li", { class: "node", style: `--c:${colour(id)};--on:${onColour(id)}` },
-          h("button", { type: "button", class: "disc", onclick: () => act.open(id), onpointerenter: () => about(id), onpointerleave: () => about("") }, initials(id)),
+          h("button", { type: "button", class: "disc", onclick: () => act.open(id), onpointerenter: () => highlightNode(id), onpointerleave: () => highlightNode("") }, initials(id)),
           h("div", { class: "chips" }),
           id !== initials(id) && h("div", { class: "id", title: id }, id),
           h("button", { type: "button", class: "power", "data-node": id, onclick: () => act.power(id) }));
@@ -181,8 +185,8 @@ export function createRing(root, cluster, act, player, regions) {
     item.classList.toggle("down", !up);
     item.classList.toggle("entry", view.entry === id);
     const chips = cluster.isUnseen(id) ? [h("span", { class: "chip unseen" }, "not seen")] : [
-      ...few(own).map((name) => h("span", { class: `chip ${old ? "old" : own.length > 1 ? "sibling" : ""}` }, name)),
-      ...(hint ? [h("span", { class: "chip hint" }, `${few(hint.versions).join(" ")} for ${hint.for.map(initials).join(", ")}`)] : []),
+      ...chipLabels(own).map((name) => h("span", { class: `chip ${old ? "old" : own.length > 1 ? "sibling" : ""}` }, name)),
+      ...(hint ? [h("span", { class: "chip hint" }, `${chipLabels(hint.versions).join(" ")} for ${hint.for.map(initials).join(", ")}`)] : []),
     ];
     item.querySelector(".chips").replaceChildren(...chips);
     const holds = (own.length ? own.map(({ name }) => name) : chips.map((chip) => chip.textContent)).join(", ");
@@ -193,22 +197,22 @@ export function createRing(root, cluster, act, player, regions) {
     power.setAttribute("aria-label", `${power.textContent} ${id}`);
   }
 
-  function about(id) {
-    view.about = id;
+  function highlightNode(id) {
+    view.highlighted = id;
     for (const path of layers.band.querySelectorAll("path[data-node]")) path.classList.toggle("faint", !!id && path.dataset.node !== id);
   }
 
-  /** What is shown of the key becomes what is so. */
+  /** Redraws the ring with the versions of the key that the nodes currently hold. */
   function sync() {
     view.shown = cluster.holdings(view.key);
     draw();
   }
 
-  // --- movement
+  // --- animation
 
   const spot = (id) => (id === "you" ? [view.size.x, view.size.y - view.size.radius - GAP - LENS - 24] : view.size.at(id));
 
-  /** Messages leave and reach a node at its rim, so that they are seen all the way. */
+  /** Returns the ends of a message's path. They lie at the rims of the nodes, so that no node hides the message. */
   function edges(a, b, { from, to }) {
     const length = Math.hypot(b[0] - a[0], b[1] - a[1]) || 1;
     const inward = (id) => (id === "you" ? 0 : view.size.disc + 8) / length;
@@ -217,7 +221,7 @@ export function createRing(root, cluster, act, player, regions) {
   }
 
   function packet(story, message) {
-    const names = few(carried(cluster, story, message)).join(" ");
+    const names = chipLabels(carried(cluster, story, message)).join(" ");
     const text = message.text ?? (message.hint ? `for ${message.hint}` : names);
     const width = text ? text.length * 7.2 + 14 : 12;
     const shape = text
@@ -226,20 +230,21 @@ export function createRing(root, cluster, act, player, regions) {
     return s("g", { class: `packet ${message.what} ${message.hint ? "hint" : ""}`, visibility: "hidden", onclick: (event) => act.inspect(story, message, event.currentTarget) }, ...shape);
   }
 
-  /** Plays what happened, slowly; `frame` hears how far it is, in microseconds. */
+  /** Replays a story in slow motion. `frame` is called with the current time of the story. */
   function play(story, { millis = 2200, frame = (_) => {} } = {}) {
-    // Watched again, it shows what the nodes held then. If it cuts another replay short, it begins where that one would end.
+    // `before` has the nodes' versions at the start, and is kept for replaying the story again. If this story
+    // interrupts another one, it starts from the versions with which that one would have ended (`view.outcome`).
     story.before ??= view.outcome ?? { ...view.shown };
     player.stop();
     view.outcome = cluster.holdings(view.key);
-    const isThere = (id) => id === "you" || cluster.ids.includes(id);
-    const flights = story.messages.filter(({ from, to }) => isThere(from) && isThere(to)).map((message) => ({ message, element: packet(story, message) }));
+    const isParticipant = (id) => id === "you" || cluster.ids.includes(id);
+    const flights = story.messages.filter(({ from, to }) => isParticipant(from) && isParticipant(to)).map((message) => ({ message, element: packet(story, message) }));
     layers.packets.replaceChildren(...flights.map(({ element }) => element));
     return player.play({
       millis,
       draw(part) {
         const t = part * story.endAt;
-        for (const flight of flights) fly(flight, t);
+        for (const flight of flights) movePacket(flight, t);
         drawHoldings(story, t);
         drawQuorum(story, t);
         frame(t);
@@ -255,7 +260,7 @@ export function createRing(root, cluster, act, player, regions) {
     });
   }
 
-  /** A node shows what it held before, until a message lands that can change that. */
+  /** Shows each node's earlier versions until a message arrives that can change them. */
   function drawHoldings(story, t) {
     const after = story.after ?? cluster.holdings(view.key);
     const reached = story.messages.filter(({ at, took, what, lost }) => at + took <= t && !lost && what !== "read").map(({ to }) => to);
@@ -265,7 +270,7 @@ export function createRing(root, cluster, act, player, regions) {
     drawNodes();
   }
 
-  function fly({ message, element }, t) {
+  function movePacket({ message, element }, t) {
     const part = (t - message.at) / message.took;
     const reach = message.lost ? 0.55 : 1;
     const isBetweenMembers = [message.from, message.to].every((id) => id === "you" || items.has(id)); // a node may have left since
@@ -279,7 +284,7 @@ export function createRing(root, cluster, act, player, regions) {
     element.style.opacity = message.lost && part > 0.8 ? String(Math.max(0, 1.6 - part)) : "1";
   }
 
-  /** Around the coordinator: one piece for each answer that is needed, filled as they come. */
+  /** Draws one arc around the coordinator for each required response, and fills it when the response arrives. */
   function drawQuorum(story, t) {
     if (!items.has(story.coordinator) || !story.ok || t < story.start) { layers.quorum.replaceChildren(); return; }
     const need = story.kind !== "get" ? story.config.w : story.config.r;
@@ -289,36 +294,36 @@ export function createRing(root, cluster, act, player, regions) {
       s("path", { class: i < have ? "have" : "", d: curve(x, y, view.size.disc + 7, (i + 0.04) / need, (i + 0.96) / need - (need === 1 ? 0.001 : 0)) })));
   }
 
-  function travel(ends, radius, name, delay = 0) {
+  function animateDot(ends, radius, name, delay = 0) {
     if (isStill() || document.hidden) return;
     const dot = s("circle", { r: radius, class: `whisper ${name}` });
     layers.whispers.append(dot);
     dot.animate(ends.map(([px, py]) => ({ transform: `translate(${px}px, ${py}px)` })), { duration: 700, delay, easing: "ease-in-out", fill: "both" }).finished.then(() => dot.remove());
   }
 
-  /** One round of gossip: which nodes talk. */
+  /** Animates one round of gossip between these pairs of nodes. */
   function whisper(pairs) {
     for (const { from, to, isNews } of pairs) {
-      if (cluster.ids.includes(from) && cluster.ids.includes(to)) travel(edges(spot(from), spot(to), { from, to }), isNews ? 6 : 3.5, isNews ? "news" : "");
+      if (cluster.ids.includes(from) && cluster.ids.includes(to)) animateDot(edges(spot(from), spot(to), { from, to }), isNews ? 6 : 3.5, isNews ? "news" : "");
     }
   }
 
-  /** Background writes travel from their keys on the ring to the next N running nodes. Zones would change that order. */
+  /** Animates background writes from their keys to the next N running nodes. With regions, it does nothing. */
   function flow(turns) {
     const { x, y, radius } = view.size;
     const { owners } = cluster;
     for (const [i, turn] of (regions ? [] : turns.slice(0, 4)).entries()) {
       const key = polar(x, y, radius - BAND - 8, turn - cluster.turnOf(view.key));
       const walk = new Set(owners.map((_, step) => owners[(Math.floor(turn * owners.length) + step) % owners.length]));
-      for (const to of [...walk].filter((id) => cluster.isUp(id)).slice(0, cluster.config.n)) travel(edges(key, spot(to), { from: "you", to }), 4.5, "write", i * 120);
+      for (const to of [...walk].filter((id) => cluster.isUp(id)).slice(0, cluster.config.n)) animateDot(edges(key, spot(to), { from: "you", to }), 4.5, "write", i * 120);
     }
   }
 
   return {
-    whisper, flow, about,
+    whisper, flow, highlightNode,
     enter(id) { view.entry = id; drawNodes(); },
     play, stop: player.stop, sync, draw,
-    /** Shows other owners than the present ones, or none. @param {string[]} [next] */
+    /** Highlights the partitions that would move to these owners, or none if undefined. @param {string[]} [next] */
     preview(next) { view.next = next; drawBand(); },
     select(key) { view.key = key; sync(); },
     power: (id) => items.get(id)?.querySelector(".power"),
@@ -326,8 +331,9 @@ export function createRing(root, cluster, act, player, regions) {
   };
 }
 
-const few = (versions) => (versions.length > CHIPS_MAX ? [`${versions.length} versions`] : versions.map(({ name }) => name));
+const chipLabels = (versions) => (versions.length > CHIPS_MAX ? [`${versions.length} versions`] : versions.map(({ name }) => name));
 
+/** Returns the layout: the ring's centre and radius, a node's radius (`disc`), and each node's position (`at`). */
 function geometry(root, ids, turn = (id) => ids.indexOf(id) / ids.length) {
   const { width, height } = root.getBoundingClientRect();
   const small = width < 480;
@@ -342,14 +348,14 @@ function geometry(root, ids, turn = (id) => ids.indexOf(id) / ids.length) {
   return { x, y, radius, disc, middle, at };
 }
 
-/** The way from a node to the middle of all, one long. */
+/** Returns the unit vector from a node to the centre of all nodes. */
 function inward({ middle }, x, y) {
   const [dx, dy] = [middle[0] - x, middle[1] - y];
   const length = Math.hypot(dx, dy) || 1;
   return [dx / length, dy / length];
 }
 
-/** From the partitions on the ring to the same ones under the magnifier: two spirals. */
+/** Returns the shape that connects partitions on the band (turns a to b) with their cells in the lens (c to d). */
 function wedgePath(x, y, inner, outer, a, b, c, d) {
   const steps = Array.from({ length: 25 }, (_, i) => i / 24);
   const spiral = (from, to) => steps.map((part) => polar(x, y, inner + (outer - inner) * part, from + (to - from) * part).map((value) => value.toFixed(1)).join(" "));

@@ -1,21 +1,22 @@
 // @ts-check
-// One request, or one hand-over, as a sequence: a row for each who took part, time to the right.
+// Draws a story (a request or data transfer prepared for replay; see requests.js) as a sequence diagram.
+// Each participant has one row ("you" is the user), and time runs to the right.
 import { colour, initials, onColour, s } from "./draw.js";
 import { purpose, route } from "./message.js";
 import { millis } from "./requests.js";
 
-const TOP = 22;
+const TOP = 22; // the height of the caption above the rows, in pixels
 const PLAYER = 28; // the height of the controls below the picture
-const SILENT = ["no response", "unreachable"];
-const pen = /** @type {CanvasRenderingContext2D} */ (document.createElement("canvas").getContext("2d"));
+const UNRESPONSIVE = ["no response", "unreachable"];
+const textMeasurer = /** @type {CanvasRenderingContext2D} */ (document.createElement("canvas").getContext("2d"));
 
 /** @param {HTMLElement} root @param {(story: any, message: any, anchor: Element) => void} inspect */
 export function createTrace(root, inspect) {
   let story = null;
-  let clip = null;
-  let head = null;
-  let scale = (_) => 0;
-  let right = 0;
+  let clip = null; // the rectangle that hides what has not been replayed yet
+  let head = null; // the vertical line at the current time of the replay
+  let scale = (_) => 0; // maps a time of the story to x
+  let right = 0; // the x at which the time axis ends
   let now = Infinity;
 
   function show(next) {
@@ -25,40 +26,40 @@ export function createTrace(root, inspect) {
     const ROW = Math.max(22, Math.min(innerHeight >= 940 ? 36 : 29, (parseFloat(getComputedStyle(root.parentElement).minHeight) - PLAYER - 6 - TOP - 4) / rows.length));
     const height = TOP + rows.length * ROW + 4;
     const left = 46;
-    pen.font = `600 13px ${getComputedStyle(root).fontFamily}`;
-    const widest = Math.max(...rows.map((id) => pen.measureText(said(id)).width));
+    textMeasurer.font = `600 13px ${getComputedStyle(root).fontFamily}`;
+    const widest = Math.max(...rows.map((id) => textMeasurer.measureText(outcomeText(id)).width));
     right = width - Math.max(width < 480 ? 0 : 170, widest + 16);
     root.parentElement.style.setProperty("--axis", `${right - left}px`);
     scale = (t) => left + (Math.min(t, story.endAt) / story.endAt) * (right - left);
     const y = (id) => TOP + rows.indexOf(id) * ROW + ROW / 2;
     clip = s("rect", { x: 0, y: 0, width, height });
     head = s("line", { class: "head", y1: TOP, y2: height - 4, visibility: "hidden" });
-    const lanes = rows.map((id) => s("g", { class: id === "you" ? "" : `lane ${SILENT.includes(story.outcome?.[id]) ? "down" : ""}` },
+    const lanes = rows.map((id) => s("g", { class: id === "you" ? "" : `lane ${UNRESPONSIVE.includes(story.outcome?.[id]) ? "down" : ""}` },
       s("line", { class: "lane-line", x1: left - 8, x2: right, y1: y(id), y2: y(id) }),
       id === "you" ? s("text", { x: 0, y: y(id) + 4.5 }, "You") : [s("circle", { cx: 12, cy: y(id), r: 10.5, style: `--c:${colour(id)}` }), s("text", { class: "letter", x: 12, y: y(id) + 4.5, "text-anchor": "middle", style: `--on:${onColour(id)}` }, initials(id))]));
-    const arrows = story.messages.map((message) => target(message, arrow(message, scale, y)));
-    const quorum = story.quorumAt && story.ok ? moment(story, scale(story.quorumAt), height, left, right) : [];
-    const words = rows.map((id) => s("text", { class: `outcome ${/hint for/.test(said(id)) ? "hint" : ""}`, x: right + 14, y: y(id) + 4.5 }, said(id)));
-    const svg = s("svg", { width, height, role: "group", "aria-label": rows.map((id) => `${id}: ${said(id)}`).join("; ") },
+    const arrows = story.messages.map((message) => asButton(message, arrow(message, scale, y)));
+    const quorum = story.quorumAt && story.ok ? quorumMarker(story, scale(story.quorumAt), height, left, right) : [];
+    const words = rows.map((id) => s("text", { class: `outcome ${/hint for/.test(outcomeText(id)) ? "hint" : ""}`, x: right + 14, y: y(id) + 4.5 }, outcomeText(id)));
+    const svg = s("svg", { width, height, role: "group", "aria-label": rows.map((id) => `${id}: ${outcomeText(id)}`).join("; ") },
       s("defs", {}, s("clipPath", { id: "until" }, clip)), s("text", { class: "subject", x: 0, y: 12 }, subject(story)), ...lanes, s("g", { "clip-path": "url(#until)" }, ...quorum, ...arrows), head, ...words);
     root.replaceChildren(svg);
     frame(now);
   }
 
   /** Makes an arrow a button that shows what its message carried. */
-  function target(message, drawing) {
+  function asButton(message, drawing) {
     const open = (event) => inspect(story, message, event.currentTarget);
     const press = (event) => { if (event.key === "Enter" || event.key === " ") { event.preventDefault(); open(event); } };
     return s("g", { class: "sent", role: "button", tabindex: 0, "aria-label": `${route(message)}: ${purpose(story, message)}`, onclick: open, onkeydown: press }, drawing);
   }
 
-  function said(id) {
+  function outcomeText(id) {
     if (id === "you") return story.kind === "handoff" || story.kind === "repair" ? "" : !story.ok ? "rejected" : story.micros ? `response after ${millis(story.micros)}` : "succeeded";
     const text = story.outcome?.[id] ?? "";
     return id === story.coordinator ? text.replace(/^stored/, "coordinates, stored").replace(/ after.*/, "") : text;
   }
 
-  /** How far the slow replay is, in microseconds. */
+  /** Reveals the diagram up to time `t` of the story. Infinity reveals all of it. */
   function frame(t) {
     now = t;
     if (!clip) return;
@@ -70,7 +71,7 @@ export function createTrace(root, inspect) {
   }
 
   new ResizeObserver(() => { if (story) show(story); }).observe(root);
-  /** Leaves the place to something else. */
+  /** Stops redrawing the diagram, so that the element can show other content. */
   const forget = () => { story = null; clip = null; };
   return { show, frame, forget };
 }
@@ -85,20 +86,20 @@ function rowsOf({ messages, outcome = {}, list = [] }) {
 
 function arrow(message, scale, y) {
   const { at, took, from, to, what, hint, lost, isLate } = message;
-  // Each tells the other what it has.
+  // Both nodes send their hashes, so a comparison has an arrow in each direction.
   if (what === "compare") return [[from, to], [to, from]].map(([a, b]) => arrow({ ...message, from: a, to: b, what: "tell" }, scale, y));
-  const end = lost ? 0.82 : 1;
+  const end = lost ? 0.82 : 1; // the arrow of a lost message stops short of its receiver
   const [x1, y1] = [scale(at), y(from)];
   const [x2, y2] = [x1 + (scale(at + took) - x1) * end, y1 + (y(to) - y1) * end];
   const angle = Math.atan2(y2 - y1, x2 - x1);
   const tip = [0.45, -0.45].map((by) => `${x2 - 7 * Math.cos(angle + by)} ${y2 - 7 * Math.sin(angle + by)}`);
-  const back = what === "ack" || what === "answer" || what === "done" || what === "refused";
-  return s("g", { class: `arrow ${back ? "back" : ""} ${hint ? "hint" : ""} ${lost ? "lost" : ""}` },
+  const isResponse = what === "ack" || what === "answer" || what === "done" || what === "refused";
+  return s("g", { class: `arrow ${isResponse ? "back" : ""} ${hint ? "hint" : ""} ${lost ? "lost" : ""}` },
     s("polyline", { class: "hit", points: [x1, y1, x2, y2].join() }), s("line", { x1, y1, x2, y2 }),
     isLate ? null : lost ? s("path", { d: `M${x2 - 4} ${y2 - 4}l8 8m0-8l-8 8` }) : s("path", { d: `M${tip[0]}L${x2} ${y2}L${tip[1]}` }));
 }
 
-function moment({ kind, config }, x, height, left, right) {
+function quorumMarker({ kind, config }, x, height, left, right) {
   const need = kind !== "get" ? config.w : config.r;
   const text = `${need} of ${config.n} ${kind !== "get" ? "acknowledged" : "responded"}`;
   const half = text.length * 3.3;

@@ -1,11 +1,13 @@
 // @ts-check
-// The history of a key: versions, what each of them replaced, and what was never decided.
+// The Versions tab: draws a key's history as a graph of versions with their vector clocks, and explains conflicts.
+// A version has a unique id (`dot`), the clock entry of its own write (`write`), and the entries that it has `seen`.
+// An entry covers the counters `from` (by default 1) to `counter` of an "actor": one run (incarnation) of one node.
 import { h, initials, lesson, s } from "./draw.js";
 import { mergeForm } from "./merge.js";
 import { and } from "./requests.js";
 
-const COLUMN = 132;
-const LANE = 72;
+const COLUMN = 132; // the minimum width of a version in the graph, in pixels
+const LANE = 72; // the height of a row of the graph, in pixels
 
 const VALUE_MAX = 300; // characters
 
@@ -14,11 +16,11 @@ const subscript = (number) => [...String(number)].map((digit) => String.fromChar
 const actor = ({ node, incarnation = 1 }) => `${node} ${incarnation}`;
 const hasSeen = ({ seen }, { write }) => seen.some((entry) => actor(entry) === actor(write) && (entry.from ?? 1) <= write.counter && write.counter <= entry.counter);
 const entriesOf = (history) => history.flatMap(({ write, seen }) => [...seen, write]);
-/** A restarted node has a new counter. That needs a subscript only if the key also has an older one. */
+/** Whether the history has several incarnations of this entry's node, so that its label needs a subscript. */
 const isRestarted = (entry, history) => !!entry.incarnation && entriesOf(history).some((other) => other.node === entry.node && actor(other) !== actor(entry));
 const label = (entry, history) => `${initials(entry.node || "↻")}${isRestarted(entry, history) ? subscript(entry.incarnation) : ""}`;
 
-/** A version's vector clock in the paper's notation. Writes after a gap, which only siblings of one coordinator cause, follow as dots. */
+/** Formats a version's vector clock in the paper's notation. Writes after a gap in a counter follow as "+ (A,3)". */
 export function clockOf({ write, seen }, history) {
   const before = seen.find((entry) => actor(entry) === actor(write) && entry.counter === write.counter - 1);
   const entries = [...seen.filter((entry) => entry !== before), { ...write, from: before ? before.from : write.counter }]
@@ -30,12 +32,12 @@ export function clockOf({ write, seen }, history) {
 
 export const drawClock = (version, history) => h("span", { class: "clock" }, clockOf(version, history));
 
-/** The values that a read has returned, as they were written. */
+/** Draws the values that a read has returned. */
 export const drawValues = (values) => values.map(({ name, value }) => h("span", { class: "found" },
   name && h("span", { class: `chip ${values.length > 1 ? "sibling" : ""}` }, name), " ", h("code", {}, value.length > VALUE_MAX ? `${value.slice(0, VALUE_MAX)}…` : value), " "));
 
-/** @param {HTMLElement} root */
-export function drawVersions(root, { cluster, key, chosen, choose, merge, canFollow }) {
+/** `chosen` has the dots of the versions that the next put replaces. @param {HTMLElement} root */
+export function drawVersions(root, { cluster, key, chosen, choose, merge, canReplace }) {
   const written = cluster.versions.get(key) ?? [];
   if (!written.length) {
     root.replaceChildren(h("p", { class: "empty" }, cluster.primaries(key).every((id) => cluster.isUnseen(id))
@@ -45,7 +47,7 @@ export function drawVersions(root, { cluster, key, chosen, choose, merge, canFol
     return;
   }
   const heads = cluster.latest(key);
-  // The put to come is drawn as well, so that it is seen beforehand whether it makes a branch.
+  // The next put is drawn too, so that the user sees in advance whether it will create a sibling.
   const next = { dot: "next", name: "next put", value: "", parents: chosen };
   const history = cluster.isDemo ? [...written, next] : written;
   const placed = lanes(history);
@@ -58,14 +60,14 @@ export function drawVersions(root, { cluster, key, chosen, choose, merge, canFol
     const [from, to] = [byDot.get(dot), v];
     const [x1, y1, x2, y2] = [x(from) + 20, y(from), x(to) - (to === next ? 36 : 20), y(to)];
     const bend = (column - 40) / 2;
-    const path = y1 === y2 ? `M${x1} ${y1}H${x2}` : turn(x1, y1, y2 > y1 ? x1 : Math.max(x1, x(to) - column + 20), x2, y2, bend);
+    const path = y1 === y2 ? `M${x1} ${y1}H${x2}` : laneChangePath(x1, y1, y2 > y1 ? x1 : Math.max(x1, x(to) - column + 20), x2, y2, bend);
     return s("path", { class: v === next ? "edge next" : "edge", d: path });
   }));
   const dots = history.map((v) => {
     if (v === next) return h("span", { class: "version next", style: `left:${x(v)}px;top:${y(v)}px` }, "next put");
     const live = heads.includes(v);
-    const mayFollow = canFollow(v, heads);
-    const button = h("button", { type: "button", disabled: !mayFollow, class: `version ${live ? "live" : ""} ${live && heads.length > 1 ? "sibling" : ""}`, "aria-pressed": String(chosen.includes(v.dot)), onclick: () => choose([v.dot]), style: `left:${x(v)}px;top:${y(v)}px`, title: v.value, "data-dot": v.dot }, v.name);
+    const isReplaceable = canReplace(v, heads);
+    const button = h("button", { type: "button", disabled: !isReplaceable, class: `version ${live ? "live" : ""} ${live && heads.length > 1 ? "sibling" : ""}`, "aria-pressed": String(chosen.includes(v.dot)), onclick: () => choose([v.dot]), style: `left:${x(v)}px;top:${y(v)}px`, title: v.value, "data-dot": v.dot }, v.name);
     const about = h("div", { class: `about ${live ? "live" : ""}`, style: `left:${x(v)}px;top:${y(v) + 17}px;width:${column - 8}px` },
       h("span", { class: "value" }, v.deleted ? h("i", {}, "deleted") : v.value.split(/(?<=,)/).map((part) => [part, h("wbr", {})])),
       drawClock(v, written));
@@ -73,16 +75,17 @@ export function drawVersions(root, { cluster, key, chosen, choose, merge, canFol
   });
   const graph = h("div", { class: "graph", style: `width:${history.length * column}px;height:${height}px` }, s("svg", { width: history.length * column, height, "aria-hidden": "true" }, ...edges), dots);
   const before = root.querySelector(".graph-scroll");
-  const stay = before?.dataset.of === `${key} ${written.length}` ? before.scrollLeft : 1e6;
+  // Keep the scroll position, unless the key or the number of versions has changed; then scroll to the newest.
+  const scrollPosition = before?.dataset.of === `${key} ${written.length}` ? before.scrollLeft : 1e6;
   const scroller = h("div", { class: "graph-scroll", "data-of": `${key} ${written.length}` }, graph);
   const values = heads.filter(({ deleted }) => !deleted);
-  const verdict = h("p", { class: "verdict" }, values.length && heads.length > 1 ? conflict(heads, values) : single(heads, written, cluster.isDemo && chosen));
+  const verdict = h("p", { class: "verdict" }, values.length && heads.length > 1 ? explainConflict(heads, values) : explainSingleVersion(heads, written, cluster.isDemo && chosen));
   root.replaceChildren(scroller, verdict, ...(cluster.isDemo && values.length > 1 ? [mergeForm(values, merge)] : []), ...footnotes(written));
-  scroller.scrollLeft = stay;
+  scroller.scrollLeft = scrollPosition;
 }
 
-/** @param {string[] | false} chosen what the next put replaces, if there can be one */
-function single(heads, history, chosen) {
+/** @param {string[] | false} chosen the dots that the next put replaces, or false if the page is read-only */
+function explainSingleVersion(heads, history, chosen) {
   const [head] = heads;
   if (!head) return "No node is known to hold any of these versions now.";
   if (head.deleted) return `The key is deleted. The tombstone ${head.name} stays for a while, so that no stale replica brings the key back.`;
@@ -92,12 +95,12 @@ function single(heads, history, chosen) {
   }
   if (history.length === 1) return [`${head.name} is write ${head.write.counter} of its coordinator, ${label(head.write, history)}. `, lesson("A vector clock lists such a counter for each coordinator.")];
   const hasSeenAll = history.every((other) => other === head || hasSeen(head, other));
-  const why = hasSeenAll ? `The vector clock of ${head.name} includes all the others, so it replaces them.` : `${head.name} is the only version that is left.`;
-  return chosen ? [`${why} `, lesson("To create a conflict, click an older version, then put.")] : why;
+  const reason = hasSeenAll ? `The vector clock of ${head.name} includes all the others, so it replaces them.` : `${head.name} is the only version that is left.`;
+  return chosen ? [`${reason} `, lesson("To create a conflict, click an older version, then put.")] : reason;
 }
 
-/** Why no version replaces the others. */
-function conflict(heads, values) {
+/** Explains why the current versions are siblings. */
+function explainConflict(heads, values) {
   const outcome = values.length < heads.length ? `A delete removes only the versions that it has seen, so ${names(values)} ${values.length === 1 ? "stays" : "stay"}.`
     : lesson(heads.length > 2 ? "No vector clock includes another, so Dynamo keeps them all." : "Neither vector clock includes the other, so Dynamo keeps both.");
   return [`${names(heads)} are concurrent. `, outcome];
@@ -114,13 +117,13 @@ function footnotes(history) {
   ].filter(Boolean).map((text) => h("p", { class: "verdict footnote" }, text));
 }
 
-/** Along the own lane, then over to the other in the gap between two columns, where no words stand. */
-const turn = (x1, y1, from, x2, y2, bend) => `M${x1} ${y1}H${from}C${from + bend} ${y1} ${from + bend - 12} ${y2} ${from + 2 * bend - 12} ${y2}H${x2}`;
+/** Returns the path of an edge between two rows. It bends between two columns, where it crosses no text. */
+const laneChangePath = (x1, y1, from, x2, y2, bend) => `M${x1} ${y1}H${from}C${from + bend} ${y1} ${from + bend - 12} ${y2} ${from + 2 * bend - 12} ${y2}H${x2}`;
 
-/** A column for each version; a branch gets its own lane, a merge goes back to the first. Lanes that were closed are used again. */
+/** Assigns each version a column and a lane (row). It continues a parent's lane, or else takes the first free one. */
 function lanes(history) {
   const placed = new Map();
-  const taken = new Set();
+  const taken = new Set(); // the placed versions that already have a child
   history.forEach((v, column) => {
     const from = v.parents.map((dot) => placed.get(dot)).filter(Boolean);
     const free = from.filter((parent) => !taken.has(parent)).sort((a, b) => a.lane - b.lane)[0];

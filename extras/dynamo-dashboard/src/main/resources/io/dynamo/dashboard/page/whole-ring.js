@@ -1,5 +1,5 @@
 // @ts-check
-// Which replicas of the whole ring differ now, by the roots of their Merkle trees (§4.7).
+// Draws the summary of the Trees tab: which replicas differ anywhere on the ring, by their Merkle roots (§4.7).
 import { h, lesson, token } from "./draw.js";
 import { and } from "./requests.js";
 

@@ -25,18 +25,18 @@ class GossipNewsTest {
 
         assertThat(news.informed()).containsExactly(new Informed("B", "", 2), new Informed("C", "B", 2));
         assertThat(news.isUninformed("A")).isTrue();
-        assertThat(news.last(9)).filteredOn(GossipNews.Talk::changed).hasSize(3);
+        assertThat(news.recentTalks(9)).filteredOn(GossipNews.Talk::changed).hasSize(3);
     }
 
     /** The dashboard may poll a node's step before the node's event arrives. */
     @Test
     void polledStep_counts_untilTheEventNamesItsSource() {
         changed("a", 1, "");
-        news.knows("F", 1, 5);
+        news.recordKnownStep("F", 1, 5);
         assertThat(news.informed()).contains(new Informed("F", "", 5));
 
         changed("f", 1, "a");
-        news.knows("F", 1, 6);
+        news.recordKnownStep("F", 1, 6);
         assertThat(news.informed()).contains(new Informed("F", "A", 1));
     }
 

@@ -16,10 +16,10 @@ class JournalTest {
     void after_returnsTheMissedEvents_inOrder() throws InterruptedException {
         Journal journal = new Journal(0);
         Stream.of("one", "two", "three").forEach(text -> journal.append("said", new Said(text)));
-        List<Journal.Entry> heard = journal.after(1, 0).orElseThrow();
+        List<Journal.Entry> heard = journal.awaitEventsAfter(1, 0).orElseThrow();
         assertThat(heard).extracting(Journal.Entry::number).containsExactly(2L, 3L);
         assertThat(heard.get(1).json()).isEqualTo("{\"number\":3,\"type\":\"said\",\"data\":{\"text\":\"three\"}}");
-        assertThat(journal.after(3, 0)).contains(List.of());
+        assertThat(journal.awaitEventsAfter(3, 0)).contains(List.of());
     }
 
     @ParameterizedTest
@@ -29,8 +29,8 @@ class JournalTest {
         for (int i = 0; i < events; i++) {
             journal.append("said", new Said("x".repeat(chars)));
         }
-        assertThat(journal.after(0, 0)).isEmpty();
-        assertThat(journal.after(events - 1, 0).orElseThrow()).hasSize(1);
-        assertThat(journal.after(99_999, 0)).isEmpty();
+        assertThat(journal.awaitEventsAfter(0, 0)).isEmpty();
+        assertThat(journal.awaitEventsAfter(events - 1, 0).orElseThrow()).hasSize(1);
+        assertThat(journal.awaitEventsAfter(99_999, 0)).isEmpty();
     }
 }

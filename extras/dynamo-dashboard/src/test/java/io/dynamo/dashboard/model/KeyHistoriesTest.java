@@ -37,13 +37,13 @@ class KeyHistoriesTest {
     @Tag("deep")
     void largeValues_ofTwoKeys_stayWithinTheLimit_andLeaveSmallHistoriesAlone() {
         histories.watch("k");
-        histories.stored("a", record("1", "2"));
+        histories.recordCopy("a", record("1", "2"));
         List<String> large = List.of("one", "two");
         for (int counter = 1; counter <= 30; counter++) {
             ClockEntry dot = new ClockEntry("a", "a1", counter);
             LocalVersion version = new LocalVersion(
                     dot, Instant.EPOCH, Optional.of("x".repeat(100_000).getBytes(StandardCharsets.UTF_8)));
-            large.forEach(key -> histories.stored(
+            large.forEach(key -> histories.recordCopy(
                     "a", new LocalRecord("data", key, List.of(version), List.of(dot), List.of(), List.of())));
         }
 
@@ -60,11 +60,13 @@ class KeyHistoriesTest {
     @Test
     void cancelledWrite_isNotMatchedToALaterVersionWithItsValue() {
         histories.watch("k");
-        histories.stored("a", record("\"old\""));
-        histories.found("k", List.of("\"old\""), Context.none());
-        histories.written("k", "a", "\"new\"", Context.none(), Context.none()).cancel(false);
+        histories.recordCopy("a", record("\"old\""));
+        histories.recordRead("k", List.of("\"old\""), Context.none());
+        histories
+                .recordWrite("k", "a", "\"new\"", Context.none(), Context.none())
+                .cancel(false);
 
-        histories.stored("a", record("\"old\"", "\"new\""));
+        histories.recordCopy("a", record("\"old\"", "\"new\""));
 
         List<Version> versions = histories.view("k").orElseThrow().versions();
         assertThat(versions).extracting(Version::name).containsExactly("v1", "v2");
@@ -75,9 +77,9 @@ class KeyHistoriesTest {
     @Test
     void versionInAGapOfTheClock_isNeitherSeenNorReplaced() {
         histories.watch("k");
-        histories.stored("a", record("1", "2", "3"));
+        histories.recordCopy("a", record("1", "2", "3"));
         ClockEntry dot = new ClockEntry("c", "c1", 1);
-        histories.stored(
+        histories.recordCopy(
                 "c", single(dot, List.of(new ClockEntry("a", "a1", 1), dot), List.of(new ClockEntry("a", "a1", 3))));
 
         KeyHistories.View view = histories.view("k").orElseThrow();
@@ -92,9 +94,9 @@ class KeyHistoriesTest {
     void retriedWrite_whoseDotNamesNoNode_isMatchedToItsVersion() {
         histories.watch("k");
         ClockEntry dot = new ClockEntry("", "r1", 1);
-        histories.stored("c", single(dot, List.of(dot), List.of()));
+        histories.recordCopy("c", single(dot, List.of(dot), List.of()));
 
-        assertThat(histories.written("k", "c", "0", Context.none(), Context.none()))
+        assertThat(histories.recordWrite("k", "c", "0", Context.none(), Context.none()))
                 .isCompletedWithValueMatching(version -> version.coordinator().equals("C"));
     }
 

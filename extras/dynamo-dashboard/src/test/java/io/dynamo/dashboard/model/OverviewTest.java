@@ -38,16 +38,17 @@ class OverviewTest {
         ClusterStatus before = status(node("a", 10, 0, 9_000), node("b", 20, 100, 0));
         ClusterStatus after = status(node("a", 12, 100, 9_004), node("b", 22, 196, 0));
 
-        assertThat(Overview.between(before, after, 7)).isEqualTo(new Point(7, 98, 2, 0, 1.0, 50.0, false));
+        assertThat(Overview.pointBetween(before, after, 7)).isEqualTo(new Point(7, 98, 2, 0, 1.0, 50.0, false));
     }
 
     @Test
-    void point_leavesOutAMemberThatIsSilentOrHasRestarted_andSaysSo() {
+    void point_leavesOutAMemberThatIsUnresponsiveOrHasRestarted_andSaysSo() {
         ClusterStatus before = status(node("a", 10, 0, 0), node("b", 20, 100, 0));
         Point idleButPartial = new Point(7, 0, 0, 0, null, null, true);
 
-        assertThat(Overview.between(before, status(node("a", 12, 0, 0)), 7)).isEqualTo(idleButPartial);
-        assertThat(Overview.between(before, status(node("a", 12, 0, 0), node("b", 1, 500, 0)), 7))
+        assertThat(Overview.pointBetween(before, status(node("a", 12, 0, 0)), 7))
+                .isEqualTo(idleButPartial);
+        assertThat(Overview.pointBetween(before, status(node("a", 12, 0, 0), node("b", 1, 500, 0)), 7))
                 .isEqualTo(idleButPartial);
     }
 }

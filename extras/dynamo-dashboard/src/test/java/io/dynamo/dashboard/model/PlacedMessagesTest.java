@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.dynamo.api.Trace;
+import io.dynamo.api.Trace.Kind;
 import io.dynamo.api.Trace.Message;
-import io.dynamo.api.Trace.What;
 import io.dynamo.api.inspect.NodeEvent.Operation;
 import io.dynamo.api.inspect.NodeEvent.RequestDone;
 import io.dynamo.api.inspect.NodeEvent.RequestServed;
@@ -24,7 +24,7 @@ class PlacedMessagesTest {
     /** The replica stores the version after 3 ms. The coordinator waits 50 ms and gets no acknowledgement. */
     @Test
     void undeliveredAnswer_isLost_andDoesNotCountAsAcknowledged() {
-        Message sent = new Message(Duration.ZERO, Duration.ZERO, "a", "b", What.WRITE, List.of(), List.of(), true, "");
+        Message sent = new Message(Duration.ZERO, Duration.ZERO, "a", "b", Kind.WRITE, List.of(), List.of(), true, "");
         Trace trace =
                 new Trace("a", List.of("a", "b"), 2, 1, List.of(sent), Duration.ofMillis(1), Duration.ofMillis(50));
         Instant begun = Instant.EPOCH;
@@ -32,7 +32,7 @@ class PlacedMessagesTest {
                 new RequestDone("a", begun.plusMillis(50), Operation.PUT, "data", "k", Optional.empty(), 1, "", trace);
         RequestServed served = new RequestServed("b", begun.plusMillis(3), "data", "k", "a", 1, Duration.ofMillis(2));
 
-        RequestTrace placed = RequestTrace.of(1, done, PlacedMessages.of(done, List.of(served)));
+        RequestTrace placed = RequestTrace.of(1, done, PlacedMessages.withTrueTimes(done, List.of(served)));
 
         assertThat(placed.messages())
                 .containsExactly(
@@ -47,8 +47,8 @@ class PlacedMessagesTest {
     void replicaTime_outsideTheRoundTrip_isShiftedAndKeepsItsLength(int servedMillis, int arrivedMicros) {
         Duration half = Duration.ofMillis(101).dividedBy(2);
         List<Message> messages = List.of(
-                new Message(Duration.ZERO, half, "a", "b", What.WRITE, List.of(), List.of(), false, ""),
-                new Message(half, half, "b", "a", What.ACK, List.of(), List.of(), false, ""));
+                new Message(Duration.ZERO, half, "a", "b", Kind.WRITE, List.of(), List.of(), false, ""),
+                new Message(half, half, "b", "a", Kind.ACK, List.of(), List.of(), false, ""));
         Duration end = Duration.ofMillis(101);
         Trace trace = new Trace("a", List.of("a", "b"), 2, 1, messages, end, end);
         RequestDone done = new RequestDone(
@@ -56,7 +56,7 @@ class PlacedMessagesTest {
         RequestServed served =
                 new RequestServed("b", Instant.ofEpochMilli(servedMillis), "data", "k", "a", 1, Duration.ofMillis(100));
 
-        List<Step> placed = RequestTrace.of(1, done, PlacedMessages.of(done, List.of(served)))
+        List<Step> placed = RequestTrace.of(1, done, PlacedMessages.withTrueTimes(done, List.of(served)))
                 .messages();
 
         assertThat(placed.get(0).took()).isEqualTo(arrivedMicros);

@@ -109,11 +109,11 @@ public abstract class StorageEngineConcurrencyContract extends StorageEngineFixt
         try {
             for (int round = 0; round < 5; round++) {
                 StorageEngine closing = open(temporary.resolve("closing" + round));
-                CountDownLatch warm = new CountDownLatch(4);
+                CountDownLatch warmedUp = new CountDownLatch(4);
                 List<Future<Integer>> running = IntStream.range(0, 4)
-                        .mapToObj(t -> pool.submit(() -> useUntilClosed(closing, t, warm)))
+                        .mapToObj(t -> pool.submit(() -> useUntilClosed(closing, t, warmedUp)))
                         .toList();
-                assertThat(warm.await(30, SECONDS)).isTrue();
+                assertThat(warmedUp.await(30, SECONDS)).isTrue();
                 closing.close();
                 for (Future<Integer> user : running) {
                     assertThat(user.get(30, SECONDS)).isPositive();
@@ -124,19 +124,23 @@ public abstract class StorageEngineConcurrencyContract extends StorageEngineFixt
         }
     }
 
-    /** Reads, scans or writes until the engine says it is closed; returns the number of calls. */
-    private static int useUntilClosed(StorageEngine used, int kind, CountDownLatch warm) throws Exception {
+    /**
+     * Calls the engine until it reports that it is closed, and returns the number of successful calls.
+     *
+     * @param kind 0 for reads, 1 for scans, 2 for synced writes, 3 for buffered writes
+     */
+    private static int useUntilClosed(StorageEngine target, int kind, CountDownLatch warmedUp) throws Exception {
         int calls = 0;
         try {
             while (true) {
                 byte[] key = number(calls % 500);
                 switch (kind) {
-                    case 0 -> used.get(KeySpace.RECORDS, key);
-                    case 1 -> drain(used);
+                    case 0 -> target.get(KeySpace.RECORDS, key);
+                    case 1 -> scanAll(target);
                     default -> {
                         WriteBatch batch = new WriteBatch().put(KeySpace.RECORDS, key, new byte[200]);
                         StorageException failure =
-                                outcome(used, batch, kind == 2 ? Durability.SYNC : Durability.BUFFERED);
+                                outcome(target, batch, kind == 2 ? Durability.SYNC : Durability.BUFFERED);
                         if (failure != null) {
                             throw failure;
                         }
@@ -144,7 +148,7 @@ public abstract class StorageEngineConcurrencyContract extends StorageEngineFixt
                 }
                 calls++;
                 if (calls == 50) {
-                    warm.countDown();
+                    warmedUp.countDown();
                 }
             }
         } catch (StorageException closed) {
@@ -152,8 +156,8 @@ public abstract class StorageEngineConcurrencyContract extends StorageEngineFixt
         }
     }
 
-    private static void drain(StorageEngine used) {
-        try (Scan scan = used.scan(KeySpace.RECORDS, EMPTY, null)) {
+    private static void scanAll(StorageEngine target) {
+        try (Scan scan = target.scan(KeySpace.RECORDS, EMPTY, null)) {
             while (scan.hasNext()) {
                 scan.next();
             }

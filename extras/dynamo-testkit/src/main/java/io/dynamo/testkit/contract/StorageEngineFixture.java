@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Opens an engine for each test, with short methods for reading and writing. */
+/** The base class of the storage engine contracts. It opens an engine for each test, and provides helper methods. */
 public abstract class StorageEngineFixture {
 
     static final byte[] EMPTY = {};
@@ -39,7 +39,7 @@ public abstract class StorageEngineFixture {
     /**
      * Opens an engine.
      *
-     * @param directory where it may keep files; a second call with the same directory, after a close, opens the same data
+     * @param directory where the engine may keep its files; reopening the same directory must open the same data
      */
     protected abstract StorageEngine open(Path directory);
 
@@ -61,7 +61,7 @@ public abstract class StorageEngineFixture {
         write(engine, batch, Durability.BUFFERED);
     }
 
-    /** Writes and waits. */
+    /** Writes a batch, waits for its completion, and asserts that it has succeeded. */
     protected static void write(StorageEngine to, WriteBatch batch, Durability durability) {
         try {
             assertThat(outcome(to, batch, durability)).isNull();
@@ -71,9 +71,9 @@ public abstract class StorageEngineFixture {
     }
 
     /**
-     * Writes and waits; a thrown failure counts like one passed to the completion.
+     * Writes a batch and waits for its completion.
      *
-     * @return the failure, or null
+     * @return the failure, whether the engine throws it or passes it to the completion; null on success
      * @throws Exception if there is no completion within 30 s
      */
     protected static @Nullable StorageException outcome(StorageEngine to, WriteBatch batch, Durability durability)

@@ -16,7 +16,10 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A model of a storage engine: one sorted map for each key space, changed by random batches over few, short keys. */
+/**
+ * A reference model of a storage engine, with one sorted map per key space. A test applies the same random batches to
+ * the model and to a real engine, and compares the two. Keys are short, so that batches often touch the same keys.
+ */
 final class StorageModel {
 
     private static final byte[] ALPHABET = {0, 1, 0x7f, (byte) 0x80, (byte) 0xff};
@@ -32,19 +35,19 @@ final class StorageModel {
     }
 
     /** Creates a random batch and applies it to the model. */
-    WriteBatch change() {
+    WriteBatch applyRandomBatch() {
         WriteBatch batch = new WriteBatch();
         for (int i = random.nextInt(5); i > 0; i--) {
-            KeySpace space = space();
+            KeySpace space = randomSpace();
             NavigableMap<byte[], byte[]> map = map(space);
-            byte[] key = key();
+            byte[] key = randomKey();
             switch (random.nextInt(6)) {
                 case 0 -> {
                     batch.delete(space, key);
                     map.remove(key);
                 }
                 case 1 -> {
-                    byte[] to = key();
+                    byte[] to = randomKey();
                     batch.deleteRange(space, key, to);
                     range(space, key, to).clear();
                 }
@@ -59,24 +62,26 @@ final class StorageModel {
         return batch;
     }
 
-    Durability durability() {
+    Durability randomDurability() {
         return random.nextInt(10) == 0 ? Durability.SYNC : Durability.BUFFERED;
     }
 
-    /** Compares one key, one range and, sometimes, everything. */
-    void compare(StorageEngine engine, String when) {
-        KeySpace space = space();
-        byte[] key = key();
+    /** Asserts that the engine agrees with the model on a random key, a random range and, occasionally, all data. */
+    void assertAgreesWith(StorageEngine engine, String when) {
+        KeySpace space = randomSpace();
+        byte[] key = randomKey();
         assertThat(StorageEngineFixture.hex(engine.get(space, key)))
                 .as("%s: get %s %s", when, space, StorageEngineFixture.hex(key))
                 .isEqualTo(StorageEngineFixture.hex(map(space).get(key)));
-        byte[] to = random.nextInt(4) == 0 ? null : key();
-        assertThat(read(engine, space, key, to)).as("%s: scan %s", when, space).isEqualTo(text(range(space, key, to)));
+        byte[] to = random.nextInt(4) == 0 ? null : randomKey();
+        assertThat(read(engine, space, key, to))
+                .as("%s: scan %s", when, space)
+                .isEqualTo(formatEntries(range(space, key, to)));
         if (random.nextInt(20) == 0) {
             for (KeySpace each : KeySpace.values()) {
                 assertThat(read(engine, each, new byte[0], null))
                         .as("%s: all of %s", when, each)
-                        .isEqualTo(text(map(each)));
+                        .isEqualTo(formatEntries(map(each)));
             }
         }
     }
@@ -92,7 +97,7 @@ final class StorageModel {
         return seen;
     }
 
-    private static List<String> text(Map<byte[], byte[]> entries) {
+    private static List<String> formatEntries(Map<byte[], byte[]> entries) {
         List<String> texts = new ArrayList<>();
         entries.forEach(
                 (key, value) -> texts.add(StorageEngineFixture.hex(key) + "=" + StorageEngineFixture.hex(value)));
@@ -112,11 +117,11 @@ final class StorageModel {
         return maps.get(space);
     }
 
-    private KeySpace space() {
+    private KeySpace randomSpace() {
         return KeySpace.values()[random.nextInt(KeySpace.values().length)];
     }
 
-    private byte[] key() {
+    private byte[] randomKey() {
         byte[] key = new byte[random.nextInt(3)];
         for (int i = 0; i < key.length; i++) {
             key[i] = ALPHABET[random.nextInt(ALPHABET.length)];

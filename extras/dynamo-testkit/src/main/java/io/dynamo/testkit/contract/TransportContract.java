@@ -33,18 +33,20 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 public abstract class TransportContract {
 
-    /** Larger frames than this are not tried, so that a transport without a limit can be tested too. */
+    /** The largest frame that the tests send, so that they also work for a transport without a size limit. */
     private static final int LARGEST_TRIED_BYTES = 16 << 20;
 
+    // The resources to close after each test.
     private final Deque<AutoCloseable> open = new ArrayDeque<>();
+    // Whether the current thread is inside Transport.send; used to detect a receiver that is called inline.
     private final ThreadLocal<Boolean> sending = ThreadLocal.withInitial(() -> false);
 
     /**
      * Creates a transport that is not yet started.
      *
-     * @param cluster transports of different clusters must not reach each other
+     * @param cluster the name of the cluster; transports of different clusters must not reach each other
      * @param node the node's id, unique within its cluster
-     * @param port where to listen; 0 lets the transport choose
+     * @param port where to listen; 0 lets the transport choose a free port
      * @return the transport; the suite closes it
      */
     protected abstract Transport open(String cluster, String node, int port);
@@ -52,7 +54,7 @@ public abstract class TransportContract {
     /**
      * Returns how many frames of 1 KiB a sender may queue for a stalled receiver before {@code send} must return false.
      *
-     * @return more than the configured limits and all buffers below them
+     * @return a number that exceeds the transport's own queue limits plus all lower-level buffers, such as sockets
      */
     protected int framesUntilFull() {
         return 300_000;
@@ -87,10 +89,10 @@ public abstract class TransportContract {
     void frames_ofMixedSizes_keepTheirBoundaries() throws Exception {
         Node a = start("a");
         Node b = start("b");
-        deliver(a, b, marked(0, 16));
+        deliver(a, b, numberedFrame(0, 16));
         List<byte[]> frames = new ArrayList<>();
         for (int i = 0; i < 2_000; i++) {
-            frames.add(marked(i, 16 + (i * 37) % 3_000));
+            frames.add(numberedFrame(i, 16 + (i * 37) % 3_000));
         }
         deliverAll(a, b, frames);
     }
@@ -101,12 +103,12 @@ public abstract class TransportContract {
         List<Node> others = List.of(start("b"), start("c"), start("d"));
         for (int i = 0; i < 300; i++) {
             Node to = others.get(i % others.size());
-            send(a, to.address, Frame.of(marked(to.address.port(), 64)));
+            send(a, to.address, Frame.of(numberedFrame(to.address.port(), 64)));
         }
         for (Node to : others) {
-            deliver(a, to, marked(to.address.port(), 64));
+            deliver(a, to, numberedFrame(to.address.port(), 64));
             assertThat(to.inbox.all())
-                    .allSatisfy(frame -> assertThat(number(frame)).isEqualTo(to.address.port()));
+                    .allSatisfy(frame -> assertThat(frameNumber(frame)).isEqualTo(to.address.port()));
         }
         assertThat(a.inbox.all()).isEmpty();
     }
@@ -124,7 +126,7 @@ public abstract class TransportContract {
             Node from = senders.get(thread % senders.size());
             running.add(pool.submit(() -> {
                 for (int i = first; i < first + perThread; i++) {
-                    send(from, to.address, Frame.of(marked(i, 32 + i % 2_048)));
+                    send(from, to.address, Frame.of(numberedFrame(i, 32 + i % 2_048)));
                 }
             }));
         }
@@ -133,7 +135,7 @@ public abstract class TransportContract {
         }
         List<byte[]> wanted = new ArrayList<>();
         for (int i = 0; i < 8 * perThread; i++) {
-            wanted.add(marked(i, 32 + i % 2_048));
+            wanted.add(numberedFrame(i, 32 + i % 2_048));
         }
         deliverAll(senders.get(0), to, wanted);
     }
@@ -146,7 +148,7 @@ public abstract class TransportContract {
         long start = System.nanoTime();
         assertThatCode(() -> {
                     for (int i = 0; i < 1_000; i++) {
-                        send(a, gone.address, Frame.of(marked(i, 64)));
+                        send(a, gone.address, Frame.of(numberedFrame(i, 64)));
                     }
                 })
                 .doesNotThrowAnyException();
@@ -155,8 +157,8 @@ public abstract class TransportContract {
 
     @Test
     void send_beforeStartOrAfterClose_isFalse() {
-        Transport never = closing(open("cluster", "never", 0));
-        assertThat(never.send(new Address("127.0.0.1", 9), Frame.of(new byte[1])))
+        Transport notStarted = closeAfterTest(open("cluster", "never", 0));
+        assertThat(notStarted.send(new Address("127.0.0.1", 9), Frame.of(new byte[1])))
                 .isFalse();
         Node a = start("a");
         Node b = start("b");
@@ -171,7 +173,7 @@ public abstract class TransportContract {
         int limit = a.transport.maxFrameBytes();
         Assumptions.assumeTrue(limit <= LARGEST_TRIED_BYTES, "the transport has no limit that can be tried");
         assertThat(a.transport.send(b.address, Frame.of(new byte[limit + 1]))).isFalse();
-        deliver(a, b, marked(7, 100));
+        deliver(a, b, numberedFrame(7, 100));
         assertThat(b.inbox.all()).allSatisfy(frame -> assertThat(frame).hasSize(100));
     }
 
@@ -190,7 +192,7 @@ public abstract class TransportContract {
             }
         });
         for (int i = 0; hops.getCount() > 0 && i < 200; i++) {
-            send(self[0], self[0].address, Frame.of(marked(i, 32)));
+            send(self[0], self[0].address, Frame.of(numberedFrame(i, 32)));
             hops.await(50, MILLISECONDS);
         }
         assertThat(hops.getCount()).isZero();
@@ -203,7 +205,7 @@ public abstract class TransportContract {
         Node b = start("b");
         assertThat(a.address.port()).isPositive();
         assertThat(b.address.port()).isPositive().isNotEqualTo(a.address.port());
-        deliver(a, b, marked(1, 16));
+        deliver(a, b, numberedFrame(1, 16));
         b.transport.close();
         assertThat(start("c", b.address.port()).address).isEqualTo(b.address);
     }
@@ -211,7 +213,7 @@ public abstract class TransportContract {
     @Test
     void start_onATakenAddress_failsAndNamesIt() {
         Node a = start("a");
-        Transport second = closing(open("cluster", "second", a.address.port()));
+        Transport second = closeAfterTest(open("cluster", "second", a.address.port()));
         assertThatCode(() -> second.start(frame -> {})).hasMessageContaining(a.address.toString());
         assertThatCode(second::close).doesNotThrowAnyException();
     }
@@ -220,28 +222,28 @@ public abstract class TransportContract {
     void close_twice_isHarmlessAndStopsDelivery() throws Exception {
         Node a = start("a");
         Node b = start("b");
-        deliver(a, b, marked(1, 16));
+        deliver(a, b, numberedFrame(1, 16));
         b.transport.close();
         b.transport.close();
         for (int i = 0; i < 100; i++) {
-            send(a, b.address, Frame.of(marked(2, 16)));
+            send(a, b.address, Frame.of(numberedFrame(2, 16)));
         }
-        deliver(a, start("c"), marked(3, 16));
-        assertThat(b.inbox.all()).as("frames sent after close").noneMatch(frame -> number(frame) == 2);
+        deliver(a, start("c"), numberedFrame(3, 16));
+        assertThat(b.inbox.all()).as("frames sent after close").noneMatch(frame -> frameNumber(frame) == 2);
     }
 
     @Test
     void peer_thatRestartsOnItsAddress_isReachedAgain() throws Exception {
         Node a = start("a");
         int port = 0;
-        for (int life = 1; life <= 3; life++) {
+        for (int run = 1; run <= 3; run++) {
             Node b = start("b", port);
             port = b.address.port();
-            deliver(a, b, marked(life, 64));
-            deliver(b, a, marked(-life, 64));
+            deliver(a, b, numberedFrame(run, 64));
+            deliver(b, a, numberedFrame(-run, 64));
             b.transport.close();
             for (int i = 0; i < 20; i++) {
-                send(a, b.address, Frame.of(marked(100, 64)));
+                send(a, b.address, Frame.of(numberedFrame(100, 64)));
             }
         }
     }
@@ -256,15 +258,15 @@ public abstract class TransportContract {
         });
         Node a = start("a");
         open.push(stalled::countDown);
-        byte[] kilobyte = marked(1, 1_024);
+        byte[] kilobyte = numberedFrame(1, 1_024);
         int accepted = 0;
         while (accepted < framesUntilFull() && send(a, slow.address, Frame.of(kilobyte))) {
             accepted++;
         }
         assertThat(accepted).as("frames accepted for a stalled receiver").isLessThan(framesUntilFull());
         stalled.countDown();
-        Node after = new Node(slow.transport, slow.address, received);
-        deliver(a, after, marked(2, 1_024));
+        Node resumed = new Node(slow.transport, slow.address, received);
+        deliver(a, resumed, numberedFrame(2, 1_024));
     }
 
     @Test
@@ -275,15 +277,15 @@ public abstract class TransportContract {
         }
         for (int i = 0; i < 50; i++) {
             for (int c = 0; c < 2; c++) {
-                send(clusters.get(c).get(0), clusters.get(c).get(1).address, Frame.of(marked(c, 32)));
+                send(clusters.get(c).get(0), clusters.get(c).get(1).address, Frame.of(numberedFrame(c, 32)));
             }
         }
         for (int c = 0; c < 2; c++) {
             int cluster = c;
             Node to = clusters.get(c).get(1);
-            deliver(clusters.get(c).get(0), to, marked(c, 32));
+            deliver(clusters.get(c).get(0), to, numberedFrame(c, 32));
             assertThat(to.inbox.all())
-                    .allSatisfy(frame -> assertThat(number(frame)).isEqualTo(cluster));
+                    .allSatisfy(frame -> assertThat(frameNumber(frame)).isEqualTo(cluster));
         }
     }
 
@@ -292,14 +294,12 @@ public abstract class TransportContract {
         Node red = start("red", "a", 0);
         Node blue = start("blue", "b", 0);
         for (int i = 0; i < 20; i++) {
-            send(red, blue.address, Frame.of(marked(666, 32)));
-            assertThat(blue.inbox.await(marked(666, 32), 10)).isFalse();
+            send(red, blue.address, Frame.of(numberedFrame(666, 32)));
+            assertThat(blue.inbox.await(numberedFrame(666, 32), 10)).isFalse();
         }
-        deliver(start("blue", "c", 0), blue, marked(1, 32));
-        assertThat(blue.inbox.all()).noneMatch(frame -> number(frame) == 666);
+        deliver(start("blue", "c", 0), blue, numberedFrame(1, 32));
+        assertThat(blue.inbox.all()).noneMatch(frame -> frameNumber(frame) == 666);
     }
-
-    // ---- helpers
 
     /** A started transport and what it received. */
     private record Node(Transport transport, Address address, Inbox inbox) {}
@@ -314,16 +314,16 @@ public abstract class TransportContract {
 
     private Node start(String cluster, String node, int port) {
         Inbox inbox = new Inbox();
-        Transport transport = closing(open(cluster, node, port));
+        Transport transport = closeAfterTest(open(cluster, node, port));
         return new Node(transport, transport.start(inbox), inbox);
     }
 
     private Node start(String node, Transport.Receiver receiver) {
-        Transport transport = closing(open("cluster", node, 0));
+        Transport transport = closeAfterTest(open("cluster", node, 0));
         return new Node(transport, transport.start(receiver), new Inbox());
     }
 
-    private Transport closing(Transport transport) {
+    private Transport closeAfterTest(Transport transport) {
         open.push(transport);
         return transport;
     }
@@ -341,11 +341,11 @@ public abstract class TransportContract {
         deliverAll(from, to, List.of(bytes));
     }
 
-    /** Sends until everything has arrived, and checks that every frame received is as {@link #marked} made it. */
+    /** Sends until everything has arrived, and checks that every frame received is as {@link #numberedFrame} made it. */
     private void deliverAll(Node from, Node to, List<byte[]> frames) throws InterruptedException {
         sendUntilReceived(from, to, frames);
         assertThat(to.inbox.all())
-                .allSatisfy(frame -> assertThat(frame).isEqualTo(marked(number(frame), frame.length)));
+                .allSatisfy(frame -> assertThat(frame).isEqualTo(numberedFrame(frameNumber(frame), frame.length)));
     }
 
     private void sendUntilReceived(Node from, Node to, List<byte[]> frames) throws InterruptedException {
@@ -362,20 +362,21 @@ public abstract class TransportContract {
         }
     }
 
-    /** A frame whose content follows from its number and length, so that a changed one is seen. */
-    private static byte[] marked(int number, int length) {
+    /** Creates a frame whose bytes are derived from its number and length, so that any corruption can be detected. */
+    private static byte[] numberedFrame(int number, int length) {
         byte[] bytes = new byte[length];
         for (int i = 0; i < length; i++) {
             bytes[i] = (byte) (number * 31 + i * 7 + length);
         }
         for (int i = 0; i < 4; i++) {
+            // The first 8 bytes hold the number and the length, little-endian.
             bytes[i] = (byte) (number >>> (8 * i));
             bytes[4 + i] = (byte) (length >>> (8 * i));
         }
         return bytes;
     }
 
-    private static int number(byte[] frame) {
+    private static int frameNumber(byte[] frame) {
         return frame[0] & 0xff | (frame[1] & 0xff) << 8 | (frame[2] & 0xff) << 16 | frame[3] << 24;
     }
 
@@ -407,7 +408,7 @@ public abstract class TransportContract {
             return wanted.stream().filter(frame -> !have.contains(frame)).toList();
         }
 
-        /** Waits a little for a frame; returns whether it has arrived. */
+        /** Waits up to the given time for a frame, and returns whether it has arrived. */
         synchronized boolean await(byte[] frame, long millisMax) throws InterruptedException {
             long end = System.nanoTime() + MILLISECONDS.toNanos(millisMax);
             int checked = 0;

@@ -12,7 +12,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The content of a virtual disk at one moment. */
+/** The content of a virtual disk at one moment: a sorted map for each key space. */
 public final class DiskImage {
 
     private final Map<KeySpace, NavigableMap<byte[], byte[]>> spaces = new EnumMap<>(KeySpace.class);
@@ -31,7 +31,7 @@ public final class DiskImage {
         return copy;
     }
 
-    /** Returns the number of batches written so far; of two images, the one with fewer is older. */
+    /** Returns the number of batches applied so far. Of two images of a disk, the older one has fewer commits. */
     long commits() {
         return commits;
     }
@@ -43,42 +43,43 @@ public final class DiskImage {
             byte[] value = change.value();
             if (value != null) {
                 map.put(change.key(), value);
-            } else if (change.end() != null) {
-                sub(map, change.key(), change.end()).clear();
+            } else if (change.end() != null) { // a range deletion
+                subMap(map, change.key(), change.end()).clear();
             } else {
                 map.remove(change.key());
             }
         }
     }
 
-    /** Returns the same changes, with a deletion for each current key of a range. */
-    WriteBatch withoutRanges(WriteBatch batch) {
+    /** Returns a batch in which each range deletion is replaced by deletions of the keys now in that range. */
+    WriteBatch expandRangeDeletes(WriteBatch batch) {
         if (batch.changes().stream().allMatch(change -> change.end() == null)) {
             return batch;
         }
-        WriteBatch single = new WriteBatch();
+        WriteBatch expanded = new WriteBatch();
         for (WriteBatch.Change change : batch.changes()) {
             if (change.end() == null) {
-                single.changes().add(change);
+                expanded.changes().add(change);
             } else {
                 range(change.space(), change.key(), change.end())
-                        .forEach(entry -> single.delete(change.space(), entry.getKey()));
+                        .forEach(entry -> expanded.delete(change.space(), entry.getKey()));
             }
         }
-        return single;
+        return expanded;
     }
 
     public byte @Nullable [] get(KeySpace space, byte[] key) {
         return map(space).get(key);
     }
 
+    /** Copies the entries from {@code from} up to, but excluding, {@code to}; to the end if {@code to} is null. */
     public List<Map.Entry<byte[], byte[]>> range(KeySpace space, byte[] from, byte @Nullable [] to) {
         List<Map.Entry<byte[], byte[]>> copy = new ArrayList<>();
-        sub(map(space), from, to).forEach((key, value) -> copy.add(Map.entry(key, value)));
+        subMap(map(space), from, to).forEach((key, value) -> copy.add(Map.entry(key, value)));
         return copy;
     }
 
-    private static NavigableMap<byte[], byte[]> sub(
+    private static NavigableMap<byte[], byte[]> subMap(
             NavigableMap<byte[], byte[]> map, byte[] from, byte @Nullable [] to) {
         if (to == null) {
             return map.tailMap(from, true);

@@ -5,8 +5,8 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * The kinds of faults of nodes and links. Faults of single frames and batches are part of the
- * {@link SimulationProfile}.
+ * The kinds of faults of nodes and network links. The {@link SimulationProfile} sets the rates of smaller faults, such
+ * as a lost message or a failed disk write.
  */
 public enum FaultKind {
     /** A node loses power and its unsynced data, and restarts. */
@@ -17,23 +17,23 @@ public enum FaultKind {
     ROLLING_RESTART,
     /** A process pauses for up to a minute. */
     PAUSE,
-    /** One node is cut off from all others. */
+    /** A network partition separates one node from all others. */
     ISOLATE,
     /** A network partition splits the cluster into two halves. */
     HALVES,
-    /** A network partition into two halves, and one node that reaches both. */
+    /** A network partition splits the cluster into two halves, but one node still reaches both. */
     BRIDGE,
     /** Each node reaches only its neighbors on a ring, so no two nodes reach the same set. */
     MAJORITY_RING,
     /** Some links of a node work in one direction only. */
     ONE_WAY,
-    /** The owners of one key are cut off from all nodes, including each other. */
-    OWNERS_CUT,
-    /** The links of a node delay all frames for up to five seconds, then deliver them at once. */
+    /** The N replicas of one key are disconnected from all nodes, including each other. */
+    PRIMARIES_CUT,
+    /** The links of a node delay all messages for up to five seconds, then deliver them at once. */
     CLOG,
-    /** Nodes are clogged one after the other, and released in another order. */
+    /** Nodes get a {@link #CLOG} one after the other, and are released in a different order. */
     SWIZZLE_CLOG,
-    /** All frames to and from a node take up to thirty times longer. */
+    /** All messages to and from a node take up to thirty times longer. */
     SLOW_PEER,
     /** A disk is up to a hundred times slower. */
     SLOW_DISK,
@@ -41,7 +41,7 @@ public enum FaultKind {
     FULL_DISK,
     /** A disk completes no write for up to a minute. */
     HUNG_DISK,
-    /** After a crash, a disk returns an older state, and the storage engine detects it. */
+    /** After a crash, a disk has lost its latest synced writes, and the storage engine detects this rollback. */
     LOST_SUFFIX,
     /** A wall clock jumps by up to an hour, forward or back. */
     CLOCK_JUMP,
@@ -63,13 +63,13 @@ public enum FaultKind {
     REPLACE,
     /** A node crashes and restarts at another address. */
     MOVE,
-    /** The current change of members is aborted. */
+    /** The current membership change is aborted. */
     ABORT,
-    /** A store gets another N and W. */
+    /** The N and W of a store change. */
     QUORUM,
-    /** A network partition splits the cluster, and both halves try to change the members. */
+    /** A network partition splits the cluster, and both halves attempt a membership change. */
     SPLIT;
 
-    /** The kinds that change the members, their addresses or N. */
+    /** The kinds that change the membership, the address of a member, or N. */
     public static final Set<FaultKind> OF_MEMBERS = Collections.unmodifiableSet(EnumSet.range(JOIN, SPLIT));
 }

@@ -2,7 +2,7 @@ package io.dynamo.testkit.internal;
 
 import java.time.Duration;
 
-/** Checks the ranges of a profile's numbers. */
+/** Validates the numbers of a {@link SimulationProfile}, and the arguments of injected faults. */
 final class FaultRanges {
 
     private FaultRanges() {}
@@ -19,9 +19,10 @@ final class FaultRanges {
         }
     }
 
-    static void checkOrder(String name, Duration value, String notAbove, Duration limit) {
-        if (value.isNegative() || value.compareTo(limit) > 0) {
-            throw new IllegalArgumentException(name + " = " + value + "; allowed: PT0S to " + notAbove + " = " + limit);
+    /** Checks that a duration is from zero to {@code max}. The two names appear in the error message. */
+    static void checkOrder(String name, Duration value, String maxName, Duration max) {
+        if (value.isNegative() || value.compareTo(max) > 0) {
+            throw new IllegalArgumentException(name + " = " + value + "; allowed: PT0S to " + maxName + " = " + max);
         }
     }
 }

@@ -24,49 +24,48 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks which nodes have left a simulated cluster, and which nodes own a key, from the latest state that any node
- * uses.
+ * Tracks the membership of a simulated cluster for the tests' invariant checks: which nodes have left, and which nodes
+ * are the <em>primaries</em> of a key (the first N of its preference list).
+ *
+ * <p>A <em>cluster state</em> is a numbered list of the members, with a <em>placement</em> (the assignment of
+ * partitions to them). Nodes may disagree, so this class uses the highest-numbered state that it has seen on any node.
+ *
+ * <p>Until {@link #enableChanges} is called, the membership is fixed. The methods that check or filter primaries then
+ * accept every node that the caller passes in.
  */
 public final class Members {
 
-    /** N, R and W of profiles in which N changes, as configured. */
-    public static final StoreQuorum CONFIGURED = new StoreQuorum(VirtualCluster.SIBLINGS_STORE, 3, 2, 2);
+    /** The configured N, R and W in the profiles that change N during a run. */
+    public static final StoreQuorum CONFIGURED_QUORUM = new StoreQuorum(VirtualCluster.SIBLINGS_STORE, 3, 2, 2);
 
     private final VirtualCluster cluster;
-    // The tag of the data directory with which each node was removed.
-    private final Map<String, Integer> gone = new TreeMap<>();
+    // For each node that has left, the tag that identifies the data directory it had at that time.
+    private final Map<String, Integer> departed = new TreeMap<>();
     private @Nullable ClusterState latest;
-    private boolean hasBegun;
+    private boolean areChangesEnabled;
 
     Members(VirtualCluster cluster) {
         this.cluster = cluster;
     }
 
-    /** Allows the members to change from now on. */
-    public void begin() {
-        hasBegun = true;
+    public void enableChanges() {
+        areChangesEnabled = true;
     }
 
-    public boolean hasBegun() {
-        return hasBegun;
+    public boolean areChangesEnabled() {
+        return areChangesEnabled;
     }
 
-    /**
-     * Changes the members through a node, as an administrator does.
-     *
-     * @param through a node that runs
-     * @param how computes the next cluster state
-     * @return the next state, once a majority has chosen it
-     */
-    public CompletableFuture<ClusterState> change(String through, UnaryOperator<ClusterState> how) {
-        begin();
+    /** Asks the node {@code through} to apply a transition. The result is the new state, once a majority agrees. */
+    public CompletableFuture<ClusterState> change(String through, UnaryOperator<ClusterState> transition) {
+        enableChanges();
         NodeCore core = cluster.core(through);
         return core == null
                 ? CompletableFuture.failedFuture(new IllegalStateException("node " + through + " is down"))
-                : core.membership().change(how);
+                : core.membership().change(transition);
     }
 
-    /** Returns whether all nodes know the current address of each. */
+    /** Returns whether all nodes use the latest cluster state, and that state has the current address of every node. */
     public boolean areAddressesKnown() {
         ClusterState state = latest();
         return cluster.ids().stream().allMatch(id -> {
@@ -79,57 +78,58 @@ public final class Members {
         });
     }
 
-    /** Gives a node that is down another address. */
-    public void move(String id) {
+    /** Assigns a new address to a node that is down. */
+    public void changeAddress(String id) {
         SimulatedMachine machine = cluster.machine(id);
-        Address other = new Address("virtual", machine.port() + SimulatedSettings.PORTS);
+        Address other = new Address("virtual", machine.port() + SimulatedSettings.PORT_STEP);
         machine.member = new NodeSettings.Member(id, other, 1, machine.member.zone());
     }
 
     /** Returns the seeds of a node that starts now: all nodes at their current addresses, or none if it is alone. */
     List<Address> seeds() {
         List<Address> seeds = cluster.machines().stream()
-                .filter(machine -> !gone.containsKey(machine.member.id()))
+                .filter(machine -> !departed.containsKey(machine.member.id()))
                 .map(machine -> machine.member.address())
                 .toList();
         return seeds.size() == 1 ? List.of() : seeds;
     }
 
-    /** Returns the nodes that have left for good. Their processes have ended. */
-    public Set<String> gone() {
-        if (hasBegun) {
+    /** Returns the nodes that have left permanently. Their processes have ended. */
+    public Set<String> departed() {
+        if (areChangesEnabled) {
             latest();
         }
-        return gone.keySet();
+        return departed.keySet();
     }
 
     /**
-     * Returns the stopped nodes that a delayed request has admitted again. They had restarted with a new data directory
-     * while they joined, so the cluster rightly takes them for new nodes, which have died.
+     * Returns the nodes that have left and stopped, but that the cluster lists as members again. This happens if a
+     * joining node restarts with a new data directory, and so sends join requests for two directories. One of them
+     * joins and is removed. The delayed request of the other then arrives, and counts as that of a new node.
      */
     public List<String> deadJoiners() {
         return latest().members().stream()
                 .filter(member -> member.standing() == Standing.JOINED)
-                .filter(member -> gone.getOrDefault(member.id(), member.directory()) != member.directory())
+                .filter(member -> departed.getOrDefault(member.id(), member.directory()) != member.directory())
                 .map(Member::id)
                 .toList();
     }
 
-    /** Returns whether a node has left for good, or is dead and was removed. */
+    /** Returns whether a node has left permanently, or is dead and was removed. */
     boolean isRemoved(String id) {
-        if (!hasBegun) {
+        if (!areChangesEnabled) {
             return false;
         }
         Member member = latest().member(id);
-        return gone.containsKey(id) || (member != null && hasLeft(member));
+        return departed.containsKey(id) || (member != null && hasLeft(member));
     }
 
-    /** A successor whose replacement was aborted before its first start may still join. */
+    /** A node that was removed before it ever started (it has no address) has not left, because it may still join. */
     private static boolean hasLeft(Member member) {
         return member.standing() == Standing.REMOVED && !member.address().equals(ClusterState.NOWHERE);
     }
 
-    /** Returns the latest state that any node uses. */
+    /** Returns the newest cluster state seen on any node. As a side effect, stops the nodes that have left. */
     public ClusterState latest() {
         ClusterState known = latest;
         for (SimulatedMachine machine : cluster.machines()) {
@@ -139,26 +139,27 @@ public final class Members {
                 known = state;
             }
         }
+        // No node has finished starting yet, so assume the initial state: all machines are members, and N is 3.
         if (known == null) {
-            List<Member> first = cluster.machines().stream()
+            List<Member> initial = cluster.machines().stream()
                     .map(machine -> machine.member)
                     .map(one -> new Member(one.id(), one.address(), one.weight(), one.zone(), Standing.JOINED))
                     .toList();
-            return ClusterState.first(first, Math.max(SimulatedSettings.PARTITIONS, first.size()), 3);
+            return ClusterState.first(initial, Math.max(SimulatedSettings.PARTITIONS, initial.size()), 3);
         }
         if (known != latest) {
             latest = known;
-            retire(known);
+            stopDepartedNodes(known);
         }
         return known;
     }
 
-    private void retire(ClusterState state) {
+    private void stopDepartedNodes(ClusterState state) {
         if (state.phase() != Phase.STABLE) {
-            return;
+            return; // a leaving node may still be handing over its partitions
         }
         for (Member member : state.members()) {
-            if (hasLeft(member) && gone.putIfAbsent(member.id(), member.directory()) == null) {
+            if (hasLeft(member) && departed.putIfAbsent(member.id(), member.directory()) == null) {
                 SimulatedMachine machine = cluster.machine(member.id());
                 machine.stop();
                 machine.disk.syncAll();
@@ -176,96 +177,98 @@ public final class Members {
                 });
     }
 
-    /** Returns the owners of a key that readers ask. */
-    public List<String> owners(String store, String key, int n) {
+    /** Returns the primaries of a key in the placement that serves reads. */
+    public List<String> primaries(String store, String key, int n) {
         ClusterState state = latest();
-        return owners(state.readers(), store, key, n);
+        return primaries(state.readPlacement(), store, key, n);
     }
 
-    /** Returns whether a node is a current or next owner of a key. */
-    public boolean isOwner(String id, StoredKey key) {
-        return !hasBegun || isOwner(latest(), id, key);
+    /** Returns whether a node is a primary of a key, now or after the membership change in progress. */
+    public boolean isPrimary(String id, StoredKey key) {
+        return !areChangesEnabled || isPrimary(latest(), id, key);
     }
 
     /**
-     * Returns whether a node is an owner both by the latest state and by that of the node that acts. Its lanes follow a
-     * stored state before it reports that state.
+     * Returns whether a node is a primary of a key both in the latest state and in the view of the node {@code viewer}.
+     * The state on the viewer's disk is checked too, because a node starts to use a stored state before it reports it.
      */
-    public boolean isOwner(String id, StoredKey key, String actor) {
-        NodeCore core = cluster.core(actor);
-        byte[] stored = cluster.machine(actor).disk.shown(KeySpace.META, MetaKey.CLUSTER_STATE.bytes());
-        return isOwner(id, key)
-                && (!hasBegun || stored == null || isOwner(ClusterStateCodec.decode(stored), id, key))
-                && (!hasBegun || core == null || isOwner(core.membership().state(), id, key));
+    public boolean isPrimary(String id, StoredKey key, String viewer) {
+        NodeCore core = cluster.core(viewer);
+        byte[] stored = cluster.machine(viewer).disk.visibleValue(KeySpace.META, MetaKey.CLUSTER_STATE.bytes());
+        return isPrimary(id, key)
+                && (!areChangesEnabled || stored == null || isPrimary(ClusterStateCodec.decode(stored), id, key))
+                && (!areChangesEnabled
+                        || core == null
+                        || isPrimary(core.membership().state(), id, key));
     }
 
-    private boolean isOwner(ClusterState state, String id, StoredKey key) {
+    private boolean isPrimary(ClusterState state, String id, StoredKey key) {
         Member member = state.member(id);
-        int configured = cluster.profile.shape().n();
+        int configuredN = cluster.profile.shape().n();
         return member != null
                 && member.standing() != Standing.REMOVED
-                && state.ownedBy(id, placement -> n(placement, key.store(), configured))
+                && state.primaryPartitions(id, placement -> replicaCount(placement, key.store(), configuredN))
                         .get(key.partition());
     }
 
-    /** Returns N of a store in a placement. */
-    private static int n(Placement placement, String store, int configured) {
+    private static int replicaCount(Placement placement, String store, int configuredN) {
         return placement.quorums().stream()
                 .filter(quorum -> quorum.store().equals(store))
                 .mapToInt(StoreQuorum::n)
                 .findFirst()
-                .orElse(configured);
+                .orElse(configuredN);
     }
 
-    private static List<String> owners(Placement placement, String store, String key, int configured) {
-        int n = n(placement, store, configured);
+    private static List<String> primaries(Placement placement, String store, String key, int configuredN) {
+        int n = replicaCount(placement, store, configuredN);
         int partition = StoredKey.of(store, key.getBytes(StandardCharsets.UTF_8), placement.partitions())
                 .partition();
-        int[] list = placement.preferenceList(partition);
-        List<String> owners = new ArrayList<>();
-        for (int rank = 0; rank < Math.min(n, list.length); rank++) {
-            owners.add(placement.members().get(list[rank]).id());
+        int[] memberIndexes = placement.preferenceList(partition);
+        List<String> primaries = new ArrayList<>();
+        for (int rank = 0; rank < Math.min(n, memberIndexes.length); rank++) {
+            primaries.add(placement.members().get(memberIndexes[rank]).id());
         }
-        return owners;
+        return primaries;
     }
 
-    /** Returns the given nodes that were owners of a key for the node that read it. */
-    public List<String> answered(String coordinator, String name, int n, List<String> nodes) {
+    /** Returns those of the given nodes that the coordinator of a read regards as primaries of the key. */
+    public List<String> respondingPrimaries(String coordinator, String storeAndKey, int n, List<String> nodes) {
         NodeCore core = cluster.core(coordinator);
-        return !hasBegun || core == null
+        return !areChangesEnabled || core == null
                 ? nodes
-                : owning(core.membership().state().readers(), name, n, nodes).nodes();
+                : primariesAmong(core.membership().state().readPlacement(), storeAndKey, n, nodes)
+                        .nodes();
     }
 
     /**
-     * Returns the owners that have acknowledged a write to its coordinator. While the key moves, both the current and the
-     * next owners must have a quorum, and the group with fewer copies counts.
+     * Returns the primaries among the nodes that have acknowledged a write. While the key moves, a write needs a quorum
+     * of both the current and the next primaries, and the result is the group that lacks more acknowledgements.
      */
-    public Owning acknowledged(String coordinator, String name, int n, List<String> nodes) {
+    public PrimarySubset acknowledgingPrimaries(String coordinator, String storeAndKey, int n, List<String> nodes) {
         NodeCore core = cluster.core(coordinator);
-        if (!hasBegun || core == null) {
-            return new Owning(nodes, n);
+        if (!areChangesEnabled || core == null) {
+            return new PrimarySubset(nodes, n);
         }
         ClusterState state = core.membership().state();
-        Owning least = owning(state.readers(), name, n, nodes);
-        Placement others = state.others();
-        if (others != null) {
-            Owning second = owning(others, name, n, nodes);
-            least = second.missing() > least.missing() ? second : least;
+        PrimarySubset weakest = primariesAmong(state.readPlacement(), storeAndKey, n, nodes);
+        Placement secondPlacement = state.secondWritePlacement();
+        if (secondPlacement != null) {
+            PrimarySubset second = primariesAmong(secondPlacement, storeAndKey, n, nodes);
+            weakest = second.missing() > weakest.missing() ? second : weakest;
         }
-        return least;
+        return weakest;
     }
 
-    /** The owners among some nodes, and the number of all owners. */
-    public record Owning(List<String> nodes, int of) {
+    /** Some of the primaries of a key, and the total number of its primaries. */
+    public record PrimarySubset(List<String> nodes, int total) {
         int missing() {
-            return of - nodes.size();
+            return total - nodes.size();
         }
     }
 
-    private static Owning owning(Placement placement, String name, int n, List<String> nodes) {
-        String store = name.substring(0, name.indexOf('/'));
-        List<String> owners = owners(placement, store, name.substring(store.length() + 1), n);
-        return new Owning(nodes.stream().filter(owners::contains).toList(), owners.size());
+    private static PrimarySubset primariesAmong(Placement placement, String storeAndKey, int n, List<String> nodes) {
+        String store = storeAndKey.substring(0, storeAndKey.indexOf('/'));
+        List<String> primaries = primaries(placement, store, storeAndKey.substring(store.length() + 1), n);
+        return new PrimarySubset(nodes.stream().filter(primaries::contains).toList(), primaries.size());
     }
 }

@@ -33,7 +33,7 @@ public final class SeededRandom implements RandomGenerator {
         return from + Math.floorMod(nextLong() >>> 1, to - from + 1);
     }
 
-    /** Returns true with this probability. Draws no number if the probability is 0. */
+    /** Returns true with the given probability. A probability of 0 does not advance the generator. */
     public boolean happens(double probability) {
         return probability > 0 && (nextLong() >>> 11) * 0x1p-53 < probability;
     }

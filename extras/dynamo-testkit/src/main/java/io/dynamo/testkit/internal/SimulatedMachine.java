@@ -14,11 +14,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** A machine with a disk and clocks, which survive restarts, and the current incarnation of its node. */
+/** A simulated machine that runs one node. Its disk and clocks survive restarts; each start creates a {@link Run}. */
 public final class SimulatedMachine {
 
-    private static final Duration RESTART = Duration.ofSeconds(1);
-    // The backlog that a healthy disk may have.
+    private static final Duration RESTART_DELAY = Duration.ofSeconds(1);
+    // A disk counts as busy if its queued writes need more than this time to complete.
     private static final long BUSY_NANOS = 50_000_000L;
 
     public NodeSettings.Member member;
@@ -26,15 +26,17 @@ public final class SimulatedMachine {
     public final VirtualClock clock;
     // Internal errors that the node has reported.
     public final List<String> brokenInvariants = new ArrayList<>();
-    public int runs;
+    public int runs; // the number of starts so far
+    // How often the disk has lost synced data (by a wipe, rollback or restore), and the time of the last loss.
     public int wipes;
     public long wipedNanos;
-    public int bufferedMost;
+    // The peak size of the node's write buffer over all runs.
+    public int writeBufferPeak;
     // The node started from an old copy of its disk, and no other member has accepted it yet.
-    boolean isOpening;
-    // The node starts with storage.accept-snapshot.
+    boolean isAwaitingAcceptance;
+    // Whether the node starts with storage.accept-snapshot, which lets it serve from an outdated copy of its disk.
     public boolean acceptsSnapshot;
-
+    // Null while the node is down.
     public @Nullable Run run;
 
     public SimulatedMachine(NodeSettings.Member member, VirtualDisk disk, VirtualClock clock) {
@@ -43,15 +45,13 @@ public final class SimulatedMachine {
         this.clock = clock;
     }
 
-    /** One incarnation of a node, from its start to its end. */
+    /** One process of a node, from its start until it stops or crashes. */
     public static final class Run {
         public final VirtualRuntime runtime;
         public final Transport transport;
-
+        // Both are null until the node has finished starting.
         public @Nullable NodeCore core;
-
         public @Nullable EmbeddedNode node;
-
         public boolean isStopping;
 
         public Run(VirtualRuntime runtime, Transport transport) {
@@ -60,7 +60,7 @@ public final class SimulatedMachine {
         }
     }
 
-    /** Starts a process with a node. */
+    /** Starts a new process, which opens the node asynchronously. */
     public void start(VirtualCluster cluster, SimulationProfile.Shape shape, NodeSettings settings) {
         VirtualRuntime runtime = new VirtualRuntime(cluster.scheduler(), member.id() + "/" + ++runs, clock);
         Run starting = new Run(runtime, cluster.network().transport(member.address(), runtime));
@@ -93,7 +93,7 @@ public final class SimulatedMachine {
             } else {
                 // A disk error at startup ends the process; a supervisor restarts it.
                 cluster.crash(member.id());
-                cluster.after(RESTART, () -> cluster.restart(member.id()));
+                cluster.after(RESTART_DELAY, () -> cluster.restart(member.id()));
             }
         });
     }
@@ -107,17 +107,18 @@ public final class SimulatedMachine {
     }
 
     /**
-     * Returns the node as applications get it. A node on an old copy of its disk opens only after another member has
-     * accepted it. Other nodes may send it requests before that, which must do no harm.
+     * Returns the node if an application could use it, and otherwise null. A node that has started on an old copy of
+     * its disk is withheld until it has connected to one of the {@code otherMembers}, which shows that the cluster
+     * accepts the copy. A node that has stopped serving is returned too, so that the caller sees its failure.
      */
-    public @Nullable EmbeddedNode open(int others) {
+    public @Nullable EmbeddedNode open(int otherMembers) {
         EmbeddedNode node = node();
-        if (isOpening && node != null) {
-            isOpening = others > 0
+        if (isAwaitingAcceptance && node != null) {
+            isAwaitingAcceptance = otherMembers > 0
                     && node.health().live()
-                    && node.health().missing().size() == others;
+                    && node.health().missing().size() == otherMembers;
         }
-        return isOpening ? null : node;
+        return isAwaitingAcceptance ? null : node;
     }
 
     /** Ends a process whose node has drained, unless it has crashed meanwhile. */
@@ -132,19 +133,19 @@ public final class SimulatedMachine {
     public void stop() {
         Run ending = run;
         if (ending != null) {
-            noteBrokenInvariants();
+            recordDiagnostics();
             run = null;
-            ending.runtime.die();
+            ending.runtime.kill();
             ending.transport.close();
         }
     }
 
-    /** Records internal errors. A node that has one stops serving, and clients see only ordinary refusals. */
-    void noteBrokenInvariants() {
+    /** Records the write buffer's peak size and any internal error. Clients see such an error only as a refusal. */
+    void recordDiagnostics() {
         NodeCore core = run == null ? null : run.core;
-        bufferedMost = core == null
-                ? bufferedMost
-                : Math.max(bufferedMost, core.stats().buffer().most());
+        writeBufferPeak = core == null
+                ? writeBufferPeak
+                : Math.max(writeBufferPeak, core.stats().buffer().most());
         String problem = core == null ? "" : core.health().problem();
         if (problem.startsWith(StopReason.BROKEN)) {
             brokenInvariants.add("node " + member.id() + ": " + problem);

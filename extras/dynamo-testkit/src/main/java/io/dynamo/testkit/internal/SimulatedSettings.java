@@ -13,25 +13,31 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
-/** Creates the settings of simulated nodes: mostly the defaults, with few partitions, so that keys share lanes. */
+/**
+ * Creates the settings of simulated nodes: mostly the defaults, but with few partitions, so that keys interact.
+ *
+ * <p>A profile may enable <em>purging</em> (removing old tombstones for good) and <em>pruning</em> (removing obsolete
+ * entries from version vectors). Both must wait until old messages, read contexts and write ids (which identify the
+ * retries of a write) have expired. Such a profile therefore shortens these lifetimes from minutes to seconds.
+ */
 public final class SimulatedSettings {
 
     public static final int PARTITIONS = 16;
 
-    /** The distance between the ports of a node that changes its address. */
-    static final int PORTS = 1_000;
+    /** Added to a node's port each time it changes its address. The port modulo this value identifies the node. */
+    static final int PORT_STEP = 1_000;
 
     /** The minimum age of a purged tombstone, short enough that purging happens during a run. */
     private static final Duration PURGING_AGE = Duration.ofSeconds(6);
 
-    /** The retention of write ids in runs that prune version vectors. It is longer than one purge round takes. */
+    /** How long nodes remember write ids if pruning is enabled. It is longer than one round of purging takes. */
     public static final Duration PRUNING_ID_TTL = Duration.ofSeconds(10);
 
     /**
-     * The ready timeout, so long that no run reaches it. After it, a wiped node without links serves although it has
-     * lost its data. That case is documented and not checked.
+     * How long a starting node waits for the other members. After this time, a node with an erased disk serves requests
+     * although it has lost its data. The tests' checks do not allow for that, so no run lasts this long.
      */
-    private static final Duration JUDGED_WITHIN = Duration.ofMinutes(10);
+    private static final Duration READY_TIMEOUT = Duration.ofMinutes(10);
 
     private SimulatedSettings() {}
 
@@ -53,14 +59,15 @@ public final class SimulatedSettings {
 
     static NodeSettings.Member member(int port, String zone) {
         FaultRanges.check("length of zone " + zone, zone.length(), 0, 64);
-        return new NodeSettings.Member(idOf(port), new Address("virtual", port), 1, zone);
+        return new NodeSettings.Member(idOf(port), new Address("virtual", port), /* weight= */ 1, zone);
     }
 
-    /** Returns the id of the node with a port. */
+    /** Returns the id of the node on a port: {@code a} for port 1, {@code b} for port 2, and so on. */
     public static String idOf(int port) {
-        return String.valueOf((char) ('a' + port % PORTS - 1));
+        return String.valueOf((char) ('a' + port % PORT_STEP - 1));
     }
 
+    /** Returns all possible node ids, {@code a} to {@code z}. */
     public static List<String> everyId() {
         return IntStream.rangeClosed(1, 26).mapToObj(SimulatedSettings::idOf).toList();
     }
@@ -76,34 +83,34 @@ public final class SimulatedSettings {
         int siblingsMax = profile.bounds().siblingsMax();
         return new NodeSettings(
                 self.id(),
-                new NodeSettings.Cluster("simulated", "secret", partitions(shape), self, JUDGED_WITHIN, List.of()),
+                new NodeSettings.Cluster("simulated", "secret", partitions(shape), self, READY_TIMEOUT, List.of()),
                 new NodeSettings.Limits(
-                        1 << 10,
-                        1 << 20,
-                        16 << 20,
-                        Math.min(25, siblingsMax),
+                        1 << 10, // keyBytesMax
+                        1 << 20, // valueBytesMax
+                        16 << 20, // recordBytesMax
+                        Math.min(25, siblingsMax), // siblingsWarn
                         siblingsMax,
                         profile.bounds().inFlightMax(),
-                        4_096,
-                        64 << 10,
+                        4_096, // laneQueueMax
+                        64 << 10, // cacheBytesMax
                         new NodeSettings.Hints(1 << 20, 1 << 20, Optional.empty()),
-                        Duration.ofMillis(50),
-                        64 << 10),
+                        Duration.ofMillis(50), // backgroundLatencyMax
+                        64 << 10), // backgroundBytesMax
                 new NodeSettings.Requests(
-                        idTtl(profile.bounds()),
-                        purgeEvery.isEmpty() ? Duration.ofMinutes(1) : PURGING_AGE,
+                        writeIdRetention(profile.bounds()),
+                        purgeEvery.isEmpty() ? Duration.ofMinutes(1) : PURGING_AGE, // sessionLifetime
                         clockSkewMax(profile),
-                        Duration.ofMillis(2),
-                        Duration.ofMillis(500),
+                        Duration.ofMillis(2), // hedgeMin
+                        Duration.ofMillis(500), // hedgeMax
                         shape.repairSample(),
-                        purgeEvery.isEmpty() ? Duration.ofMinutes(1) : PURGING_AGE),
-                // A short back-off, so that a node that is suspected forever differs from one with a long back-off.
+                        purgeEvery.isEmpty() ? Duration.ofMinutes(1) : PURGING_AGE), // messageLifetime
+                // Nodes recheck an unresponsive member often, so a run can notice one that is wrongly kept down.
                 new NodeSettings.Detector(Duration.ofMillis(800), Duration.ofSeconds(3)),
                 new NodeSettings.AntiEntropy(
                         Optional.of(profile.bounds().repairEvery()).filter(every -> !every.isZero()),
-                        16,
-                        4,
-                        1 << 20,
+                        16, // objectsMax
+                        4, // exchangesMax
+                        1 << 20, // bytesPerSecond
                         purgeEvery,
                         Optional.of(profile.bounds().pruneThreshold()).filter(entries -> entries > 0)),
                 store(profile, StoreMode.UNDECIDED),
@@ -111,16 +118,20 @@ public final class SimulatedSettings {
                 acceptsSnapshot);
     }
 
-    /** Returns {@code clock.skew-max}. Where it matters, it just covers the clocks' errors and five minutes of their drift. */
+    /**
+     * Returns {@code clock.skew-max}. If the profile purges tombstones or makes clocks jump, the limit is tight: it
+     * just covers the initial errors of two clocks and five minutes of their drift. Otherwise it is one minute.
+     */
     public static Duration clockSkewMax(SimulationProfile profile) {
-        boolean matters = !profile.bounds().purgeEvery().isZero()
+        boolean isTight = !profile.bounds().purgeEvery().isZero()
                 || profile.faults().kinds().contains(FaultKind.CLOCK_JUMP);
+        // In five minutes, a drift of one part per million adds up to 300,000 ns.
         Duration error =
                 profile.clocks().skewMax().plusNanos(300_000L * profile.clocks().driftPpmMax());
-        return matters ? error.multipliedBy(2).plusSeconds(1) : Duration.ofMinutes(1);
+        return isTight ? error.multipliedBy(2).plusSeconds(1) : Duration.ofMinutes(1);
     }
 
-    public static Duration idTtl(SimulationProfile.Bounds bounds) {
+    public static Duration writeIdRetention(SimulationProfile.Bounds bounds) {
         if (bounds.purgeEvery().isZero()) {
             return Duration.ofMinutes(5);
         }
@@ -146,11 +157,12 @@ public final class SimulatedSettings {
                 shape.n(),
                 new StoreDefinition(mode, StoreDefinition.UNDECIDED_N),
                 durability(promise),
-                Optional.of(promise.writeBuffer()).filter(most -> most > 0),
-                true,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
+                Optional.of(promise.writeBuffer()).filter(records -> records > 0),
+                true, // blindPut
+                Optional.empty(), // clockTruncation
+                Optional.empty(), // expiresAfter
+                Optional.empty(), // reconciler
+                // The zeros: no minimum of responses from primary replicas (PR, PW), or of synced acknowledgements.
                 new NodeSettings.RequestDefaults(shape.r(), shape.w(), 0, 0, 0, Duration.ofSeconds(1), false));
     }
 }

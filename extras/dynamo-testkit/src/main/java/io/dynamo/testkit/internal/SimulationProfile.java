@@ -6,7 +6,8 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * Describes a simulated cluster, its faults and its clients.
+ * Describes a simulated cluster, its faults and its clients. A <em>share</em> is a probability from 0 to 1. A
+ * <em>frame</em> is one message between nodes, and a <em>batch</em> is one atomic write to a disk.
  *
  * @param bounds the limits of the nodes, and their background work
  */
@@ -24,9 +25,9 @@ public record SimulationProfile(
      * @param n N, the replicas of each key
      * @param r R, the answers that a read needs
      * @param w W, the acknowledgements that a write needs
-     * @param lanes the lanes of each node
+     * @param lanes the number of lanes (serial executors for keys) of each node
      * @param synced whether writes are synced before they are acknowledged
-     * @param repairSample the share of reads that contact all N replicas
+     * @param repairSample the share of reads that contact all N replicas, so that read repair covers them all
      */
     public record Shape(int nodes, int n, int r, int w, int lanes, boolean synced, double repairSample) {
 
@@ -49,7 +50,7 @@ public record SimulationProfile(
      * @param delayMax the longest delay of a frame, except for the slow ones
      * @param slow the share of frames that take up to fifty times longer
      * @param inOrder whether the frames between two nodes stay in order
-     * @param encoded the share of frames that are encoded to bytes
+     * @param encoded the share of frames that are delivered as encoded bytes, which exercises the codec
      * @param reportedFailed the share of frames that are reported as not sent, although they may arrive
      */
     public record Network(
@@ -103,7 +104,7 @@ public record SimulationProfile(
      * The errors of clocks.
      *
      * @param skewMax the largest initial error of a wall clock, in either direction
-     * @param driftPpmMax the largest error in the speed of a machine's clocks, in millionths
+     * @param driftPpmMax the largest error in the speed of a machine's clocks, in parts per million
      */
     public record Clocks(Duration skewMax, int driftPpmMax) {
 
@@ -122,7 +123,7 @@ public record SimulationProfile(
     public record Faults(Set<FaultKind> kinds, Duration gapMin, Duration gapMax) {
 
         public Faults {
-            // A fixed order, so that a seed draws the same faults in every JVM.
+            // A fixed order, so that a seed selects the same faults in every JVM.
             EnumSet<FaultKind> ordered = EnumSet.noneOf(FaultKind.class);
             ordered.addAll(kinds);
             kinds = Collections.unmodifiableSet(ordered);
@@ -143,7 +144,7 @@ public record SimulationProfile(
     public record Workload(
             int clients, int operations, int keys, double lastWriteWins, double expiring, double deletes) {
 
-        /** Creates a workload without values that expire, in which about one write in seven is a delete. */
+        /** Creates a workload with no expiry and only the default deletes, which are about one write in seven. */
         public Workload(int clients, int operations, int keys, double lastWriteWins) {
             this(clients, operations, keys, lastWriteWins, 0, 0);
         }
@@ -163,11 +164,12 @@ public record SimulationProfile(
      *
      * @param siblingsMax the maximum number of siblings of a key
      * @param inFlightMax the maximum number of concurrent operations of a node
-     * @param repairEvery the pause between two anti-entropy comparisons of the same replicas; zero for never
-     * @param promise the durability of a store that does not sync
-     * @param purgeEvery the interval between searches for old tombstones, which are purged after seconds; zero for
-     *     never
-     * @param pruneThreshold the number of entries of ended incarnations at which a version vector is pruned; 0 for never
+     * @param repairEvery the pause between two anti-entropy comparisons of the same replicas; zero disables them
+     * @param promise when a write is acknowledged, if writes are not synced
+     * @param purgeEvery the interval between searches for tombstones that are old enough to purge (remove for good);
+     *     zero disables purging
+     * @param pruneThreshold the number of entries from ended node processes at which a version vector is pruned (such
+     *     entries are removed from it); 0 disables pruning
      */
     public record Bounds(
             int siblingsMax,
@@ -195,34 +197,22 @@ public record SimulationProfile(
             this(siblingsMax, inFlightMax, Duration.ZERO, Promise.PLAIN, Duration.ZERO, 0);
         }
 
-        /**
-         * Returns a copy with anti-entropy.
-         *
-         * @param every the pause between two comparisons of the same replicas
-         */
+        /** Returns a copy with anti-entropy, which compares the same replicas at the given interval. */
         public Bounds repairing(Duration every) {
             return new Bounds(siblingsMax, inFlightMax, every, promise, purgeEvery, pruneThreshold);
         }
 
-        /**
-         * Returns a copy in which tombstones are purged.
-         *
-         * @param every the interval between searches for old tombstones
-         */
+        /** Returns a copy that searches for tombstones to purge at the given interval. */
         public Bounds purging(Duration every) {
             return new Bounds(siblingsMax, inFlightMax, repairEvery, promise, every, pruneThreshold);
         }
 
         /** Returns a copy with another durability. */
-        public Bounds promising(Promise other) {
+        public Bounds withDurability(Promise other) {
             return new Bounds(siblingsMax, inFlightMax, repairEvery, other, purgeEvery, pruneThreshold);
         }
 
-        /**
-         * Returns a copy in which version vectors are pruned. Requires purging.
-         *
-         * @param entries the number of entries of ended incarnations at which a version vector is pruned
-         */
+        /** Returns a copy with the given {@code pruneThreshold}. Pruning works only if purging is enabled too. */
         public Bounds pruning(int entries) {
             return new Bounds(siblingsMax, inFlightMax, repairEvery, promise, purgeEvery, entries);
         }
@@ -236,7 +226,7 @@ public record SimulationProfile(
      */
     public record Promise(boolean oneOfN, int writeBuffer) {
 
-        /** Writes are passed to the operating system. */
+        /** A write is acknowledged once it has been passed to the operating system. */
         public static final Promise PLAIN = new Promise(false, 0);
 
         public Promise {
@@ -244,49 +234,42 @@ public record SimulationProfile(
         }
     }
 
-    /** Returns a profile without faults: three nodes, N = 3, R = W = 2. */
+    /** Returns a profile without faults: three nodes, N = 3, R = W = 2, and delays of at most 2 ms. */
     public static SimulationProfile calm() {
         return new SimulationProfile(
-                new Shape(3, 3, 2, 2, 4, true, 0.1),
+                new Shape(3, 3, 2, 2, /* lanes= */ 4, /* synced= */ true, /* repairSample= */ 0.1),
                 new Network(0, 0, Duration.ofNanos(200_000), Duration.ofMillis(2), 0, false, 0.1, 0),
                 new Disk(Duration.ofNanos(50_000), Duration.ofMillis(2), 0, 0, 0, 0),
                 new Clocks(Duration.ZERO, 0),
                 new Faults(EnumSet.noneOf(FaultKind.class), Duration.ofSeconds(1), Duration.ofSeconds(3)),
-                new Workload(4, 200, 4, 0.25),
-                new Bounds(100, 10_000));
+                new Workload(/* clients= */ 4, /* operations= */ 200, /* keys= */ 4, /* lastWriteWins= */ 0.25),
+                new Bounds(/* siblingsMax= */ 100, /* inFlightMax= */ 10_000));
     }
 
-    /** Returns a copy with another shape. */
     public SimulationProfile with(Shape other) {
         return new SimulationProfile(other, network, disk, clocks, faults, workload, bounds);
     }
 
-    /** Returns a copy with another network. */
     public SimulationProfile with(Network other) {
         return new SimulationProfile(shape, other, disk, clocks, faults, workload, bounds);
     }
 
-    /** Returns a copy with other disks. */
     public SimulationProfile with(Disk other) {
         return new SimulationProfile(shape, network, other, clocks, faults, workload, bounds);
     }
 
-    /** Returns a copy with other clocks. */
     public SimulationProfile with(Clocks other) {
         return new SimulationProfile(shape, network, disk, other, faults, workload, bounds);
     }
 
-    /** Returns a copy with other faults. */
     public SimulationProfile with(Faults other) {
         return new SimulationProfile(shape, network, disk, clocks, other, workload, bounds);
     }
 
-    /** Returns a copy with another workload. */
     public SimulationProfile with(Workload other) {
         return new SimulationProfile(shape, network, disk, clocks, faults, other, bounds);
     }
 
-    /** Returns a copy with other limits. */
     public SimulationProfile with(Bounds other) {
         return new SimulationProfile(shape, network, disk, clocks, faults, workload, other);
     }

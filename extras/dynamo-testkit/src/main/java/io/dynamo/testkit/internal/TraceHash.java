@@ -7,31 +7,31 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 
 /**
- * Computes a SHA-256 digest of all delivered frames (time, sequence, sender, receiver, bytes) and all results of
- * clients.
+ * Computes a SHA-256 digest of all delivered frames (messages, with time, sender and receiver) and all results that
+ * clients receive. Two runs with equal digests are identical, so tests use it to check that a replay is deterministic.
  */
 public final class TraceHash {
 
     private final MessageDigest digest = Hashes.sha256();
-    private final ByteBuffer head = ByteBuffer.allocate(2 * Long.BYTES + 3 * Integer.BYTES);
+    private final ByteBuffer header = ByteBuffer.allocate(2 * Long.BYTES + 3 * Integer.BYTES);
 
     TraceHash() {}
 
-    void delivered(long nanos, long sequence, int fromPort, int toPort, byte[] bytes) {
-        head.clear();
-        head.putLong(nanos)
+    void recordFrame(long nanos, long sequence, int fromPort, int toPort, byte[] bytes) {
+        header.clear();
+        header.putLong(nanos)
                 .putLong(sequence)
                 .putInt(fromPort)
                 .putInt(toPort)
                 .putInt(bytes.length)
                 .flip();
-        digest.update(head);
+        digest.update(header);
         digest.update(bytes);
     }
 
     /** Adds another fact that must be equal in a replay, such as the result of a client. */
-    public void noted(String what) {
-        digest.update(what.getBytes(StandardCharsets.UTF_8));
+    public void recordFact(String fact) {
+        digest.update(fact.getBytes(StandardCharsets.UTF_8));
         digest.update((byte) 0);
     }
 

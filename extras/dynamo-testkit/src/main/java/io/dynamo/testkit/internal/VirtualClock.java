@@ -1,6 +1,9 @@
 package io.dynamo.testkit.internal;
 
-/** The clocks of one machine: a monotonic clock with drift, and a wall clock that also jumps. They survive restarts. */
+/**
+ * Derives a machine's monotonic clock and wall clock from <em>virtual time</em>, the true time of the simulation. Both
+ * clocks drift, and the wall clock can also jump. They survive restarts of the node.
+ */
 public final class VirtualClock {
 
     // 2020-09-13; any fixed time works.
@@ -8,34 +11,34 @@ public final class VirtualClock {
     private static final long MILLION = 1_000_000;
 
     private final long driftPpm;
-    private long offMillis;
+    private long offsetMillis;
     private int jumps;
 
     /**
-     * @param offMillis the initial error of the wall clock
-     * @param driftPpm how much both clocks run fast, in millionths; negative for slow
+     * @param initialOffsetMillis the initial offset of the wall clock from the true time
+     * @param driftPpm how much too fast both clocks run, in parts per million; negative if they are too slow
      */
-    public VirtualClock(long offMillis, long driftPpm) {
-        this.offMillis = offMillis;
+    public VirtualClock(long initialOffsetMillis, long driftPpm) {
+        this.offsetMillis = initialOffsetMillis;
         this.driftPpm = driftPpm;
     }
 
     /** Returns the time of the monotonic clock. */
     long nanos(long virtualNanos) {
-        // Avoids multiplying all nanoseconds, which would overflow.
+        // Adds virtualNanos * driftPpm / MILLION in two parts, because the full product could overflow.
         return virtualNanos
                 + Math.floorDiv(virtualNanos, MILLION) * driftPpm
                 + Math.floorMod(virtualNanos, MILLION) * driftPpm / MILLION;
     }
 
-    /** Converts a delay by this machine's clock to virtual time. */
+    /** Converts a delay measured on this machine's drifting clock to virtual time. */
     long virtualDelay(long nanos) {
         return nanos - Math.floorDiv(nanos, MILLION) * driftPpm;
     }
 
     /** Returns the time of the wall clock in microseconds. */
     long wallMicros(long virtualNanos) {
-        return (WALL_START_MILLIS + offMillis) * 1_000 + nanos(virtualNanos) / 1_000;
+        return (WALL_START_MILLIS + offsetMillis) * 1_000 + nanos(virtualNanos) / 1_000;
     }
 
     /** Returns the time of the wall clock in milliseconds. */
@@ -43,14 +46,13 @@ public final class VirtualClock {
         return wallMicros(virtualNanos) / 1_000;
     }
 
-    /** Returns how often the wall clock has jumped. */
     public int jumps() {
         return jumps;
     }
 
     /** Changes the wall clock; timeouts are not affected. */
     void jump(long millis) {
-        offMillis += millis;
+        offsetMillis += millis;
         jumps++;
     }
 }

@@ -7,7 +7,7 @@ import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.config.SettingsReader;
 import io.dynamo.core.embedded.EmbeddedNode;
 import io.dynamo.core.embedded.Readiness;
-import io.dynamo.core.node.Founders;
+import io.dynamo.core.node.InitialMembers;
 import io.dynamo.core.node.NodeCore;
 import io.dynamo.core.recovery.StaleDiskDetector;
 import io.dynamo.core.ring.Zones;
@@ -33,15 +33,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Implements {@code SimulatedCluster}, which documents the calls that they share. Adds profiles of faults, and access to the
- * machines for the checkers of this project.
+ * Runs real nodes on {@link SimulatedMachine}s, which share one {@link VirtualScheduler} and {@link VirtualNetwork}.
+ *
+ * <p>This is the implementation of the public {@code SimulatedCluster}; see that class for the methods of the same
+ * name. The additional methods let this project's own tests inject more faults and inspect the machines. Virtual time
+ * passes only while a method such as {@link #run} executes the scheduled events, on the calling thread.
  */
 public final class VirtualCluster {
 
     /** The name of the last-write-wins store, in a cluster with the simulator's own settings. */
     public static final String LWW_STORE = "latest";
 
-    /** The name of the store that keeps siblings, and whose N may change. */
+    /** The name of the store that keeps siblings. Some simulations change its N while they run. */
     public static final String SIBLINGS_STORE = "things";
 
     private static final Logger LOG = LoggerFactory.getLogger(VirtualCluster.class);
@@ -49,38 +52,43 @@ public final class VirtualCluster {
     private static final Duration SETTLE_LIMIT = Duration.ofSeconds(30);
 
     final SimulationProfile profile;
+    // The application's configuration; null if the nodes use SimulatedSettings.
     private final @Nullable DynamoConfig config;
     private final VirtualScheduler scheduler;
     private final VirtualNetwork network;
     private final Map<String, SimulatedMachine> machines = new TreeMap<>();
-    private final Members memberChanges = new Members(this);
+    private final Members membership = new Members(this);
+    // A tap is a callback through which a test observes the batches of all disks. The string is the node id.
     private BiConsumer<String, WriteBatch> failureTap = (id, batch) -> {};
     private Consumer<WriteBatch> rejectionTap = batch -> {};
     private BiConsumer<String, WriteBatch> tap = (id, batch) -> {};
 
     /**
-     * Creates a cluster with the simulator's own settings. Its nodes connect as soon as time passes. It applies the profile's
-     * faults of frames, batches and clocks. Faults of nodes and links, and clients, are up to the caller.
+     * Creates a cluster with the simulator's own settings. Its nodes connect as soon as time advances. The cluster
+     * applies the profile's network, disk and clock errors. The caller must run the profile's faults and workload.
      *
      * @param seed the seed of all random decisions
      */
     public VirtualCluster(long seed, SimulationProfile profile) {
-        this(seed, profile, null, false);
+        this(seed, profile, /* config= */ null, /* isBootstrappedBySeeds= */ false);
     }
 
-    /** With {@code isFoundedBySeeds}, the nodes start on empty disks and take some seconds to found their cluster. */
+    /**
+     * Creates a cluster without zones. With {@code isBootstrappedBySeeds}, the nodes start on empty disks and take some
+     * seconds to bootstrap the cluster. Otherwise the initial cluster state is written to their disks beforehand.
+     */
     public VirtualCluster(
-            long seed, SimulationProfile profile, @Nullable DynamoConfig config, boolean isFoundedBySeeds) {
-        this(seed, profile, Collections.singletonMap("", profile.shape().nodes()), config, isFoundedBySeeds);
+            long seed, SimulationProfile profile, @Nullable DynamoConfig config, boolean isBootstrappedBySeeds) {
+        this(seed, profile, Collections.singletonMap("", profile.shape().nodes()), config, isBootstrappedBySeeds);
     }
 
-    /** Puts the profile's nodes into zones. */
+    /** Creates a cluster with the given number of nodes in each zone. The zone {@code ""} means no zone. */
     public VirtualCluster(
             long seed,
             SimulationProfile profile,
             Map<String, Integer> nodesByZone,
             @Nullable DynamoConfig config,
-            boolean isFoundedBySeeds) {
+            boolean isBootstrappedBySeeds) {
         this.profile = profile;
         this.config = config;
         this.scheduler = new VirtualScheduler(seed);
@@ -95,11 +103,11 @@ public final class VirtualCluster {
             VirtualDisk disk = new VirtualDisk(scheduler, member.id(), profile.disk());
             machines.put(member.id(), new SimulatedMachine(member, disk, clock));
         }
-        Founders founders = new Founders(members, scheduler.random("founders"));
+        InitialMembers initialMembers = new InitialMembers(members, scheduler.random("founders"));
         for (SimulatedMachine machine : machines.values()) {
             NodeSettings settings = prepareStart(machine);
-            if (!isFoundedBySeeds) {
-                machine.disk.prepare(founders.firstBatch(settings));
+            if (!isBootstrappedBySeeds) {
+                machine.disk.writeInitialBatch(initialMembers.firstBatch(settings));
             }
             machine.start(this, profile.shape(), settings);
         }
@@ -111,16 +119,17 @@ public final class VirtualCluster {
 
     public static VirtualCluster start(long seed, Map<String, Integer> nodesByZone, DynamoConfig config) {
         int nodes = SimulatedSettings.members(nodesByZone).size();
+        // No faults, and 4 lanes (serial executors) per node. N, R and W are placeholders: the config sets them.
         SimulationProfile calm = SimulationProfile.calm().with(new SimulationProfile.Shape(nodes, 1, 1, 1, 4, true, 0));
         VirtualCluster cluster = new VirtualCluster(
-                seed, calm, nodesByZone, withEngine(Objects.requireNonNull(config, "config")), false);
+                seed, calm, nodesByZone, withDefaultEngine(Objects.requireNonNull(config, "config")), false);
         if (!cluster.settle()) {
             throw new IllegalStateException("the nodes are not ready after " + SETTLE_LIMIT + " of virtual time");
         }
         return cluster;
     }
 
-    private static DynamoConfig withEngine(DynamoConfig config) {
+    private static DynamoConfig withDefaultEngine(DynamoConfig config) {
         if (config.get("storage.engine").isPresent() || config.storageEngine().equals("rocksdb")) {
             return config;
         }
@@ -134,24 +143,25 @@ public final class VirtualCluster {
         machine.start(this, profile.shape(), prepareStart(machine));
     }
 
-    /** Returns the settings of a node that is about to start, and erases its data if it has no disk. */
+    /** Returns the settings of a node that is about to start, and erases its data if it uses the memory engine. */
     private NodeSettings prepareStart(SimulatedMachine machine) {
-        network.place(machine.port(), machine.member.zone());
-        NodeSettings own;
+        network.setZone(machine.port(), machine.member.zone());
+        NodeSettings settings;
         if (config == null) {
-            own = SimulatedSettings.of(machine.member, profile, machine.acceptsSnapshot);
+            settings = SimulatedSettings.of(machine.member, profile, machine.acceptsSnapshot);
         } else {
-            DynamoConfig given = machine.acceptsSnapshot ? config.with("storage.accept-snapshot", true) : config;
-            LoadedConfig loaded = SettingsReader.read(given.with("node.id", machine.member.id()));
-            own = loaded.require(List.of());
-            machine.disk.waitingMax = VirtualStorageEngine.WAITING_MAX;
+            DynamoConfig effective = machine.acceptsSnapshot ? config.with("storage.accept-snapshot", true) : config;
+            LoadedConfig loaded = SettingsReader.read(effective.with("node.id", machine.member.id()));
+            settings = loaded.require(List.of());
+            machine.disk.queueCapacity = VirtualStorageEngine.QUEUE_CAPACITY;
             if (loaded.storage().name().equals("memory")) {
                 machine.disk.wipe();
             }
         }
-        return own.with(machine.member, memberChanges.seeds());
+        return settings.with(machine.member, membership.seeds());
     }
 
+    /** Returns a node. If it is down or still starting, first starts it and advances time until it is open. */
     public DynamoNode open(String id) {
         if (node(id) == null) {
             restart(id);
@@ -171,7 +181,7 @@ public final class VirtualCluster {
 
     public List<String> ids() {
         List<String> ids = new ArrayList<>(machines.keySet());
-        ids.removeAll(memberChanges.gone());
+        ids.removeAll(membership.departed());
         return ids;
     }
 
@@ -199,7 +209,7 @@ public final class VirtualCluster {
         checkZone(zone);
         checkZone(other);
         FaultRanges.checkOrder("roundTrip", roundTrip, "a minute", Duration.ofMinutes(1));
-        network.distance(zone, other, roundTrip.toNanos());
+        network.setRoundTrip(zone, other, roundTrip.toNanos());
     }
 
     public void isolateZone(String zone) {
@@ -207,9 +217,8 @@ public final class VirtualCluster {
         network.isolateZone(zone);
     }
 
-    /** Returns the joins, departures, and the owners that follow from them. */
     public Members members() {
-        return memberChanges;
+        return membership;
     }
 
     public Collection<SimulatedMachine> machines() {
@@ -220,7 +229,7 @@ public final class VirtualCluster {
         return machine(id).open(ids().size() - 1);
     }
 
-    /** Returns the internals of a node for checks; null while it is down. */
+    /** Returns the internals of a node for checks; null while it is down or still starting. */
     public @Nullable NodeCore core(String id) {
         SimulatedMachine.Run run = machine(id).run;
         return run == null ? null : run.core;
@@ -235,7 +244,7 @@ public final class VirtualCluster {
 
     public String join(String zone) {
         NodeSettings.Member member = SimulatedSettings.member(machines.size() + 1, zone);
-        // The seeds would refuse the node, and its machine would restart it for ever.
+        // Fail here if the zone is not allowed: the seeds would refuse the node, and it would restart endlessly.
         Zones.joinRefusal(member.id(), zone, zones()).ifPresent(reason -> {
             throw new IllegalArgumentException(reason);
         });
@@ -243,12 +252,12 @@ public final class VirtualCluster {
         SimulatedMachine machine = new SimulatedMachine(member, disk, new VirtualClock(0, 0));
         machines.put(member.id(), machine);
         tap(machine);
-        memberChanges.begin();
+        membership.enableChanges();
         start(machine);
         return member.id();
     }
 
-    /** Cuts the power of a node, so that its disk loses unsynced data. Does nothing if the node is down. */
+    /** Simulates a power failure, so that the node's disk loses unsynced data. Does nothing if the node is down. */
     public void crash(String id) {
         SimulatedMachine machine = machine(id);
         if (machine.run != null) {
@@ -258,41 +267,43 @@ public final class VirtualCluster {
     }
 
     public void wipe(String id) {
-        lose(id, VirtualDisk::wipe);
+        crashAndLoseData(id, VirtualDisk::wipe);
     }
 
-    private void lose(String id, Consumer<VirtualDisk> how) {
+    private void crashAndLoseData(String id, Consumer<VirtualDisk> damage) {
         crash(id);
         SimulatedMachine machine = machine(id);
-        how.accept(machine.disk);
+        damage.accept(machine.disk);
         machine.wipes++;
         machine.wipedNanos = scheduler.nowNanos();
     }
 
-    /** Cuts the power of a node and returns its disk to the remembered state. */
-    public void goBack(String id) {
-        lose(id, VirtualDisk::goBack);
+    /** Crashes a node and rolls its disk back to the point marked by {@link VirtualDisk#markRollbackPoint}. */
+    public void rollBackDisk(String id) {
+        crashAndLoseData(id, VirtualDisk::rollBack);
     }
 
     public void snapshotDisk(String id) {
         machine(id).disk.snapshotDisk();
     }
 
+    /** Crashes a node and replaces its disk with the copy that {@link #snapshotDisk} has made. */
     public void restoreDisk(String id) {
-        lose(id, VirtualDisk::restoreDisk);
-        machine(id).isOpening = true;
+        crashAndLoseData(id, VirtualDisk::restoreDisk);
+        machine(id).isAwaitingAcceptance = true;
     }
 
     public void acceptSnapshot(String id, boolean accepts) {
         machine(id).acceptsSnapshot = accepts;
     }
 
-    /** Returns whether a node's process runs, but has stopped serving because its directory has forgotten a purge. */
+    /** Returns whether a node refuses to serve because its restored disk may hold keys whose tombstones are gone. */
     public boolean hasRefusedSnapshot(String id) {
         NodeCore core = core(id);
         return core != null && core.services().stopReason().get().equals(StaleDiskDetector.REFUSAL);
     }
 
+    /** Begins a clean shutdown: the node finishes its work as time advances, and then its process ends. */
     public void stop(String id) {
         SimulatedMachine machine = machine(id);
         SimulatedMachine.Run run = machine.run;
@@ -303,7 +314,7 @@ public final class VirtualCluster {
     }
 
     public void restart(String id) {
-        if (machine(id).run == null && !memberChanges.isRemoved(id)) {
+        if (machine(id).run == null && !membership.isRemoved(id)) {
             start(machine(id));
         }
     }
@@ -327,26 +338,27 @@ public final class VirtualCluster {
         network.reconnect(machine(from).port(), machine(to).port());
     }
 
+    /** Holds back all messages from one node to another for a time, and then delivers them at once. */
     public void clog(String from, String to, Duration duration) {
         network.clog(machine(from).port(), machine(to).port(), scheduler.nowNanos() + duration.toNanos());
     }
 
     public void slow(String id, int factor) {
         FaultRanges.check("factor", factor, 1, 1_000);
-        network.slow(machine(id).port(), factor);
+        network.setDelayFactor(machine(id).port(), factor);
     }
 
     public void slowDisk(String id, int factor) {
         FaultRanges.check("factor", factor, 1, 1_000);
-        machine(id).disk.slow(factor);
+        machine(id).disk.setDelayFactor(factor);
     }
 
     public void fillDisk(String id, boolean isFull) {
-        machine(id).disk.full(isFull);
+        machine(id).disk.setFull(isFull);
     }
 
     public void hangDisk(String id, boolean isHung) {
-        machine(id).disk.hang(isHung);
+        machine(id).disk.setHung(isHung);
     }
 
     public void after(Duration delay, Runnable task) {
@@ -367,15 +379,16 @@ public final class VirtualCluster {
         network.heal();
     }
 
+    /** Ends all network and disk faults, and restarts the nodes that are down or stopping. */
     public void heal() {
         SimulationProfile calm = SimulationProfile.calm();
         network.heal();
-        network.become(calm.network());
+        network.setProfile(calm.network());
         for (SimulatedMachine machine : machines.values()) {
-            machine.disk.become(calm.disk());
-            machine.disk.slow(1);
-            machine.disk.full(false);
-            machine.disk.hang(false);
+            machine.disk.setProfile(calm.disk());
+            machine.disk.setDelayFactor(1);
+            machine.disk.setFull(false);
+            machine.disk.setHung(false);
             if (machine.isStopping()) {
                 machine.stopCleanly(machine.run);
             }
@@ -387,8 +400,8 @@ public final class VirtualCluster {
         scheduler.runTo(scheduler.nowNanos() + duration.toNanos());
     }
 
-    public boolean runUntil(BooleanSupplier enough, Duration limit) {
-        return scheduler.runTo(scheduler.nowNanos() + limit.toNanos(), enough);
+    public boolean runUntil(BooleanSupplier condition, Duration limit) {
+        return scheduler.runTo(scheduler.nowNanos() + limit.toNanos(), condition);
     }
 
     public <T> T await(CompletionStage<T> stage, Duration limit) {
@@ -399,6 +412,7 @@ public final class VirtualCluster {
         return VirtualRuntime.resultOf(future);
     }
 
+    /** Advances time until all nodes are ready and connected; returns false if that takes too long. */
     public boolean settle() {
         return runUntil(() -> ids().stream().allMatch(id -> machine(id).isReady()), SETTLE_LIMIT);
     }
@@ -411,16 +425,15 @@ public final class VirtualCluster {
         return () -> Instant.ofEpochMilli(VirtualClock.WALL_START_MILLIS).plus(now());
     }
 
-    /** Returns the number of events so far. */
     public long events() {
-        return scheduler.happened();
+        return scheduler.eventCount();
     }
 
     public String traceHash() {
         return network.trace().hex();
     }
 
-    /** Passes to an observer every frame that a node sends from now on. Replaces an earlier observer. */
+    /** Passes to an observer every frame (encoded message) sent from now on. Replaces an earlier observer. */
     public void observeFrames(Consumer<Frame> observer) {
         network.tap((from, to, frame) -> observer.accept(frame));
     }
@@ -430,7 +443,7 @@ public final class VirtualCluster {
         return machines.values().stream().anyMatch(machine -> machine.isBusy(scheduler.nowNanos()));
     }
 
-    /** Observes every batch that a node writes to its disk. */
+    /** Observes every batch that a node queues for writing to its disk. */
     public void tapDisks(BiConsumer<String, WriteBatch> observer) {
         tap = observer;
         machines.values().forEach(this::tap);
@@ -456,7 +469,7 @@ public final class VirtualCluster {
     public List<String> brokenInvariants() {
         List<String> all = new ArrayList<>();
         for (SimulatedMachine machine : machines.values()) {
-            machine.noteBrokenInvariants();
+            machine.recordDiagnostics();
             all.addAll(machine.brokenInvariants);
         }
         return all;
@@ -471,7 +484,7 @@ public final class VirtualCluster {
     }
 
     /** Returns whether a node is recovering from an empty or old disk. */
-    public boolean isOnOlderDisk(String id) {
+    public boolean isRecoveringFromDiskLoss(String id) {
         NodeCore core = core(id);
         return machine(id).wipes > 0 && (core == null || core.recovery().isPresent());
     }

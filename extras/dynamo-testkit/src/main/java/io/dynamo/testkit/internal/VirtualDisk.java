@@ -12,23 +12,31 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The disk of a node, which survives restarts. A crash loses unsynced batches, the latest first. The disk can be slow
- * or full, hang, fail to read or write, and return to an older state.
+ * The disk of a node, which survives restarts. It can be slow or full, hang, and fail to read or write.
+ *
+ * <p>It keeps two images (copies of its content). A batch of changes is first queued ({@link #enqueue}). After a delay
+ * it is written ({@link #write}) to the {@code visible} image, which serves reads. A sync applies it and all earlier
+ * batches to the {@code durable} image. A crash keeps the durable image and a random prefix of the unsynced batches.
+ *
+ * <p>The disk can also lose synced data, in two ways. The storage engine cannot detect a restored <em>snapshot</em>
+ * ({@link #restoreDisk}). It does detect a <em>rollback</em> ({@link #rollBack}), because it knows how many commits
+ * (synced batches) are missing. A rollback is <em>accepted</em> once the node has recorded it, and is no longer
+ * reported from then on.
  */
 public final class VirtualDisk {
 
     private static final int SLOW_FACTOR = 100;
 
-    /** How many writes may wait. It is low by default, so that simulations exercise the refusal. */
-    int waitingMax = 12;
+    /** The maximum number of queued writes. It is low by default, so that simulations exercise their rejection. */
+    int queueCapacity = 12;
 
     private final SeededRandom random;
     private DiskImage durable = new DiskImage();
     private DiskImage visible = new DiskImage();
-    // The latest synced state, while the disk returns an older one.
-    private @Nullable DiskImage truth;
+    // The durable image from before a rollback; null if there was none, or if the rollback has been accepted.
+    private @Nullable DiskImage beforeRollback;
     private final List<WriteBatch> unsynced = new ArrayList<>();
-    private @Nullable DiskImage remembered;
+    private @Nullable DiskImage rollbackPoint;
     private @Nullable DiskImage snapshot;
     private long busyUntilNanos;
     private SimulationProfile.Disk profile;
@@ -36,7 +44,7 @@ public final class VirtualDisk {
     private boolean isFull;
     private boolean isHung;
     // The completions of the batches that wait until the disk no longer hangs, in their order.
-    private final Deque<Runnable> held = new ArrayDeque<>();
+    private final Deque<Runnable> heldCompletions = new ArrayDeque<>();
     private Consumer<WriteBatch> tap = batch -> {};
     private Consumer<WriteBatch> failureTap = batch -> {};
     private Consumer<WriteBatch> rejectionTap = batch -> {};
@@ -46,7 +54,7 @@ public final class VirtualDisk {
         this.profile = profile;
     }
 
-    /** Observes every batch that is written. */
+    /** Observes every batch when it is queued. */
     public void tap(Consumer<WriteBatch> newTap) {
         tap = newTap;
     }
@@ -67,43 +75,42 @@ public final class VirtualDisk {
         return StorageException.overload("too many writes wait for a virtual disk");
     }
 
-    /** Changes the delays and errors from now on. */
-    public void become(SimulationProfile.Disk other) {
+    public void setProfile(SimulationProfile.Disk other) {
         profile = other;
     }
 
     /** Multiplies the time for each batch; 1 is normal. */
-    public void slow(int factor) {
+    public void setDelayFactor(int factor) {
         slowness = factor;
     }
 
     /** Sets whether the disk is full; then every batch fails. */
-    public void full(boolean full) {
+    public void setFull(boolean full) {
         isFull = full;
     }
 
     /** Sets whether the disk hangs; then it completes no batch. Reads continue, as they do from a cache. */
-    public void hang(boolean hung) {
+    public void setHung(boolean hung) {
         isHung = hung;
-        while (!isHung && !held.isEmpty()) {
-            held.remove().run();
+        while (!isHung && !heldCompletions.isEmpty()) {
+            heldCompletions.remove().run();
         }
     }
 
     /** Runs the completion of a batch now, or when the disk no longer hangs. */
     void whenResponsive(Runnable completion) {
-        held.add(completion);
-        hang(isHung);
+        heldCompletions.add(completion);
+        setHung(isHung); // runs the held completions, unless the disk hangs
     }
 
     /** Queues a batch; returns the time at which it is written. Batches are written in order. */
-    public long accept(WriteBatch batch, long nowNanos) {
+    public long enqueue(WriteBatch batch, long nowNanos) {
         long delay =
                 random.between(profile.delayMin().toNanos(), profile.delayMax().toNanos());
         if (random.happens(profile.slow())) {
             delay *= 1 + random.below(SLOW_FACTOR);
         }
-        tap.accept(visible.withoutRanges(batch));
+        tap.accept(visible.expandRangeDeletes(batch));
         unsynced.add(batch);
         busyUntilNanos = Math.max(busyUntilNanos, nowNanos + delay * slowness);
         return busyUntilNanos;
@@ -137,9 +144,9 @@ public final class VirtualDisk {
 
     private void sync(WriteBatch last) {
         int count = unsynced.indexOf(last) + 1;
-        List<WriteBatch> first = unsynced.subList(0, count);
-        first.forEach(durable::apply);
-        first.clear();
+        List<WriteBatch> upToLast = unsynced.subList(0, count);
+        upToLast.forEach(durable::apply);
+        upToLast.clear();
     }
 
     public void syncAll() {
@@ -166,8 +173,8 @@ public final class VirtualDisk {
         return value;
     }
 
-    /** Returns the value that a read without errors returns. */
-    public byte @Nullable [] shown(KeySpace space, byte[] key) {
+    /** Returns the value that {@link #read} would return, but never injects an error. */
+    public byte @Nullable [] visibleValue(KeySpace space, byte[] key) {
         return visible.get(space, key);
     }
 
@@ -175,12 +182,12 @@ public final class VirtualDisk {
         return visible.range(space, from, to);
     }
 
-    /** Returns the latest synced value, even if the disk returns an older state. */
-    public byte @Nullable [] synced(KeySpace space, byte[] key) {
-        return (truth == null ? durable : truth).get(space, key);
+    /** Returns the latest synced value, even if a rollback that is not yet accepted has lost it. */
+    public byte @Nullable [] syncedValue(KeySpace space, byte[] key) {
+        return (beforeRollback == null ? durable : beforeRollback).get(space, key);
     }
 
-    /** Cuts the power. A random number of unsynced batches survives, the earliest first. */
+    /** Simulates a power failure. A random number of unsynced batches survives, the earliest first. */
     public void crash() {
         int survivors = random.below(unsynced.size() + 1);
         unsynced.subList(0, survivors).forEach(durable::apply);
@@ -190,7 +197,7 @@ public final class VirtualDisk {
     }
 
     /** Writes and syncs a batch at once and without faults, while the node is down. */
-    public void prepare(WriteBatch batch) {
+    public void writeInitialBatch(WriteBatch batch) {
         durable.apply(batch);
         visible.apply(batch);
     }
@@ -201,43 +208,39 @@ public final class VirtualDisk {
         busyUntilNanos = 0;
         durable = new DiskImage();
         visible = new DiskImage();
-        truth = null;
-        remembered = null;
+        beforeRollback = null;
+        rollbackPoint = null;
         snapshot = null;
     }
 
-    /** Remembers the synced state for {@link #goBack}. */
-    public void remember() {
-        remembered = durable.copy();
+    public void markRollbackPoint() {
+        rollbackPoint = durable.copy();
     }
 
-    /** Returns to the state of {@link #remember}, after a crash. Does nothing without a remembered state. */
-    public void goBack() {
-        DiskImage older = remembered;
-        if (older != null && isLaterThanRemembered()) {
-            truth = durable;
+    /** Returns a crashed disk to its synced state at {@link #markRollbackPoint}, if {@link #canRollBack} holds. */
+    public void rollBack() {
+        DiskImage older = rollbackPoint;
+        if (older != null && canRollBack()) {
+            beforeRollback = durable;
             durable = older;
             visible = older.copy();
         }
-        remembered = null;
+        rollbackPoint = null;
     }
 
-    /** Returns whether anything was synced since {@link #remember}. */
-    public boolean isLaterThanRemembered() {
-        return remembered != null && truth == null && remembered.commits() < durable.commits();
+    /** Returns whether a batch was synced after the rollback point, and any earlier rollback has been accepted. */
+    public boolean canRollBack() {
+        return rollbackPoint != null && beforeRollback == null && rollbackPoint.commits() < durable.commits();
     }
 
-    /**
-     * Returns the number of commits that an older state lacks. The storage engine must detect this when it opens the
-     * disk.
-     */
+    /** Returns the number of commits lost in a rollback, which the engine must report when it opens the disk. */
     long missingCommits() {
-        if (truth != null && truth.commits() <= durable.commits()) {
-            // The disk was opened before and has since written as many commits as were missing. The first of them
-            // recorded the detected rollback.
+        if (beforeRollback != null && beforeRollback.commits() <= durable.commits()) {
+            // The node has made as many new commits as it had lost. Its first commit after a rollback records that
+            // rollback, so there is nothing left to report.
             acceptRollback();
         }
-        return truth == null ? 0 : truth.commits() - durable.commits();
+        return beforeRollback == null ? 0 : beforeRollback.commits() - durable.commits();
     }
 
     /** Returns the number of synced batches. */
@@ -251,14 +254,13 @@ public final class VirtualDisk {
     }
 
     /** Fills this new disk with the synced state of another one. */
-    public void copy(VirtualDisk other) {
+    public void copyFrom(VirtualDisk other) {
         durable = other.durable.copy();
         visible = other.durable.copy();
     }
 
-    /** Returns whether there is a snapshot that is older than the disk. */
     public boolean hasOlderSnapshot() {
-        return snapshot != null && truth == null && snapshot.commits() < durable.commits();
+        return snapshot != null && beforeRollback == null && snapshot.commits() < durable.commits();
     }
 
     /** Replaces the disk by the snapshot, after a crash. The storage engine cannot detect this. */
@@ -268,13 +270,13 @@ public final class VirtualDisk {
             unsynced.clear();
             durable = copy.copy();
             visible = copy.copy();
-            remembered = null;
+            rollbackPoint = null;
         }
         snapshot = null;
     }
 
-    /** Accepts the older state for good, after the storage engine has detected it. */
+    /** Makes a rollback permanent, after the storage engine has detected it. */
     void acceptRollback() {
-        truth = null;
+        beforeRollback = null;
     }
 }

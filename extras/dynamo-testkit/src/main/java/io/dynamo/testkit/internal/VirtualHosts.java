@@ -21,16 +21,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
 /**
- * Runs nodes with your own settings and storage engines in virtual time, on a network that is calm at first.
- * Unlike {@link VirtualCluster} it shortens no interval, so that it shows what weeks do to a real engine.
+ * Runs nodes with the caller's settings and storage engines in virtual time. The network starts without faults. Unlike
+ * {@link VirtualCluster}, this class shortens no intervals, so a test can observe a real engine over simulated weeks.
  *
- * <p>A node's address is {@code virtual:PORT}.  A blocking call lets virtual time pass.
+ * <p>A node's address is {@code virtual:PORT}, and the port identifies the node. Blocking calls advance virtual time.
  *
  * <p>Not thread-safe.
  */
 public final class VirtualHosts {
-    private static final Duration LIMIT = Duration.ofMinutes(30);
-    private static final int LANES = 4;
+    private static final Duration WAIT_LIMIT = Duration.ofMinutes(30);
+    private static final int LANES = 4; // the serial executors among which a node divides its partitions
 
     private final VirtualScheduler scheduler;
     private final VirtualNetwork network;
@@ -40,11 +40,7 @@ public final class VirtualHosts {
 
     private record Running(CompletableFuture<NodeCore> started, VirtualRuntime runtime, Runnable kill) {}
 
-    /**
-     * Creates a network without nodes.
-     *
-     * @param seed the seed of all random decisions
-     */
+    /** Creates a network without nodes. All random decisions derive from the seed. */
     public VirtualHosts(long seed) {
         scheduler = new VirtualScheduler(seed);
         network = new VirtualNetwork(scheduler, SimulationProfile.calm().network());
@@ -52,7 +48,7 @@ public final class VirtualHosts {
     }
 
     /**
-     * Starts a node, which is open once time has passed and it has found its cluster. Stop it with {@link #stop}.
+     * Starts a node. The future completes, as time advances, once the node has joined or bootstrapped its cluster.
      *
      * @param engine its engine, which must complete each write before {@link StorageEngine#write} returns
      */
@@ -62,41 +58,37 @@ public final class VirtualHosts {
                 SettingsReader.read(config.with("node.address", address)).require(List.of());
         VirtualRuntime runtime = new VirtualRuntime(scheduler, settings.nodeId() + "/" + ++starts, clock(port));
         Transport transport = network.transport(address, runtime);
-        NodeCore.Host host = new NodeCore.Host(LANES, true, Durability.BUFFERED);
+        NodeCore.Host host = new NodeCore.Host(LANES, /* isVirtual= */ true, Durability.BUFFERED);
         CompletableFuture<NodeCore> started =
                 NodeCore.start(settings, runtime, engine, new BoundTransport(transport), host);
         running.put(port, new Running(started, runtime, () -> {
-            runtime.die();
+            runtime.kill();
             transport.close();
             engine.close();
         }));
         return started.thenApply(core -> new EmbeddedNode(core, () -> {}));
     }
 
-    /** Stops the node on a port cleanly, even one that has not found its cluster, and closes its engine. */
+    /** Stops the node on a port cleanly, even if it is still starting, and closes its engine. */
     public void stop(int port) {
-        CompletableFuture<NodeCore> started = on(port).started();
+        CompletableFuture<NodeCore> started = runningOn(port).started();
         if (started.isDone() && !started.isCompletedExceptionally()) {
             await(await(started).drain(Duration.ofSeconds(1).toNanos()));
         }
         kill(port);
     }
 
-    /** Ends the node on a port in the middle of its work, and closes its engine. */
+    /** Kills the node on a port without draining it, and closes its engine. */
     public void kill(int port) {
-        on(port).kill().run();
+        runningOn(port).kill().run();
         running.remove(port);
     }
 
-    private Running on(int port) {
+    private Running runningOn(int port) {
         return Objects.requireNonNull(running.get(port), "no node runs on this port");
     }
 
-    /**
-     * Changes the wall clock of the host with a port, whether its node runs or not.
-     *
-     * @param by the change; negative for back
-     */
+    /** Moves the wall clock of the host on a port forward or back, whether or not its node is running. */
     public void jumpClock(int port, Duration by) {
         clock(port).jump(by.toMillis());
     }
@@ -107,16 +99,16 @@ public final class VirtualHosts {
 
     /** Pauses the node on a port, like a suspended machine, while its clocks continue. */
     public void pause(int port, Duration time) {
-        on(port).runtime().pauseUntil(scheduler.nowNanos() + time.toNanos());
+        runningOn(port).runtime().pauseUntil(scheduler.nowNanos() + time.toNanos());
     }
 
-    /** Changes the delays and losses of frames, and reconnects all links. */
+    /** Changes the delays and losses of frames (messages), and reconnects all links. */
     public void network(SimulationProfile.Network profile) {
         network.heal();
-        network.become(profile);
+        network.setProfile(profile);
     }
 
-    /** Shows the frames on the network to a test. */
+    /** Registers an observer of every frame that is sent. */
     public void tap(VirtualNetwork.Tap tap) {
         network.tap(tap);
     }
@@ -140,9 +132,8 @@ public final class VirtualHosts {
         return scheduler;
     }
 
-    /** {@return the number of events so far} */
     public long events() {
-        return scheduler.happened();
+        return scheduler.eventCount();
     }
 
     /** {@return the virtual time since the start} */
@@ -150,7 +141,7 @@ public final class VirtualHosts {
         return Duration.ofNanos(scheduler.nowNanos());
     }
 
-    /** Lets virtual time pass until a moment. */
+    /** Lets virtual time pass until {@link #now} reaches the given time. */
     public void runTo(Duration time) {
         scheduler.runTo(time.toNanos());
     }
@@ -161,8 +152,8 @@ public final class VirtualHosts {
      * @throws IllegalStateException if it does not hold within half an hour
      */
     public void runUntil(BooleanSupplier condition) {
-        if (!scheduler.runTo(scheduler.nowNanos() + LIMIT.toNanos(), condition)) {
-            throw new IllegalStateException("not done after " + LIMIT + " of virtual time");
+        if (!scheduler.runTo(scheduler.nowNanos() + WAIT_LIMIT.toNanos(), condition)) {
+            throw new IllegalStateException("not done after " + WAIT_LIMIT + " of virtual time");
         }
     }
 

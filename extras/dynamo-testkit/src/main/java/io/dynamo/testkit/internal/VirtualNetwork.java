@@ -10,8 +10,10 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A network that loses, duplicates, delays and reorders frames, as decided by its profile and the seed. Links can also
- * be disconnected, slowed down, or clogged: frames are delayed and then arrive all at once.
+ * Simulates a network that loses, duplicates, delays and reorders frames (encoded messages), at the rates in its
+ * profile. Links can also be disconnected, slowed down, or <em>clogged</em>: frames are held, then arrive at once.
+ *
+ * <p>Nodes are identified by their ports. A link is one direction between two ports, packed into a {@code long}.
  */
 public final class VirtualNetwork {
 
@@ -23,9 +25,10 @@ public final class VirtualNetwork {
     private final Map<Integer, VirtualTransport> listening = new TreeMap<>();
     // The number of active faults that disconnect each link.
     private final Map<Long, Integer> disconnections = new TreeMap<>();
-    // The end of the clogging of each link.
-    private final Map<Long, Long> clogged = new TreeMap<>();
-    private final Map<Integer, Integer> slowness = new TreeMap<>();
+    // The time until which each link is clogged.
+    private final Map<Long, Long> cloggedUntilNanos = new TreeMap<>();
+    private final Map<Integer, Integer> slowness = new TreeMap<>(); // the delay factor of each port
+    // The arrival time of the last frame on each link, for profiles that keep frames in order.
     private final Map<Long, Long> lastArrival = new TreeMap<>();
     private final Map<Integer, String> zones = new TreeMap<>();
     // The time that a frame travels from one zone to another.
@@ -52,14 +55,13 @@ public final class VirtualNetwork {
         tap = newTap;
     }
 
-    /** Decides whether a frame is lost. */
     public interface Loss {
         boolean loses(int fromPort, int toPort, Frame frame);
     }
 
-    /** Adds a rule for losing frames to that of the profile. */
-    public void lose(Loss which) {
-        loss = which;
+    /** Sets a rule that drops frames, in addition to the random losses of the profile. */
+    public void setLossRule(Loss rule) {
+        loss = rule;
     }
 
     public TraceHash trace() {
@@ -72,7 +74,7 @@ public final class VirtualNetwork {
     }
 
     /** Changes the delays and losses from now on. */
-    public void become(SimulationProfile.Network other) {
+    public void setProfile(SimulationProfile.Network other) {
         profile = other;
     }
 
@@ -87,7 +89,7 @@ public final class VirtualNetwork {
 
     /** Delays all frames of a link until a given time. */
     public void clog(int fromPort, int toPort, long untilNanos) {
-        clogged.merge(link(fromPort, toPort), untilNanos, Math::max);
+        cloggedUntilNanos.merge(link(fromPort, toPort), untilNanos, Math::max);
     }
 
     /** Returns the time at which all frames sent so far have arrived. */
@@ -96,11 +98,11 @@ public final class VirtualNetwork {
     }
 
     /** Multiplies the delays of a node's frames; 1 is normal. */
-    public void slow(int port, int factor) {
+    public void setDelayFactor(int port, int factor) {
         slowness.put(port, factor);
     }
 
-    void place(int port, String zone) {
+    void setZone(int port, String zone) {
         zones.put(port, zone);
     }
 
@@ -108,7 +110,7 @@ public final class VirtualNetwork {
         return zones.getOrDefault(port, "");
     }
 
-    void distance(String zone, String other, long roundTripNanos) {
+    void setRoundTrip(String zone, String other, long roundTripNanos) {
         travelNanos.computeIfAbsent(zone, from -> new TreeMap<>()).put(other, roundTripNanos / 2);
         travelNanos.computeIfAbsent(other, from -> new TreeMap<>()).put(zone, roundTripNanos / 2);
     }
@@ -117,11 +119,11 @@ public final class VirtualNetwork {
         isolatedZones.add(zone);
     }
 
-    /** Ends all faults of links. Distances stay. */
+    /** Ends all faults of links. The travel times between zones remain. */
     public void heal() {
         isolatedZones.clear();
         disconnections.clear();
-        clogged.clear();
+        cloggedUntilNanos.clear();
         slowness.clear();
     }
 
@@ -142,6 +144,7 @@ public final class VirtualNetwork {
         return (long) fromPort << Integer.SIZE | toPort;
     }
 
+    /** Schedules the arrival of a frame. Returns whether the sender sees success, which need not match what happens. */
     private boolean send(int from, int to, Frame frame) {
         tap.sent(from, to, frame);
         VirtualTransport receiver = listening.get(to);
@@ -153,14 +156,15 @@ public final class VirtualNetwork {
                 ? 0
                 : random.happens(profile.duplicates()) ? 2 : 1;
         for (int copy = 0; copy < copies; copy++) {
-            Frame carried = random.happens(profile.encoded()) ? Frame.of(frame.bytes()) : frame;
-            arriveLater(from, to, carried, receiver);
+            // Some frames are passed as bytes instead of as objects, so that decoding is tested too.
+            Frame delivered = random.happens(profile.encoded()) ? Frame.of(frame.bytes()) : frame;
+            scheduleArrival(from, to, delivered, receiver);
         }
         // A connection may break after the frame was delivered, and the sender gets an error.
         return !random.happens(profile.reportedFailed());
     }
 
-    private void arriveLater(int from, int to, Frame frame, VirtualTransport meant) {
+    private void scheduleArrival(int from, int to, Frame frame, VirtualTransport intendedReceiver) {
         long delay =
                 random.between(profile.delayMin().toNanos(), profile.delayMax().toNanos());
         if (random.happens(profile.slow())) {
@@ -169,22 +173,22 @@ public final class VirtualNetwork {
         delay *= Math.max(slowness.getOrDefault(from, 1), slowness.getOrDefault(to, 1));
         Map<String, Long> travel = travelNanos.get(zone(from));
         delay += travel == null ? 0 : travel.getOrDefault(zone(to), 0L);
-        long arrival = Math.max(scheduler.nowNanos() + delay, clogged.getOrDefault(link(from, to), 0L));
+        long arrival = Math.max(scheduler.nowNanos() + delay, cloggedUntilNanos.getOrDefault(link(from, to), 0L));
         if (profile.inOrder()) {
             arrival = Math.max(arrival, lastArrival.getOrDefault(link(from, to), 0L));
             lastArrival.put(link(from, to), arrival);
         }
         latestArrivalNanos = Math.max(latestArrivalNanos, arrival);
-        scheduler.at(arrival, null, () -> arrive(from, to, frame, meant));
+        scheduler.at(arrival, null, () -> arrive(from, to, frame, intendedReceiver));
     }
 
-    private void arrive(int from, int to, Frame frame, VirtualTransport meant) {
+    private void arrive(int from, int to, Frame frame, VirtualTransport intendedReceiver) {
         VirtualTransport receiver = listening.get(to);
         if (receiver == null || isDisconnected(from, to)) {
             return;
         }
-        // The receiving incarnation has ended; the next one at the same address may get the frame.
-        if (receiver != meant && random.happens(0.5)) {
+        // The receiver has restarted since the frame was sent. Its new process may or may not get the frame.
+        if (receiver != intendedReceiver && random.happens(0.5)) {
             return;
         }
         long pausedUntil = receiver.runtime.pausedUntilNanos();
@@ -193,7 +197,7 @@ public final class VirtualNetwork {
             return;
         }
         if (isTraced) {
-            trace.delivered(scheduler.nowNanos(), scheduler.happened(), from, to, frame.bytes());
+            trace.recordFrame(scheduler.nowNanos(), scheduler.eventCount(), from, to, frame.bytes());
         }
         receiver.receive(frame);
     }

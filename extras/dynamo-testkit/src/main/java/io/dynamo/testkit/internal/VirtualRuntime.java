@@ -9,13 +9,13 @@ import java.util.concurrent.TimeoutException;
 import java.util.random.RandomGenerator;
 
 /**
- * Runs the tasks of one incarnation of a node in virtual time. Its tasks are dropped when it ends, and wait while it is
- * paused.
+ * Runs the tasks of one incarnation of a node (one process, from start to stop) in virtual time. The tasks are dropped
+ * when the process ends, and are delayed while it is paused.
  */
 public final class VirtualRuntime implements NodeRuntime {
 
-    // The longest random delay of an immediate task, so that lanes and nodes interleave differently for each seed.
-    private static final int SOON_NANOS_MAX = 20_000;
+    // Every task is delayed by a random time below this limit, so that each seed runs the tasks in a different order.
+    private static final int JITTER_NANOS_MAX = 20_000;
 
     private final VirtualScheduler scheduler;
     private final String name;
@@ -24,9 +24,7 @@ public final class VirtualRuntime implements NodeRuntime {
     private boolean alive = true;
     private long pausedUntilNanos;
 
-    /**
-     * @param name the node and its incarnation; each has its own random streams
-     */
+    /** Creates a runtime. The name identifies the node and its incarnation, and selects the random streams. */
     public VirtualRuntime(VirtualScheduler scheduler, String name, VirtualClock clock) {
         this.scheduler = scheduler;
         this.name = name;
@@ -38,7 +36,7 @@ public final class VirtualRuntime implements NodeRuntime {
         return alive;
     }
 
-    void die() {
+    void kill() {
         alive = false;
     }
 
@@ -53,12 +51,12 @@ public final class VirtualRuntime implements NodeRuntime {
 
     @Override
     public void execute(Runnable task) {
-        scheduler.at(scheduler.nowNanos() + interleaving.below(SOON_NANOS_MAX), this, task);
+        scheduler.at(scheduler.nowNanos() + interleaving.below(JITTER_NANOS_MAX), this, task);
     }
 
     @Override
     public Cancellable schedule(long delayNanos, Runnable task) {
-        long delay = clock.virtualDelay(Math.max(0, delayNanos)) + interleaving.below(SOON_NANOS_MAX);
+        long delay = clock.virtualDelay(Math.max(0, delayNanos)) + interleaving.below(JITTER_NANOS_MAX);
         return scheduler.at(scheduler.nowNanos() + delay, this, task)::cancel;
     }
 
@@ -82,7 +80,7 @@ public final class VirtualRuntime implements NodeRuntime {
         return this::execute;
     }
 
-    /** Lets virtual time pass, for all nodes. */
+    /** Waits by advancing virtual time, which also runs the events of all other nodes. */
     @Override
     public <T> T await(CompletionStage<T> stage, long limitNanos) throws TimeoutException {
         if (scheduler.isInEvent()) {

@@ -5,7 +5,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs all events of a simulation in virtual time, ordered by time and then by the order in which they were scheduled.
+ * Runs all events of a simulation in <em>virtual time</em>: the clock jumps from one event to the next, without
+ * waiting. Events of the same time run in the order in which they were scheduled.
  *
  * <p>Not thread-safe.
  */
@@ -15,8 +16,9 @@ public final class VirtualScheduler {
     private final PriorityQueue<Event> queue = new PriorityQueue<>(1024);
     private long nowNanos;
     private long sequence;
-    private long happened;
-    private int running;
+    private long eventCount;
+    // The number of events that are running; more than one if an event itself advances time.
+    private int runningEvents;
 
     VirtualScheduler(long seed) {
         this.seed = seed;
@@ -26,14 +28,12 @@ public final class VirtualScheduler {
         return nowNanos;
     }
 
-    /** Returns the number of events so far. */
-    public long happened() {
-        return happened;
+    public long eventCount() {
+        return eventCount;
     }
 
-    /** Returns whether the caller is an event. */
     boolean isInEvent() {
-        return running > 0;
+        return runningEvents > 0;
     }
 
     /** Returns a random stream that depends only on the seed and the label. */
@@ -44,7 +44,8 @@ public final class VirtualScheduler {
     /**
      * Schedules an event.
      *
-     * @param owner the incarnation whose end drops the event and whose pause delays it; null for none
+     * @param owner the process that runs the event, or null. The event is dropped if the process has ended, and is
+     *     delayed while the process is paused
      */
     public Event at(long nanos, @Nullable VirtualRuntime owner, Runnable task) {
         Event event = new Event(Math.max(nanos, nowNanos), sequence++, owner, task);
@@ -58,25 +59,25 @@ public final class VirtualScheduler {
     }
 
     /** Runs events until a condition holds or the time is reached; returns whether the condition holds. */
-    boolean runTo(long nanos, BooleanSupplier enough) {
-        while (!enough.getAsBoolean()) {
+    boolean runTo(long nanos, BooleanSupplier condition) {
+        while (!condition.getAsBoolean()) {
             Event next = queue.peek();
             if (next == null || next.nanos > nanos) {
                 nowNanos = Math.max(nowNanos, nanos);
-                return enough.getAsBoolean();
+                return condition.getAsBoolean();
             }
             queue.remove();
             nowNanos = next.nanos;
-            next.happen();
+            next.fire();
         }
         return true;
     }
 
-    /** A scheduled event. */
     final class Event implements Comparable<Event> {
         private long nanos;
-        private long number;
+        private long number; // orders the events of the same time
         private final @Nullable VirtualRuntime owner;
+        // Null once the event has run or has been cancelled.
         private @Nullable Runnable task;
 
         private Event(long nanos, long number, @Nullable VirtualRuntime owner, Runnable task) {
@@ -90,9 +91,9 @@ public final class VirtualScheduler {
             task = null;
         }
 
-        private void happen() {
-            Runnable what = task;
-            if (what == null || (owner != null && !owner.isAlive())) {
+        private void fire() {
+            Runnable action = task;
+            if (action == null || (owner != null && !owner.isAlive())) {
                 return;
             }
             if (owner != null && owner.pausedUntilNanos() > nowNanos) {
@@ -100,12 +101,12 @@ public final class VirtualScheduler {
                 return;
             }
             task = null;
-            happened++;
-            running++;
+            eventCount++;
+            runningEvents++;
             try {
-                what.run();
+                action.run();
             } finally {
-                running--;
+                runningEvents--;
             }
         }
 

@@ -42,7 +42,7 @@ final class AntiEntropyApi {
     /** {@code POST /api/merkle/compare}: runs an exchange now. */
     Object compareNow(HttpCall call) {
         PlacedKey place = ring.place(key(call));
-        long repaired = owner(place)
+        long repaired = primary(place)
                 .inspect()
                 .compareNow(place.partition())
                 .toCompletableFuture()
@@ -77,7 +77,7 @@ final class AntiEntropyApi {
     Object fill(HttpCall call) {
         String key = key(call);
         PlacedKey place = ring.place(key);
-        int written = owner(place).fill(key, NEIGHBOURS).toCompletableFuture().join();
+        int written = primary(place).fill(key, NEIGHBOURS).toCompletableFuture().join();
         if (written > 0) {
             log.add(EventLog.Kind.REQUEST, written + " keys were written into the partition of " + key, List.of());
         }
@@ -90,7 +90,7 @@ final class AntiEntropyApi {
         return Input.key("key", Input.text(body, "key").orElse(""));
     }
 
-    private DemoNode owner(PlacedKey place) {
+    private DemoNode primary(PlacedKey place) {
         return place.preferenceList().subList(0, place.n()).stream()
                 .flatMap(id -> backend.node(id).stream())
                 .findFirst()

@@ -25,7 +25,7 @@ public final class Controls implements AutoCloseable {
         FaultInjector injector = new FaultInjector(backend, watch, log);
         Chaos chaos = new Chaos(backend, injector);
         Consumer<Workload.Touched> report = keys -> page.journal()
-                .append("keys", Map.of("written", ring.placed(keys.written()), "deleted", keys.deleted()));
+                .append("keys", Map.of("written", ring.placeKeys(keys.written()), "deleted", keys.deleted()));
         Workload writes = new Workload(backend, watch, page.journal(), chaos::isRunning, report);
         WritesApi data = new WritesApi(backend, page.histories(), page.data(), ring, writes);
         FaultsApi faults = new FaultsApi(backend, watch, log, ring, injector, store);

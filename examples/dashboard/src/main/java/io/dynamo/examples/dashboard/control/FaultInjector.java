@@ -44,7 +44,7 @@ final class FaultInjector {
         if (backend.node(id).isPresent() || backend.isPaused(id)) {
             backend.kill(id);
             log.add(Kind.NODE, shown + " was killed", List.of(shown));
-            watch.publish();
+            watch.pollAndPublish();
         }
         return new Changed(shown, false);
     }
@@ -54,7 +54,7 @@ final class FaultInjector {
         if (backend.node(id).isPresent()) {
             backend.pause(id);
             log.add(Kind.NODE, shown + " is paused", List.of(shown));
-            watch.publish();
+            watch.pollAndPublish();
         }
         return new Changed(shown, false);
     }
@@ -67,7 +67,7 @@ final class FaultInjector {
         long waiting = waitingFor(id);
         backend.revive(id);
         log.add(Kind.NODE, shown + " is back", List.of(shown));
-        watch.publish();
+        watch.pollAndPublish();
         awaitDelivery(id, DELIVERY_LIMIT);
         return new Revived(shown, true, Math.max(0, waiting - waitingFor(id)));
     }
@@ -81,7 +81,7 @@ final class FaultInjector {
         String how =
                 delay.isZero() ? " is as fast as before" : " needs " + delay.toMillis() + " ms more for each write";
         log.add(Kind.NODE, "The disk of " + shown + how, List.of(shown));
-        watch.publish();
+        watch.pollAndPublish();
     }
 
     /** Sets the fault of all links between two groups of nodes. Logs only a real change. */
@@ -97,7 +97,7 @@ final class FaultInjector {
         }
         if (!backend.faults().links().equals(before)) {
             log.add(Kind.NODE, words(from, to, fault, oneWay), NodeIds.format(from));
-            watch.publish();
+            watch.pollAndPublish();
         }
     }
 
@@ -133,7 +133,7 @@ final class FaultInjector {
         if (links > 0) {
             log.add(Kind.NODE, "Every link works again", List.of());
         }
-        watch.publish();
+        watch.pollAndPublish();
         backend.ids().forEach(id -> awaitDelivery(id, DELIVERY_LIMIT));
         return new Healed(revived, links);
     }

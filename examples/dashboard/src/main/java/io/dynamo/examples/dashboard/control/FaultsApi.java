@@ -56,7 +56,7 @@ final class FaultsApi {
     }
 
     private String node(HttpCall call) {
-        return ring.existing(call.pathParam());
+        return ring.requireNodeId(call.pathParam());
     }
 
     /** {@code POST /api/nodes/{id}/kill}. */
@@ -136,7 +136,7 @@ final class FaultsApi {
             throw Problem.badInput(field, value.toString(), "a node or a list of nodes: " + ring.knownIds());
         }
         return asked.stream()
-                .map(id -> ring.known(id).orElseThrow(() -> Problem.badInput(field, id, ring.knownIds())))
+                .map(id -> ring.findNodeId(id).orElseThrow(() -> Problem.badInput(field, id, ring.knownIds())))
                 .toList();
     }
 
@@ -160,9 +160,9 @@ final class FaultsApi {
                             .exception();
                 });
         boolean isDone =
-                change.isDone() || ClusterWatch.ask(isUsed::getAsBoolean).orElse(false);
+                change.isDone() || ClusterWatch.tryQuery(isUsed::getAsBoolean).orElse(false);
         if (isDone) {
-            watch.ended("N = " + next.n() + ", R = " + next.r() + ", W = " + next.w());
+            watch.reportOutcome("N = " + next.n() + ", R = " + next.r() + ", W = " + next.w());
         }
         return isDone;
     }

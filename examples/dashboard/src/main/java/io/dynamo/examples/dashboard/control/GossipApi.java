@@ -43,7 +43,7 @@ final class GossipApi {
         JsonNode body = Input.object(call);
         Input.onlyFields(body, List.of("node", "r"));
         String asked = Input.text(body, "node").orElse("");
-        DemoNode node = ring.known(asked)
+        DemoNode node = ring.findNodeId(asked)
                 .flatMap(backend::node)
                 .orElseThrow(() -> Problem.badInput("node", asked, "a node that is up"));
         ClusterAdmin.Membership members = node.admin().members();
@@ -57,12 +57,12 @@ final class GossipApi {
             throw Problem.badInput("r", body.path("r").asString(""), "1 to " + now.n() + ", except the present " + r);
         }
         long number = change(node, new StoreQuorum(store, now.n(), r, now.w()));
-        Rumour rumour = new Rumour(NodeIds.format(ring.existing(asked)), "R = " + r, number);
+        Rumour rumour = new Rumour(NodeIds.format(ring.requireNodeId(asked)), "R = " + r, number);
         log.add(
                 EventLog.Kind.NODE,
                 rumour.node() + " changes R to " + r + ", and lets gossip spread the change",
                 List.of(rumour.node()));
-        watch.news(rumour.news(), number);
+        watch.announce(rumour.news(), number);
         return rumour;
     }
 

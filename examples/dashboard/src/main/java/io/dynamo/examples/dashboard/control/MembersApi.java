@@ -5,7 +5,7 @@ import io.dynamo.api.admin.ClusterAdmin.Member;
 import io.dynamo.api.admin.ClusterAdmin.Membership;
 import io.dynamo.api.admin.ClusterAdmin.Move;
 import io.dynamo.api.admin.ClusterAdmin.Phase;
-import io.dynamo.api.admin.MemberChange;
+import io.dynamo.api.admin.MembershipChange;
 import io.dynamo.dashboard.backend.ClusterBackend;
 import io.dynamo.dashboard.backend.NodeIds;
 import io.dynamo.dashboard.http.HttpCall;
@@ -77,35 +77,35 @@ final class MembersApi implements AutoCloseable {
     /** {@code GET /api/nodes/plan}: what would move if a node were added or, with {@code ?remove=}, removed. */
     Object plan(HttpCall call) {
         String leaving = call.queryParam("remove");
-        return plan(leaving == null ? arrival() : departure(ring.existing(leaving)));
+        return plan(leaving == null ? arrival() : departure(ring.requireNodeId(leaving)));
     }
 
-    private MemberChange arrival() {
+    private MembershipChange arrival() {
         String id = backend.nextId().orElseThrow(() -> conflict("all node ids from A to Z have been used"));
-        return MemberChange.join(id, 1, backend.regions().zoneOf(id));
+        return MembershipChange.join(id, 1, backend.regions().zoneOf(id));
     }
 
     /** A paused node is removed like a dead one, because it cannot hand over its partitions. */
-    private MemberChange departure(String id) {
+    private MembershipChange departure(String id) {
         int n = watch.config().n();
         if (backend.ids().size() <= n) {
             throw conflict("each key has " + n + " replicas, which need as many nodes: add one first");
         }
-        return backend.node(id).isPresent() ? MemberChange.leave(id) : MemberChange.remove(id);
+        return backend.node(id).isPresent() ? MembershipChange.leave(id) : MembershipChange.remove(id);
     }
 
-    private Plan plan(MemberChange change) {
-        if (!watch.change().isEmpty()) {
-            throw conflict("one change at a time: " + watch.change());
+    private Plan plan(MembershipChange change) {
+        if (!watch.runningChange().isEmpty()) {
+            throw conflict("one change at a time: " + watch.runningChange());
         }
         if (members(change.node()).phase() != Phase.STABLE) {
             throw conflict("one change at a time: partitions are still moving; try again in a few seconds");
         }
-        List<Move> moves = ring.ofTheStore(
+        List<Move> moves = ring.movesOfStore(
                 admin(change.node()).plan(change).toCompletableFuture().join());
         List<String> before =
                 NodeIds.format(backend.anyNode().inspect().placement().owners());
-        List<String> after = RingApi.after(before, moves);
+        List<String> after = RingApi.ownersAfter(before, moves);
         Map<List<String>, Integer> counts = new TreeMap<>(Comparator.comparing(List::toString));
         int copies = 0;
         for (Move move : moves) {
@@ -119,7 +119,8 @@ final class MembersApi implements AutoCloseable {
         }
         List<Moved> moved = new ArrayList<>();
         counts.forEach((fromTo, count) -> moved.add(new Moved(fromTo.get(0), fromTo.get(1), count)));
-        return new Plan(NodeIds.format(change.node()), moved, copies, after, change.kind() == MemberChange.Kind.REMOVE);
+        return new Plan(
+                NodeIds.format(change.node()), moved, copies, after, change.kind() == MembershipChange.Kind.REMOVE);
     }
 
     private static ProblemException conflict(String detail) {
@@ -128,23 +129,23 @@ final class MembersApi implements AutoCloseable {
 
     /** {@code POST /api/nodes}. */
     Object add(HttpCall call) {
-        MemberChange change = arrival();
+        MembershipChange change = arrival();
         return begin(call, change, "joining", "has joined", () -> join(change.node()));
     }
 
     /** {@code DELETE /api/nodes/{id}}. A running node hands over its partitions first. */
     Object remove(HttpCall call) {
-        MemberChange change = departure(ring.existing(call.pathParam()));
+        MembershipChange change = departure(ring.requireNodeId(call.pathParam()));
         return begin(call, change, "leaving", "has left", () -> depart(change));
     }
 
-    private synchronized Plan begin(HttpCall call, MemberChange change, String doing, String done, Runnable work) {
+    private synchronized Plan begin(HttpCall call, MembershipChange change, String doing, String done, Runnable work) {
         Plan plan = plan(change);
         String node = plan.node();
-        if (change.kind() != MemberChange.Kind.JOIN) {
+        if (change.kind() != MembershipChange.Kind.JOIN) {
             backend.leaving().add(change.node());
         }
-        watch.begin(node + " is " + doing);
+        watch.beginChange(node + " is " + doing);
         log.add(Kind.NODE, node + " is " + doing + ": " + plan.copies() + " replicas are copied", List.of(node));
         changes.execute(() -> {
             String end = node + " " + done;
@@ -156,7 +157,7 @@ final class MembersApi implements AutoCloseable {
                 backend.leaving().remove(change.node());
             }
             log.add(Kind.NODE, end, List.of(node));
-            watch.end(end);
+            watch.endChange(end);
         });
         call.status(ACCEPTED);
         return plan;
@@ -175,9 +176,9 @@ final class MembersApi implements AutoCloseable {
     }
 
     /** Also watches the membership, because the node that was asked may fail before it answers. */
-    private void depart(MemberChange change) {
+    private void depart(MembershipChange change) {
         String id = change.node();
-        if (change.kind() == MemberChange.Kind.REMOVE) {
+        if (change.kind() == MembershipChange.Kind.REMOVE) {
             backend.kill(id);
         }
         CompletableFuture<Membership> answer = admin(id).change(change.forced()).toCompletableFuture();

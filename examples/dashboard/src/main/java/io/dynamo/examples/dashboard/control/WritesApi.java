@@ -92,7 +92,7 @@ final class WritesApi {
         return write(
                 key,
                 null,
-                context.isPresent() ? Input.context(context) : currentContext(key, data.entry(key, node)),
+                context.isPresent() ? Input.context(context) : currentContext(key, data.entryNode(key, node)),
                 node);
     }
 
@@ -102,7 +102,7 @@ final class WritesApi {
         if (found.siblings().isEmpty()) {
             throw Problem.noKey(key, null, found.context().toToken());
         }
-        histories.found(key, found.siblings(), found.context());
+        histories.recordRead(key, found.siblings(), found.context());
         return found.context();
     }
 
@@ -116,14 +116,14 @@ final class WritesApi {
                                     + " to check that none of them is lost. Choose another key.")
                     .exception();
         }
-        String entry = data.entry(key, asked);
+        String entry = data.entryNode(key, asked);
         data.watch(key);
         DataApi.Traced<WriteResult> done = value == null
                 ? data.traced(Operation.DELETE, entry, key, () -> node(entry).delete(key, seen))
                 : data.traced(Operation.PUT, entry, key, () -> node(entry).put(key, value, seen));
         WriteResult result = done.answer();
         Optional<Version> version =
-                DataApi.late(histories.written(key, result.coordinator(), value, seen, result.context()));
+                DataApi.awaitResult(histories.recordWrite(key, result.coordinator(), value, seen, result.context()));
         Optional<RequestTrace> trace = done.trace();
         List<RequestTrace.Replica> replicas = trace.map(RequestTrace::replicas).orElse(List.of());
         PlacedKey place = ring.place(key);
@@ -153,7 +153,7 @@ final class WritesApi {
                         .mapToObj(number -> stem + number)
                         .toList());
         return Stream.concat(Stream.of(List.of(key)), numbered)
-                .map(names -> ring.placed(names).stream()
+                .map(names -> ring.placeKeys(names).stream()
                         .filter(name -> name.partition() == partition && !stored.contains(name.key()))
                         .filter(name -> histories.view(name.key()).isEmpty())
                         .findFirst())

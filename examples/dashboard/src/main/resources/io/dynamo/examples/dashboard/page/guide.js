@@ -1,57 +1,58 @@
 // @ts-check
-// Plays the stories. There is one way to reach a step: bring the cluster into a known state, and run the steps that lead there.
+// Plays the tours of tours.js, one step at a time. Moving forward runs the next steps. To go back or to another tour,
+// the guide resets the cluster to a known state, and runs all steps up to the requested one.
 import * as address from "./address.js";
 import { h, hurry, isStill, lesson, sentences, terms } from "./draw.js";
 
 /**
  * @typedef {object} Step
- * @property {() => string} button what the step will do
+ * @property {() => string} button returns the label of the button that runs the step
  * @property {() => Promise<unknown>} run
- * @property {() => any[]} caption a title and its sentences; asked once, after the replay. Strings are claims about the cluster, which tests
- *   check; explanations are `lesson`s. A term that is being defined stands between *stars*.
+ * @property {() => any[]} caption returns a title and sentences after the replay. Tests check plain strings against
+ *   the cluster, so general explanations are wrapped in `lesson`. A newly defined term stands between *stars*.
  * @property {string} [subject] the id of the element that the caption talks about, if it is not the ring
  *
  * @typedef {object} Tour
- * @property {string} id its name in the address
+ * @property {string} id its name in the URL
  * @property {string} name
- * @property {string} title the problem; it is shown before the cluster is prepared, so it makes no claim about the cluster
+ * @property {string} title the opening question; it is shown before the reset, so it must hold in any cluster state
  * @property {string} text
  * @property {(string | Node)[]} [links] a last sentence, with links
  * @property {string} [idea] what it teaches, for the table of contents
  * @property {string} [key] the key that it opens; if that has been written, another one in the same partition
  * @property {string} [tab] the tab that it opens
- * @property {() => string} [lacks] why this cluster cannot play it, if it cannot
- * @property {() => Promise<unknown>} [undo] takes back what healing does not, before this or another story starts
- * @property {() => Promise<unknown>} [begin] starts what runs in the background while it is shown
+ * @property {() => string} [obstacle] why this cluster cannot play it, or "" if it can
+ * @property {() => Promise<unknown>} [undo] runs before the next tour, and reverts what healing the cluster does not
+ * @property {() => Promise<unknown>} [begin] starts the tour's background activity
  * @property {Step[]} steps
  */
 
 const $ = (/** @type {string} */ id) => /** @type {any} */ (document.getElementById(id));
-const WAIT_MAX = 60; // seconds, for partitions that move and nodes that find each other
+const WAIT_MAX = 60; // seconds to wait for partitions to move and for nodes to reconnect
 
-/** @param {any} ui what the page offers @param {Tour[]} tours */
+/** @param {any} ui see `ui` in main.js @param {Tour[]} tours */
 export function createGuide(ui, tours) {
   const { cluster } = ui;
-  /** Only the static site has it; see tools/playback.js. */
+  /** Defined only on the static site, which plays recordings; see tools/playback.js. */
   const { playback } = /** @type {any} */ (window);
-  /** @type {{tour: Tour, step: number, caption?: any[]}} where the reader is, with the caption of the last step */
-  let at = { tour: tours[0], step: 0 };
-  /** @type {{tour: Tour, step: number, isClicked: boolean} | null} where the reader wants to be, until that is reached */
+  /** @type {{tour: Tour, step: number, caption?: any[]}} the current position, with the last step's caption */
+  let position = { tour: tours[0], step: 0 };
+  /** @type {{tour: Tour, step: number, isClicked: boolean} | null} the requested position, or null if idle */
   let goal = null;
-  /** @type {Tour | undefined} the last story that has changed the cluster */
+  /** @type {Tour | undefined} the last tour that has changed the cluster */
   let played;
-  let doing = "";
-  /** @type {string | undefined} the key of this run of the story */
+  let busyLabel = "";
+  /** @type {string | undefined} the key of this run of the tour */
   let key;
-  let shown = [];
-  /** Each recording has a cluster of its own. */
-  const lacks = (tour) => (playback && tour.id !== playback.story ? "" : tour.lacks?.() ?? "");
+  let shown = []; // the inputs of the caption that was drawn last
+  /** Returns why a tour cannot be played, or "". On the static site, other tours have their own recordings. */
+  const obstacle = (tour) => (playback && tour.id !== playback.story ? "" : tour.obstacle?.() ?? "");
 
-  /** Everything works, nothing else writes, N, R and W are those of the paper (N = 3 in each region), there are as many nodes as at first, and the story's key is new. */
+  /** Resets the cluster: no faults or background writes, the initial size, the default quorums, and an unused key. */
   async function prepare(tour) {
-    const settled = () => ui.until(() => !cluster.members.change && cluster.members.phase === "stable" && !cluster.isAnyoneWrong(), WAIT_MAX);
+    const settled = () => ui.until(() => !cluster.members.change && cluster.members.phase === "stable" && !cluster.hasWrongBelief(), WAIT_MAX);
     ui.via("");
-    if (cluster.workload.running) await cluster.work(false, false);
+    if (cluster.workload.running) await cluster.setWorkload(false, false);
     await cluster.heal();
     await settled();
     await played?.undo?.();
@@ -61,10 +62,10 @@ export function createGuide(ui, tours) {
     await cluster.configure({ n, r: Math.min(2, n), w: Math.min(2, n) });
     await settled();
     for (const id of cluster.ids.slice(cluster.members.initial)) await ui.remove(id);
-    await ui.calm();
-    if (lacks(tour)) return;
+    await ui.endReplays();
+    if (obstacle(tour)) return;
     // A key without a history, so that the vector clocks are the same each time.
-    key = tour.key && await cluster.unused(tour.key);
+    key = tour.key && await cluster.unusedKey(tour.key);
     await ui.open(key ?? ui.key);
     if (tour.tab) ui.tab(tour.tab);
     await tour.begin?.();
@@ -73,10 +74,10 @@ export function createGuide(ui, tours) {
   async function play(step) {
     const showKey = () => key && key !== ui.key && ui.open(key);
     await showKey();
-    if (at.tour.tab && step.subject === "panel") ui.tab(at.tour.tab);
+    if (position.tour.tab && step.subject === "panel") ui.tab(position.tour.tab);
     reveal(step.subject ?? "ring");
     await step.run();
-    await ui.idle();
+    await ui.awaitReplays();
     await showKey();
     await ui.refresh();
     await playback?.endOfStep();
@@ -84,38 +85,42 @@ export function createGuide(ui, tours) {
   }
 
   function choose(tour) {
-    at = { tour, step: 0 };
+    position = { tour, step: 0 };
     ui.hidePreview();
   }
 
-  /** Only the last step is played in slow motion. A newer goal takes over between two steps. */
-  async function approach(wanted) {
+  /** Runs the steps up to `wanted`, and animates only the last. It stops between two steps if the goal changes. */
+  async function advanceTo(wanted) {
     const { tour, step } = wanted;
-    if (tour !== at.tour || step <= at.step || !at.step) {
+    // Steps cannot be undone, so anything but moving forward within a started tour begins with a reset.
+    if (tour !== position.tour || step <= position.step || !position.step) {
       choose(tour);
-      show(step === 1 ? tour.steps[0].button() : "Preparing…");
+      showBusyLabel(step === 1 ? tour.steps[0].button() : "Preparing…");
       await prepare(tour);
-      if (lacks(tour)) return;
+      if (obstacle(tour)) return;
     }
-    while (goal === wanted && at.step < step) {
+    while (goal === wanted && position.step < step) {
       // Nodes may have left since the story began.
-      if (lacks(tour) && !cluster.members.change) { at = { tour, step: 0 }; return; }
-      hurry(at.step < step - 1 || !!playback?.isSeeking);
-      show(tour.steps[at.step].button());
-      at = { tour, step: at.step + 1, caption: await play(tour.steps[at.step]) };
+      if (obstacle(tour) && !cluster.members.change) { position = { tour, step: 0 }; return; }
+      hurry(position.step < step - 1 || !!playback?.isSeeking);
+      showBusyLabel(tour.steps[position.step].button());
+      position = { tour, step: position.step + 1, caption: await play(tour.steps[position.step]) };
     }
   }
 
-  /** Lets the step that is under way end soon: it may be waiting for a node that the reader has killed. */
+  /** Makes the running step end soon. It may be waiting for a node that the user has killed. */
   function abandon() {
     ui.isAbandoned = true;
     if (cluster.isBroken) ui.attempt(() => cluster.heal());
   }
 
-  /** @param {Tour} tour @param {number} step @param {boolean} push whether Back returns to the place before */
+  /**
+   * Moves to a step of a tour. If a move is already running, this only replaces its goal, which its loop then pursues.
+   * @param {Tour} tour @param {number} step @param {boolean} push true for a click, which enters the browser history
+   */
   async function go(tour, step, push = true) {
-    if (push && playback && (tour !== at.tour || step !== at.step + 1)) { playback.jump(tour.id, step); return; }
-    if (push) address.set({ story: at.tour.id, step: at.step });
+    if (push && playback && (tour !== position.tour || step !== position.step + 1)) { playback.jump(tour.id, step); return; }
+    if (push) address.set({ story: position.tour.id, step: position.step });
     address.set({ story: tour.id, step }, { push });
     const isUnderWay = !!goal;
     if (goal && (tour !== goal.tour || step <= goal.step)) abandon();
@@ -127,23 +132,23 @@ export function createGuide(ui, tours) {
       for (let wanted; wanted !== goal;) {
         wanted = goal;
         ui.isAbandoned = false;
-        // A link to the beginning of a story changes nothing in the cluster.
-        if (wanted.step || wanted.isClicked || wanted.tour === at.tour) await ui.attempt(() => approach(wanted));
+        // Opening a link to the start of a tour changes nothing in the cluster.
+        if (wanted.step || wanted.isClicked || wanted.tour === position.tour) await ui.attempt(() => advanceTo(wanted));
         else choose(wanted.tour);
       }
     } finally {
       goal = null;
       hurry(false);
-      address.set({ story: at.tour.id, step: at.step });
-      show("");
+      address.set({ story: position.tour.id, step: position.step });
+      showBusyLabel("");
     }
   }
 
-  async function follow() {
+  async function followAddress() {
     const tour = tours.find(({ id }) => id === address.get("story"));
-    const step = !tour || lacks(tour) ? 0 : Math.min(Math.max(0, parseInt(address.get("step")) || 0), tour.steps.length);
-    const now = goal ?? at;
-    // However the reader gets to the first screen, it is alive.
+    const step = !tour || obstacle(tour) ? 0 : Math.min(Math.max(0, parseInt(address.get("step")) || 0), tour.steps.length);
+    const now = goal ?? position;
+    // Start the welcome screen's background writes, however the user has reached it.
     if (!playback && !cluster.workload.running) tour?.begin?.();
     if (!tour || (tour === now.tour && (!address.get("step") || step === now.step))) return;
     const tab = address.get("tab");
@@ -151,67 +156,67 @@ export function createGuide(ui, tours) {
     if (document.getElementById(`tab-${tab}`)) ui.tab(tab);
   }
 
-  /** The next story that this cluster can play. */
-  const following = () => tours.slice(tours.indexOf(at.tour) + 1).find((tour) => !lacks(tour));
-  /** A story that cannot be played says why, and has no next step. */
-  const coming = () => (!at.step && lacks(at.tour) ? undefined : at.tour.steps[at.step]);
+  /** Returns the next tour that this cluster can play. */
+  const nextTour = () => tours.slice(tours.indexOf(position.tour) + 1).find((tour) => !obstacle(tour));
+  /** Returns the next step, or undefined if the tour has ended or cannot be played. */
+  const nextStep = () => (!position.step && obstacle(position.tour) ? undefined : position.tour.steps[position.step]);
 
-  function show(what) {
-    doing = what;
+  function showBusyLabel(label) {
+    busyLabel = label;
     render();
   }
 
   function render() {
-    const { tour, step } = at;
-    $("tour").value = (goal ?? at).tour.id;
+    const { tour, step } = position;
+    $("tour").value = (goal ?? position).tour.id;
     $("caption").setAttribute("aria-busy", String(!!goal));
     renderCaption();
     for (const button of contents.querySelectorAll("button")) button.ariaCurrent = String(button.value === tour.id);
     $("dots").replaceChildren(...tour.steps.map((_, i) =>
       h("li", { class: i < step ? "done" : "", "aria-current": i === step ? "step" : undefined }, h("span", { class: "visually-hidden" }, `Step ${i + 1}`))));
-    $("next").textContent = doing || coming()?.button() || (tour === tours[0] ? "Start the tour" : following() ? `Next: ${following()?.name.replace(/^\d+\. /, "")}` : "Start again");
-    // Truly disabled, a button would lose the focus.
+    $("next").textContent = busyLabel || nextStep()?.button() || (tour === tours[0] ? "Start the tour" : nextTour() ? `Next: ${nextTour()?.name.replace(/^\d+\. /, "")}` : "Start again");
+    // Use aria-disabled, because a button with the disabled attribute would lose the focus.
     for (const [id, isOff] of [["next", goal], ["back", goal || !step]]) $(id).setAttribute("aria-disabled", String(!!isOff));
   }
 
   /** Screen readers announce the caption, so it is replaced only when it changes. */
   function renderCaption() {
-    const { tour, step, caption } = at;
-    const lack = step ? "" : lacks(tour);
-    const state = [tour, caption, lack, tour.title];
+    const { tour, step, caption } = position;
+    const obstacleText = step ? "" : obstacle(tour);
+    const state = [tour, caption, obstacleText, tour.title];
     if (state.every((part, i) => part === shown[i])) return;
     shown = state;
-    const [title, ...text] = caption ?? [lesson(tour.title), lack || lesson(tour.text), tour.links && h("span", { class: "lesson" }, tour.links)];
+    const [title, ...text] = caption ?? [lesson(tour.title), obstacleText || lesson(tour.text), tour.links && h("span", { class: "lesson" }, tour.links)];
     $("caption").replaceChildren(h("h2", {}, title), h("p", {}, sentences(text.map((part) => (part && typeof part === "string" ? terms(part) : part)))));
   }
 
   const contents = h("ol", { class: "contents lesson" }, tours.filter(({ idea }) => idea).map((tour) =>
     h("li", {}, h("button", { type: "button", class: "chapter", value: tour.id, onclick: () => go(tour, 0) }, h("b", {}, tour.name), " ", h("span", {}, tour.idea)))));
   const press = (id, run) => { $(id).onclick = () => { if ($(id).getAttribute("aria-disabled") !== "true") run(); }; };
-  press("next", () => (coming() ? go(at.tour, at.step + 1) : go(following() ?? tours[0], 0)));
-  press("back", () => go(at.tour, at.step - 1));
-  press("reset", () => go(at.tour, 0));
+  press("next", () => (nextStep() ? go(position.tour, position.step + 1) : go(nextTour() ?? tours[0], 0)));
+  press("back", () => go(position.tour, position.step - 1));
+  press("reset", () => go(position.tour, 0));
   $("tour").append(...tours.map(({ id, name }) => h("option", { value: id }, name)));
   $("tour").onchange = () => go(tours[$("tour").selectedIndex], 0);
-  // Once the reader has acted, a reload must not undo that by playing the story again.
+  // Remove the step from the URL after a user action, so that a reload does not replay the tour and undo that action.
   for (const on of ["click", "change"]) {
     document.addEventListener(on, ({ target, isTrusted }) => {
       if (isTrusted && /** @type {Element} */ (target).closest(".stage, .tunables, #panel button")) address.set({ step: "" });
     }, { capture: true });
   }
 
-  /** @param {string} tab the one that the address named when the page was opened, if any */
+  /** @param {string} tab the tab that the URL named when the page was opened, or "" */
   function start(tab) {
     const usual = tours.find(({ id }) => id === address.get("story"))?.tab;
     if (!tab && usual) ui.tab(usual);
-    address.onChange(follow);
-    follow();
+    address.onChange(followAddress);
+    followAddress();
   }
 
   return { contents, render, start };
 }
 
-/** Where the columns stand below each other, the subject of a step may be out of sight. */
+/** Scrolls a step's subject into view on narrow screens, where the columns are stacked. */
 function reveal(id) {
   if (matchMedia("(max-width: 999px)").matches) $(id).scrollIntoView({ block: "start", behavior: isStill() ? "instant" : "smooth" });
 }

@@ -1,36 +1,37 @@
 // @ts-check
-// A change that travels by gossip alone (§4.8.1): one node changes R, and notifies no other.
+// The gossip demonstration and its tour (§4.8.1). A "rumour" is a change of R that one node makes without a
+// broadcast, so that it spreads by gossip alone.
 import { lesson } from "./draw.js";
-import { doublings, seconds, told } from "./gossip.js";
+import { doublings, seconds, clusterChangeNews } from "./gossip.js";
 import { and } from "./requests.js";
 
 const WAIT_MAX = 15; // seconds
 
-/** The next value of R: a change that moves no data. */
+/** Returns another value for R. Changing R is a cluster change that moves no data. */
 const nextR = ({ config }) => (config.r % config.n) + 1;
 const firstUp = (cluster) => cluster.ids.find((id) => cluster.isUp(id)) ?? "";
 
-/** @param {any} page */
+/** Returns the actions that change R: `start` by gossip alone, `announce` by broadcast. @param {any} page */
 export function createRumours({ cluster, ring, attempt, say, until }) {
   let isRunning = false;
 
-  /** Makes a change, and shows on the ring who learns of it. Returns the news when all running nodes know it, or time is up. */
-  async function follow(change) {
+  /** Makes a change and animates its spread. Returns who learned of it when, once all know it or after WAIT_MAX. */
+  async function trackChange(change) {
     const old = Math.max(0, ...cluster.members.told.map(({ at }) => at));
     const knowing = new Set();
     const allKnow = () => {
       const fresh = cluster.members.told.filter(({ node, at }) => at > old && !knowing.has(node));
       for (const { node } of fresh) { knowing.add(node); ring.disc(node)?.classList.add("knows"); }
       ring.whisper(fresh.map(({ by, node }) => ({ from: by, to: node, isNews: true })));
-      // The dashboard may see that a node knows before it hears who told it. Only the first node has no teller.
-      const hasTellers = cluster.members.told.filter(({ by }) => !by).length <= 1;
-      return hasTellers && cluster.ids.every((id) => knowing.has(id) || !cluster.isUp(id));
+      // A node's sender (`by`) may be reported late. Wait until only the node that made the change has none.
+      const areSendersKnown = cluster.members.told.filter(({ by }) => !by).length <= 1;
+      return areSendersKnown && cluster.ids.every((id) => knowing.has(id) || !cluster.isUp(id));
     };
     isRunning = true;
     try {
       await change();
       await until(allKnow, WAIT_MAX);
-      return told(cluster);
+      return clusterChangeNews(cluster);
     } finally {
       isRunning = false;
       setTimeout(() => { for (const id of knowing) ring.disc(id)?.classList.remove("knows"); }, 700);
@@ -39,17 +40,17 @@ export function createRumours({ cluster, ring, attempt, say, until }) {
 
   async function start() {
     const [node, r] = [firstUp(cluster), nextR(cluster)];
-    const news = await follow(async () => {
+    const news = await trackChange(async () => {
       await cluster.change("POST", "gossip", { node, r });
       say(`${node} has changed R to ${r}, without a broadcast`, lesson("Every second, each node exchanges its state with a random other node."));
     });
-    say(reach(news), growth(news));
+    say(describeReach(news), describeGrowth(news));
     return news;
   }
 
   async function announce() {
-    const news = await follow(() => cluster.configure({ r: nextR(cluster) }));
-    say(reach(news), growth(news));
+    const news = await trackChange(() => cluster.configure({ r: nextR(cluster) }));
+    say(describeReach(news), describeGrowth(news));
     return news;
   }
 
@@ -57,7 +58,7 @@ export function createRumours({ cluster, ring, attempt, say, until }) {
     start,
     announce,
     get isRunning() { return isRunning; },
-    /** The button that starts a rumour, if this cluster can have one. */
+    /** Describes the button that starts a rumour, or returns a falsy value if this cluster cannot have one. */
     offer: () => cluster.config.n > 1 && firstUp(cluster) && {
       text: "Spread a change by gossip",
       isOff: isRunning || cluster.members.phase !== "stable",
@@ -66,11 +67,11 @@ export function createRumours({ cluster, ring, attempt, say, until }) {
   };
 }
 
-function reach({ knows, of }) {
+function describeReach({ knows, of }) {
   return `${knows.length < of.length ? `${knows.length} of` : "All"} ${of.length} nodes learned of the change within ${seconds(doublings(knows).at(-1)?.after ?? 0)}`;
 }
 
-function growth({ knows }) {
+function describeGrowth({ knows }) {
   const steps = doublings(knows).slice(1).map(({ after, count }, i) => `${count} ${i ? "" : "nodes knew "}after ${seconds(after)}`);
   return steps.length ? `${steps.join(", ")}.` : "No other node has learned of it.";
 }
@@ -83,7 +84,7 @@ export function rumourTour(ui) {
   let news;
   const toldBy = (id) => news.knows.filter(({ by }) => by === id).map((one) => one.id);
   const source = () => news.knows.find(({ id }) => id === last())?.by;
-  const tell = async () => { await ui.point("rumour"); news = await rumours.start(); };
+  const spreadByGossip = async () => { await ui.highlightButton("rumour"); news = await rumours.start(); };
   return {
     id: "rumour",
     name: "Gossip",
@@ -91,7 +92,7 @@ export function rumourTour(ui) {
     tab: "gossip",
     title: "One node learns of a change. How do all the others find out?",
     text: "Every node must eventually learn about new members and, in this library, new settings, but there is no configuration server to ask. In this story, the change is a new value of R.",
-    lacks: () => (cluster.ids.length > 2 ? "" : "This story needs at least 3 nodes."),
+    obstacle: () => (cluster.ids.length > 2 ? "" : "This story needs at least 3 nodes."),
     steps: [
       {
         button: () => `Broadcast from ${first()}`,
@@ -103,14 +104,14 @@ export function rumourTour(ui) {
       {
         button: () => "Use gossip instead",
         subject: "panel",
-        run: tell,
-        caption: () => [reach(news), growth(news),
+        run: spreadByGossip,
+        caption: () => [describeReach(news), describeGrowth(news),
           lesson("This is *gossip*: every second, each node exchanges its state with one random other node. In a large cluster, the number of nodes that know roughly doubles in each round.")],
       },
       {
         button: () => `Cut the link ${first()}–${last()}, and repeat`,
         subject: "panel",
-        run: async () => { await cluster.cut(first(), last(), true); await tell(); },
+        run: async () => { await cluster.cut(first(), last(), true); await spreadByGossip(); },
         caption: () => [source() ? `${last()} learned of the change from ${source()}` : `${last()} has not learned of the change yet`,
           `${first()} passed it to ${and(toldBy(first())) || "no other node"}.`, lesson("Gossip does not depend on any particular link or node, because any chain of nodes can carry the change.")],
       },

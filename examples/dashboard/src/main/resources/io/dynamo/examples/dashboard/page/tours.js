@@ -1,5 +1,7 @@
 // @ts-check
-// The stories of the tour. They do what a person could do with the same buttons, and their captions come from the nodes' responses.
+// Defines the tours that guide.js plays. Their steps use the same controls as a user, and build their captions from
+// the nodes' responses. A step is written as step(button label, action, caption); see steps.js. `at(i)` is node i of
+// the key's preference list, `heads()` returns its current versions, and `lesson` marks text that is always true.
 import { h, lesson } from "./draw.js";
 import { reconcile } from "./merge.js";
 import { regionsTour } from "./regions.js";
@@ -12,22 +14,22 @@ import { whyRingTour } from "./why-ring.js";
 
 /** @typedef {import("./guide.js").Tour} Tour */
 
-/** @param {any} ui what the page offers @returns {Tour[]} */
+/** @param {any} ui see `ui` in main.js @returns {Tour[]} */
 export function createTours(ui) {
   const stories = [whyRingTour, inOneRegion(staleRead), failure, conflict, inOneRegion(partition), inOneRegion(antiEntropy), detection, rumourTour, join, regionsTour];
   const numbered = stories.map((create) => create(ui)).map((tour, i) => ({ ...tour, name: `${i + 1}. ${tour.name}` }));
   return [welcome(ui), ...numbered, summary()];
 }
 
-/** Marks a story that is written for three replicas and their fallback nodes. In two regions, all six nodes are replicas. */
+/** Disables a tour in two-region mode, where all six nodes are replicas and none is left as a fallback. */
 const inOneRegion = (create) => (ui) =>
-  (ui.regions ? { ...create(ui), lacks: () => "This story needs N = 3 in one region: start the dashboard without *--regions*." } : create(ui));
+  (ui.regions ? { ...create(ui), obstacle: () => "This story needs N = 3 in one region: start the dashboard without *--regions*." } : create(ui));
 
 const needs = (cluster, count) => () => (cluster.ids.length < count ? `This story needs at least ${count} nodes.` : "");
 const nameOf = (write) => write.version?.name ?? "The write";
 
-/** What a write did to older versions, by its parents. */
-function follows({ cluster, key }, write, how) {
+/** Returns a sentence that relates a write to its parent versions with the verb `how`. */
+function describeAncestry({ cluster, key }, write, how) {
   const parents = cluster.versionsOf(key, write.version?.parents ?? []);
   return parents.length ? `${nameOf(write)} ${how} ${names(parents)}` : `${nameOf(write)} is stored`;
 }
@@ -71,7 +73,7 @@ function summary() {
 function failure(ui) {
   const { cluster } = ui;
   const { at, hints, holders, isCurrent, put, step, where } = createSteps(ui);
-  /** Two replicas, if a fallback node can replace the second. */
+  /** The replicas to kill: two, or only one if the cluster has no fallback node. */
   let victims = [];
   let fallbacks = [];
   const down = () => victims.filter((id) => !cluster.isUp(id));
@@ -85,7 +87,7 @@ function failure(ui) {
     tab: "versions",
     title: "Can a write succeed while most of its replicas are down?",
     text: "If only the replicas counted towards W, it would be rejected, and the shopper could not add to the cart. Dynamo lets other nodes hold the write until the replicas return.",
-    lacks: needs(cluster, 3),
+    obstacle: needs(cluster, 3),
     steps: [
       step(() => "Write the cart", async () => { victims = cluster.ids.length > 3 ? [at(0), at(1)] : [at(0)]; await put(list("laptop")); }, (write) => [
         `${who(holders(), "stores", "store")} ${ui.key}`,
@@ -127,9 +129,9 @@ function failure(ui) {
 /** @returns {Tour} */
 function conflict(ui) {
   const { at, choose, heads, merge, put, step } = createSteps(ui);
-  /** The version that both shoppers have read. */
+  /** The name of the version that both shoppers have read, which their writes replace. */
   let after = [];
-  /** What last-write-wins would drop. */
+  /** The items that last-write-wins would drop. */
   let dropped = [];
   const additions = (value = "") => ["pen", "mug"].filter((thing) => value.includes(thing)).map((thing) => `the ${thing}`);
   const clock = ({ version }) => version && `The vector clock of ${version.name} is ${clockOf(version, ui.cluster.versions.get(ui.key))}.`;
@@ -141,23 +143,23 @@ function conflict(ui) {
     tab: "versions",
     title: "Ada and Ben change their shared cart at the same time. Which change wins?",
     text: "Dynamo takes no locks and accepts both writes, so it must be able to tell a *conflict* from an ordinary update. This story follows Figure 3 of the Dynamo paper.",
-    lacks: needs(ui.cluster, 3),
+    obstacle: needs(ui.cluster, 3),
     steps: [
       step(() => "Create a cart, and add a book", async () => {
         await put(list());
         const { version } = await put(list("book"));
         after = version ? [version.name] : [];
-      }, (_, write) => [follows(ui, write, "replaces"), clock(write),
+      }, (_, write) => [describeAncestry(ui, write, "replaces"), clock(write),
         lesson("A *vector clock* has one pair for each coordinator: the node, and how many of its writes the version includes. A version replaces another if each of its counters is at least as high.")], "panel"),
 
       step(() => "Ada adds a pen", () => put(list("book", "pen"), { after, via: at(1) }), (write) => [
-        follows(ui, write, "descends from"), `Ada added a pen through ${write.coordinator}.`, clock(write),
+        describeAncestry(ui, write, "descends from"), `Ada added a pen through ${write.coordinator}.`, clock(write),
         lesson("A write copies the clock of the version that its client has read, and raises the counter of its coordinator.")], "panel"),
 
       step(() => "Ben adds a mug", () => put(list("book", "mug"), { after, via: at(2) }), (write) => (heads().length > 1
         ? [`${names(heads())} are concurrent`, `Ben added a mug through ${write.coordinator}.`, clock(write),
           lesson("Ben had not read Ada’s version, so each clock has a counter that the other lacks: the writes are *concurrent*, and Dynamo keeps both as *siblings*.")]
-        : [follows(ui, write, "descends from"), heads().length ? `Only ${names(heads())} is left.` : "The key is deleted."]), "panel"),
+        : [describeAncestry(ui, write, "descends from"), heads().length ? `Only ${names(heads())} is left.` : "The key is deleted."]), "panel"),
 
       step(() => "Try last-write-wins", async () => {
         await choose("last");
@@ -166,7 +168,7 @@ function conflict(ui) {
       }, () => [`Last-write-wins would lose ${and(dropped) || "neither addition"}`,
         lesson("*Last-write-wins* keeps only the sibling with the latest timestamp. It is simple, but it silently discards writes that were acknowledged.")], "panel"),
 
-      step(() => "Merge instead", merge, (write) => [follows(ui, write, "replaces"), `The merged cart has ${and(additions(write.version?.value)) || "neither addition"}.`, clock(write),
+      step(() => "Merge instead", merge, (write) => [describeAncestry(ui, write, "replaces"), `The merged cart has ${and(additions(write.version?.value)) || "neither addition"}.`, clock(write),
         lesson("In this *semantic reconciliation*, the application reads all siblings, merges them, and writes the result back.")], "panel"),
     ],
   };
@@ -177,8 +179,8 @@ function partition(ui) {
   const { cluster } = ui;
   const { at, heads, hints, isCurrent, merge, put, step, where } = createSteps(ui);
   let after = [];
-  let side = [];
-  let other = "";
+  let side = []; // the nodes on one side of the partition: a primary replica and a fallback node
+  let other = ""; // a primary replica on the other side
   let haveNoticed = false;
   const stale = () => cluster.primaries(ui.key).filter((id) => !isCurrent(id));
   return {
@@ -189,12 +191,12 @@ function partition(ui) {
     tab: "versions",
     title: "The network splits the cluster in two. Can both sides keep selling?",
     text: "In a *network partition*, all nodes are running, but some cannot reach the others; it is unrelated to the partitions of the ring. A store must then either reject writes on one side, or allow conflicts. Dynamo chooses *availability*.",
-    lacks: needs(cluster, 4),
+    obstacle: needs(cluster, 4),
     steps: [
       step(() => "Write the cart", async () => { [side, other] = [[at(0), at(3)], at(1)]; after = [nameOf(await put(list("book")))]; }, () =>
         [`The cart is on ${where()}`, lesson("Ada and Ben have both read this version. Next, a network failure separates its replicas.")]),
 
-      step(() => "Partition the network", async () => { await ui.split(side); haveNoticed = await ui.believes(side, (state) => state !== "up"); }, () =>
+      step(() => "Partition the network", async () => { await ui.split(side); haveNoticed = await ui.awaitBeliefs(side, (state) => state !== "up"); }, () =>
         (!cluster.isSplit(side)
           ? ["The network is not partitioned", lesson(SEE_LOG)]
           : [`${and(side)} cannot reach the others`, haveNoticed ? "Each side believes that the other one is down." : "Some nodes still believe that the other side is up.",
@@ -216,7 +218,7 @@ function partition(ui) {
 
       step(() => "Merge the carts", merge, (write) => (["lamp", "pen"].every((thing) => write.version?.value.includes(thing))
         ? ["The cart has the lamp and the pen", lesson("The next reader finds both siblings, and merges them. This is why Amazon built Dynamo: a shopper should always be able to add to the cart, and no addition should be overwritten.")]
-        : [follows(ui, write, "replaces"), lesson("It has the items of the siblings that were merged.")]), "panel"),
+        : [describeAncestry(ui, write, "replaces"), lesson("It has the items of the siblings that were merged.")]), "panel"),
     ],
   };
 }
@@ -228,7 +230,7 @@ function antiEntropy(ui) {
   let replica = "";
   let fallback = "";
   let repaired = 0;
-  /** A node may join meanwhile. The dashboard does not know what a former replica stores. */
+  /** Whether `replica` is still a primary. If a new node has displaced it, the dashboard no longer sees its data. */
   const isReplica = () => cluster.primaries(ui.key).includes(replica);
   const holds = () => (isReplica() ? `It has ${names(held(replica)) || "no version"} of ${ui.key}.` : `${replica} is no longer a primary replica of ${ui.key}.`);
   const state = (id) => `${id} is ${cluster.isUp(id) ? "still running" : "down"}`;
@@ -240,15 +242,15 @@ function antiEntropy(ui) {
     tab: "trees",
     title: "What if the node that holds a hint fails as well?",
     text: "Then no running node knows that a replica has missed a write. The replicas must find one stale key among a thousand, without sending each other all their data.",
-    lacks: needs(cluster, 4),
+    obstacle: needs(cluster, 4),
     steps: [
-      // The last replica never starts a comparison of this partition, so the hold outlasts its restart.
+      // Restarting a node resumes its anti-entropy. So kill the last primary, which never starts a comparison here.
       step(() => "Write, then kill a replica", async () => {
         [replica, fallback] = [at(2), at(3)];
-        await cluster.hold(ui.key);
+        await cluster.pauseAntiEntropy(ui.key);
         await ui.fill();
         await put(list("lamp"));
-        await ui.idle();
+        await ui.awaitReplays();
         await ui.kill(replica);
       }, () => [state(replica), holds(),
         lesson("Each replica keeps a *Merkle tree* for each partition of the ring. A leaf is the hash of one key’s versions, and each parent is a hash of its children.")]),
@@ -284,7 +286,7 @@ function detection(ui) {
   const { step } = createSteps(ui);
   let isolated = "";
   let haveNoticed = false;
-  const notice = async (check) => { haveNoticed = await ui.believes([isolated], check); };
+  const notice = async (check) => { haveNoticed = await ui.awaitBeliefs([isolated], check); };
   const TABLE = "The table shows each node’s view of the others.";
   return {
     id: "detection",
@@ -293,7 +295,7 @@ function detection(ui) {
     tab: "gossip",
     title: "Who decides that a node is down?",
     text: "No central service does. Each node has its own *failure detector*, which suspects another node when it stops responding. This library also sends periodic *heartbeats*, so that idle nodes notice too.",
-    lacks: needs(cluster, 2),
+    obstacle: needs(cluster, 2),
     steps: [
       step(() => `Isolate ${cluster.ids.at(-1)}`, async () => { isolated = cluster.ids.at(-1); await ui.split([isolated]); await notice((state) => state !== "up"); }, () => (haveNoticed
         ? [`The others believe that ${isolated} is down`, `${isolated} believes the same of them.`,
@@ -322,7 +324,7 @@ function join(ui) {
     tab: "gossip",
     title: "The cluster needs one more node. How much data has to move?",
     text: "With consistent hashing, only the new node’s share moves. This is called *rebalancing*, and the cluster serves requests throughout.",
-    lacks: () => (cluster.members.next ? "" : "No more nodes can be added."),
+    obstacle: () => (cluster.members.next ? "" : "No more nodes can be added."),
     steps: [
       step(() => "Preview the change", async () => { plan = await ui.preview(); }, () => (plan
         ? [`${plan.moves.reduce((sum, { partitions }) => sum + partitions, 0)} of ${cluster.partitions} partitions would move`,

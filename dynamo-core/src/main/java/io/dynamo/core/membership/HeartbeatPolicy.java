@@ -1,0 +1,107 @@
+package io.dynamo.core.membership;
+
+import io.dynamo.core.config.NodeSettings;
+import io.dynamo.core.datadir.DirectoryId;
+import io.dynamo.core.link.PeerLink;
+import io.dynamo.core.link.SharedSettings;
+import io.dynamo.core.recovery.DataDirectoryRegistry;
+import io.dynamo.core.recovery.DataDirectoryRegistry.Decision;
+import io.dynamo.core.recovery.DirectoryHighWaterMarks;
+import io.dynamo.core.recovery.StaleDiskDetector;
+import io.dynamo.core.ring.ClusterState;
+import io.dynamo.core.wire.MembershipProtocol.Heartbeat;
+import io.dynamo.core.wire.MembershipProtocol.HeartbeatResponse.Verdict;
+import io.dynamo.spi.StorageException;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides whether this node accepts the heartbeat of a member. The member must not have been removed, must have the
+ * same settings, and must not run twice. Its data directory must not have been replaced, and neither node may run on an
+ * old copy of its directory. Confined to the control lane (the serial executor for node-wide state).
+ */
+final class HeartbeatPolicy {
+
+    private static final Logger LOG = LoggerFactory.getLogger(HeartbeatPolicy.class);
+
+    private final NodeSettings settings;
+    private final List<Heartbeat.Setting> sharedSettings;
+    private final DataDirectoryRegistry directories;
+    private final DirectoryHighWaterMarks directoryHighWaterMarks;
+    private final StaleDiskDetector staleDiskDetector;
+    private final Supplier<ClusterState> clusterState;
+
+    HeartbeatPolicy(
+            NodeSettings settings,
+            List<Heartbeat.Setting> sharedSettings,
+            DataDirectoryRegistry directories,
+            DirectoryHighWaterMarks directoryHighWaterMarks,
+            StaleDiskDetector staleDiskDetector,
+            Supplier<ClusterState> clusterState) {
+        this.clusterState = clusterState;
+        this.settings = settings;
+        this.sharedSettings = sharedSettings;
+        this.directories = directories;
+        this.directoryHighWaterMarks = directoryHighWaterMarks;
+        this.staleDiskDetector = staleDiskDetector;
+    }
+
+    /**
+     * Decides whether the sender of a heartbeat is accepted. May also switch its link to a new address.
+     *
+     * @param mayHaveMissedHeartbeats whether this node may have missed heartbeats lately
+     */
+    Decision judge(PeerLink link, Heartbeat heartbeat, long nowNanos, BooleanSupplier mayHaveMissedHeartbeats) {
+        if (link.detectDuplicate(heartbeat.incarnationId(), nowNanos)) {
+            LOG.warn(
+                    "node {}: two processes run as node {}: stop one, and never start a copy of a data directory",
+                    settings.nodeId(),
+                    link);
+        }
+        if (heartbeat.directory().length != DirectoryId.BYTES) {
+            return Decision.of(Verdict.refused(
+                    "its directory id has " + heartbeat.directory().length + " bytes instead of " + DirectoryId.BYTES));
+        }
+        DirectoryId directory = DirectoryId.of(heartbeat.directory());
+        if (link.isRemoved()) {
+            boolean mayHaveJoinedAgain =
+                    heartbeat.clusterState() > clusterState.get().number();
+            return Decision.of(
+                    mayHaveJoinedAgain
+                            ? Verdict.refused("node " + settings.nodeId() + " has an older cluster state: retrying")
+                            : Verdict.removed(link.id()));
+        }
+        String difference = SharedSettings.mismatch(sharedSettings, heartbeat, clusterState.get());
+        try {
+            if (!difference.isEmpty()) {
+                boolean isRecovering = directories.knowsOtherDirectory(link.id(), directory);
+                return Decision.of(isRecovering ? Verdict.refusedAfterLoss(difference) : Verdict.refused(difference));
+            }
+            if (!link.updateFrom(heartbeat)) {
+                return Decision.of(Verdict.refused("node " + link.id() + " is also running at " + link.address()
+                        + ", or was a moment ago: never start a copy of its data directory"));
+            }
+            Decision decision = directories.decide(link.id(), directory, nowNanos, mayHaveMissedHeartbeats);
+            if (!decision.isOfKnownDirectory()) {
+                return decision;
+            }
+            Verdict copyVerdict = checkNeitherIsStale(link, heartbeat);
+            return copyVerdict.accepted() ? decision : Decision.of(copyVerdict);
+        } catch (StorageException e) {
+            return Decision.of(
+                    Verdict.refused("the storage of node " + settings.nodeId() + " cannot be read: " + e.getMessage()));
+        }
+    }
+
+    /** Checks that neither node runs on an old copy of its directory, which would lack writes or tombstone purges. */
+    private Verdict checkNeitherIsStale(PeerLink link, Heartbeat heartbeat) {
+        if (directoryHighWaterMarks.isRolledBack(link.id(), heartbeat)) {
+            return Verdict.rolledBack(
+                    "node " + settings.nodeId() + " has seen a later state of the data directory of node " + link.id());
+        }
+        return staleDiskDetector.comparePurgeNumbers(link, heartbeat);
+    }
+}

@@ -1,0 +1,130 @@
+package io.dynamo.core.node;
+
+import io.dynamo.api.inspect.NodeEvent.RecordChanged;
+import io.dynamo.core.peer.LaneServices;
+import io.dynamo.core.replica.CommitBatch;
+import io.dynamo.core.ring.StoredKey;
+import io.dynamo.spi.KeySpace;
+import io.dynamo.spi.StorageEngine;
+import io.dynamo.spi.StorageException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes the records of which this node is no longer a primary replica. Each store has its own N, so this is decided
+ * per partition and store: the cleanup reads the store's first key, deletes the store's whole range unless this node is
+ * a primary of that key, and skips to the next store. If any commit has failed, it makes another pass over all
+ * partitions. It runs only on the lane (serial executor) that owns the partitions.
+ */
+final class PartitionCleanup implements Runnable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PartitionCleanup.class);
+    private static final int RANGES_PER_COMMIT = 256;
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** Sorts after all keys of the last possible partition, because store names are shorter than this. */
+    private static final byte[] AFTER_ALL_KEYS = {-1, -1, -1};
+
+    private final LaneServices services;
+    private final LaneData data;
+    private final OwnedPartitions owned;
+    private final List<Integer> partitions;
+    private final Runnable done;
+    private int partitionIndex;
+    // Where to continue in the current partition; empty at its beginning.
+    private byte[] nextKey = {};
+    private boolean hasFailed;
+
+    /** Starts with the first of a lane's partitions; {@code done} runs when all deletions are committed. */
+    PartitionCleanup(NodeLane lane, List<Integer> partitions, Runnable done) {
+        this.services = lane.services();
+        this.data = lane.data();
+        this.owned = lane.ownership();
+        this.partitions = partitions;
+        this.done = done;
+    }
+
+    /** Cleans a limited number of ranges, and continues after their commit so that the write queue stays short. */
+    @Override
+    public void run() {
+        try {
+            for (int steps = 0; steps < RANGES_PER_COMMIT && partitionIndex < partitions.size(); steps++) {
+                cleanNextStore(partitions.get(partitionIndex));
+            }
+            data.replica().whenCommitted(this::onCommitted);
+        } catch (StorageException e) {
+            LOG.warn(
+                    "cannot delete the records of partitions that moved to other nodes, retrying in 1 s: {}",
+                    e.getMessage());
+            services.lane().schedule(RETRY_NANOS, this);
+        }
+    }
+
+    private void onCommitted() {
+        if (partitionIndex < partitions.size()) {
+            services.lane().schedule(0, this);
+        } else if (hasFailed) {
+            hasFailed = false;
+            partitionIndex = 0;
+            services.lane().schedule(RETRY_NANOS, this);
+        } else {
+            done.run();
+        }
+    }
+
+    private void cleanNextStore(int partition) {
+        byte[] from = nextKey.length == 0 ? StoredKey.partitionRange(partition) : nextKey;
+        Map.Entry<byte[], byte[]> record = firstRecord(from, StoredKey.endOfPartition(partition));
+        if (record == null) {
+            nextKey = new byte[0];
+            partitionIndex++;
+            return;
+        }
+        StoredKey key = StoredKey.parse(record.getKey());
+        byte[] range = StoredKey.storeRange(key.store(), partition);
+        byte[] end = StoredKey.endOf(range);
+        if (!data.replica().owns(key)) {
+            delete(partition, range, end);
+            emitDeleted(key.bytes(), end);
+        }
+        nextKey = end;
+    }
+
+    private Map.@Nullable Entry<byte[], byte[]> firstRecord(byte[] from, byte @Nullable [] to) {
+        try (StorageEngine.Scan scan =
+                services.engine().scan(KeySpace.RECORDS, from, to == null ? AFTER_ALL_KEYS : to)) {
+            return scan.hasNext() ? scan.next() : null;
+        }
+    }
+
+    /** Deletes a range of records and their Merkle tree digests. Hints stay until they are delivered. */
+    private void delete(int partition, byte[] from, byte[] to) {
+        CommitBatch batch = data.replica().batch();
+        // MERKLE also holds the partition's queue of tombstones to purge, which sorts before the digests and is shared
+        // by all stores. So the range includes that queue only if the node owns the partition for no store.
+        byte[] merkleFrom = owned.contains(partition) ? from : StoredKey.partitionRange(partition);
+        batch.writes().deleteRange(KeySpace.RECORDS, from, to).deleteRange(KeySpace.MERKLE, merkleFrom, to);
+        batch.addFollower(isCommitLost -> {
+            hasFailed |= isCommitLost;
+            data.trees().forget(partition);
+        });
+    }
+
+    /** After the commit, emits an event for each key of the deleted range that an observer is watching. */
+    private void emitDeleted(byte[] from, byte[] to) {
+        data.replica()
+                .batch()
+                .emitAfter(() -> services.events().watched(from, to).forEach(key -> emitDeleted(StoredKey.parse(key))));
+    }
+
+    private void emitDeleted(StoredKey key) {
+        services.events()
+                .emitToWatchers(
+                        key.toString(),
+                        (node, at) -> new RecordChanged(node, at, data.replica().localRecord(key)));
+    }
+}

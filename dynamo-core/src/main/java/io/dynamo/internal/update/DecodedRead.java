@@ -1,0 +1,41 @@
+package io.dynamo.internal.update;
+
+import io.dynamo.api.document.Document;
+import io.dynamo.api.document.DocumentValue;
+import io.dynamo.internal.operation.StoreHandle;
+import io.dynamo.internal.operation.TombstoneMetadata;
+import io.dynamo.internal.operation.TypedReadResult;
+import io.dynamo.spi.ByteStore.Siblings;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/**
+ * The decoded and merged result of a read, on which an update runs its function.
+ *
+ * @param history the key's document (CRDT), or the emptied one that a delete left in its tombstone; empty for plain
+ *     values
+ */
+record DecodedRead<V>(TypedReadResult<V> read, Optional<V> value, Optional<Document> history) {
+    static <V> DecodedRead<V> of(StoreHandle<V> store, String key, Siblings siblings) {
+        TypedReadResult<V> read = new TypedReadResult<>(store, key, siblings);
+        Optional<V> value = read.value();
+        Optional<Document> history = value.orElse(null) instanceof DocumentValue<?> held
+                ? Optional.of(held.document())
+                : TombstoneMetadata.mergedDocument(siblings);
+        return new DecodedRead<>(read, value, history);
+    }
+
+    Siblings siblings() {
+        return read.read;
+    }
+
+    DecodedRead<V> mapDocument(UnaryOperator<Document> step) {
+        return new DecodedRead<>(read, withDocument(value, step), history.map(step));
+    }
+
+    @SuppressWarnings("unchecked") // with returns the type it is declared on
+    static <V> Optional<V> withDocument(Optional<V> value, UnaryOperator<Document> step) {
+        return value.map(
+                any -> any instanceof DocumentValue<?> held ? (V) held.with(step.apply(held.document())) : any);
+    }
+}
