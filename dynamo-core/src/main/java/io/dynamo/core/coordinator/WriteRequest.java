@@ -407,7 +407,7 @@ final class WriteRequest extends QuorumRequest {
         int needed = lacksPrimaries ? quorum.requiredPrimaries() : all;
         String operation = describe() + (lacksPrimaries ? " with pw = " + needed : "") + " was not started, as only "
                 + (lacksPrimaries
-                        ? countConnected(quorum::isPrimary) + " of its owners"
+                        ? countConnected(quorum::isPrimary) + " of its primary replicas"
                         : countConnected(peer -> true) + " of its replicas")
                 + " can be reached";
         QuorumException failure =

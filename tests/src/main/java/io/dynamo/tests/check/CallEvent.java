@@ -24,7 +24,7 @@ public final class CallEvent {
         /** None, unless {@code R + W > N} and no fallback has taken part in either call. */
         SLOPPY,
         /** Also those that all primaries have, because at least one primary answers it. */
-        ONE_OWNER,
+        ONE_PRIMARY,
         /** Also those of other calls at this level, because {@code pr + pw > N}. */
         MAJORITY,
         /** All of them, because the replicas have converged. */

@@ -83,7 +83,7 @@ final class Application {
                 SeededRandom random = cluster.scheduler().random("call/" + call.number());
                 List<DynamoNode> open = WatchChecker.open(cluster);
                 if (!open.isEmpty()) {
-                    Consistency usual = needsPrimary(call) ? Consistency.ONE_OWNER : Consistency.SLOPPY;
+                    Consistency usual = needsPrimary(call) ? Consistency.ONE_PRIMARY : Consistency.SLOPPY;
                     new Invocation(
                                     call,
                                     open.get(random.below(open.size())),

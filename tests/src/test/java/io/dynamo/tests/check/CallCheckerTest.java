@@ -2,7 +2,7 @@ package io.dynamo.tests.check;
 
 import static io.dynamo.tests.check.CallEvent.Consistency.CONVERGED;
 import static io.dynamo.tests.check.CallEvent.Consistency.MAJORITY;
-import static io.dynamo.tests.check.CallEvent.Consistency.ONE_OWNER;
+import static io.dynamo.tests.check.CallEvent.Consistency.ONE_PRIMARY;
 import static io.dynamo.tests.check.CallEvent.Consistency.SLOPPY;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -42,7 +42,7 @@ class CallCheckerTest implements CallChecker.Evidence {
     @Test
     void writeMissingFromAReadThatMustSeeIt_isFound() {
         call(SLOPPY, ADD).returned(Content.NONE);
-        call(ONE_OWNER, ADD).returned(Content.NONE);
+        call(ONE_PRIMARY, ADD).returned(Content.NONE);
         call(MAJORITY, 0).returned(Content.NONE);
         call(CONVERGED, 0).returned(Content.NONE);
         assertViolations("I6", "I6", "I1");
@@ -66,14 +66,14 @@ class CallCheckerTest implements CallChecker.Evidence {
 
     @Test
     void deleteThatLeavesAWriteOfAllPrimaries_isFound() {
-        call(ONE_OWNER, ADD).writes(0, CallEvent.ADDS);
+        call(ONE_PRIMARY, ADD).writes(0, CallEvent.ADDS);
         call(CONVERGED, 0).returned(ADDED);
         assertViolations("I5");
     }
 
     @Test
     void deleteThatLeavesAWriteThatAPrimaryLacked_isExemptUnlessQuorumsOverlap() {
-        call(ONE_OWNER, 0).writes(0, CallEvent.ADDS);
+        call(ONE_PRIMARY, 0).writes(0, CallEvent.ADDS);
         call(MAJORITY, 0).writes(0, CallEvent.ADDS);
         call(CONVERGED, 0).returned(ADDED);
         assertViolations("I5");
@@ -175,7 +175,7 @@ class CallCheckerTest implements CallChecker.Evidence {
             boolean hadExpired, boolean isExtended, String order, long updated, int violations) {
         createRecord();
         CallEvent update = order.equals("later") ? null : call(SLOPPY, 0);
-        call(ONE_OWNER, order.equals("seen") ? 15 : 3).writes(16, CallEvent.ITEMS);
+        call(ONE_PRIMARY, order.equals("seen") ? 15 : 3).writes(16, CallEvent.ITEMS);
         expired = 1;
         expiredNanos = hadExpired ? nowNanos : nowNanos + 1;
         isOutlived = isExtended;
@@ -232,8 +232,8 @@ class CallCheckerTest implements CallChecker.Evidence {
     @Test
     void putsThatDoubleTheBalanceOrEraseAnUnknownField_areFound() {
         createRecord();
-        call(ONE_OWNER, 0).writes(4, CallEvent.ITEMS);
-        call(ONE_OWNER, 0).writes(16, CallEvent.ITEMS);
+        call(ONE_PRIMARY, 0).writes(4, CallEvent.ITEMS);
+        call(ONE_PRIMARY, 0).writes(16, CallEvent.ITEMS);
         call(CONVERGED, 0).returned(new Content(20, 1, CallChecker.BALANCE));
         call(CONVERGED, 0).returned(new Content(20, 1, 2 * CallChecker.BALANCE));
         call(CONVERGED, 0).returned(new Content(20, 1, 0));
@@ -254,7 +254,7 @@ class CallCheckerTest implements CallChecker.Evidence {
         createRecord();
         delete();
         call(SLOPPY, 0).writes(12, 0).returned(record(5));
-        call(ONE_OWNER, 0).writes(16, CallEvent.ITEMS);
+        call(ONE_PRIMARY, 0).writes(16, CallEvent.ITEMS);
         call(CONVERGED, 0).returned(Content.NONE);
         assertViolations();
     }
