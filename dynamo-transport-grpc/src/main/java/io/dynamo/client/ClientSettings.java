@@ -104,6 +104,7 @@ record ClientSettings(
         for (String text : texts) {
             String seed = text.trim();
             int colon = seed.lastIndexOf(':');
+            // -1 marks an invalid seed: one without a host or a valid port, or with a slash, as in a URL.
             int port = colon <= 0 || seed.contains("/") ? -1 : port(seed.substring(colon + 1));
             if (port < 0) {
                 if (given.keySet().stream().anyMatch(name -> name.startsWith("seeds"))) {

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The client caches the ring and routes each request directly to a replica of the key (Dynamo §6.4). If a node fails
  * or stops responding, the client fails over to the next one. The next node checks whether the replicas already have
- * a write, so the write is not applied twice as long as the nodes that coordinated earlier attempts are reachable.
+ * a write. This prevents a duplicate write, provided that the nodes that coordinated earlier attempts are reachable.
  *
  * <p>This class is thread-safe. Application code, such as a codec or reconciler, runs on the calling thread in blocking
  * calls, and on the client's callback threads in asynchronous calls. All threads of the client are daemon threads.
@@ -151,6 +151,7 @@ public final class DynamoClient implements Dynamo {
      */
     @Override
     public void close() {
+        // The result is false if closing has already begun; the first caller then closes the connections.
         if (stores.close(connection.timeout().toNanos())) {
             connection.close();
         }

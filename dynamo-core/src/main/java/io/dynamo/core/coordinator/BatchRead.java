@@ -25,6 +25,7 @@ final class BatchRead extends BatchRequest<Optional<CoordinatedRead>> {
 
     private final boolean asksAll;
     private final int primariesToAsk;
+    // False if the caller needs only the versions' metadata; the results then omit the values.
     private final boolean withValues;
 
     BatchRead(
@@ -64,8 +65,9 @@ final class BatchRead extends BatchRequest<Optional<CoordinatedRead>> {
         } catch (StorageException e) {
             return; // A single read asks other replicas instead.
         }
-        // Three cases are left to a single-key read, which repairs even replicas that answer after the quorum: a read
-        // of all replicas, a large record, and a record without a value, which this node may have expired too early.
+        // A single-key read also repairs replicas that answer after the quorum, which a batch does not. So if values
+        // are wanted, three cases are left to it: a read of all replicas, a large record, and a record that is not
+        // empty but has no value, which this node may have expired too early.
         if (withValues && (asksAll || own.encodedBytes() > RECORD_BYTES_MAX || !(own.isEmpty() || own.hasValue()))) {
             return;
         }

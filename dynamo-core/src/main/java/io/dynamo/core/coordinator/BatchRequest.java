@@ -19,8 +19,8 @@ import java.util.concurrent.CompletableFuture;
  * serial executor that owns their partitions). It asks no fallbacks and resends nothing: the caller retries a key
  * without a quorum as a single-key request.
  *
- * <p>For each key in turn, a subclass calls {@link #addToMessages} if the key can be batched, and then always {@link #addResult}.
- * Finally it calls {@link #sendAll}.
+ * <p>For each key in turn, a subclass calls {@link #addToMessages} if the key can be batched, and then always {@link
+ * #addResult}. So the index of the current key is {@code results.size()}. Finally it calls {@link #sendAll}.
  *
  * @param <R> the result of one key
  */
@@ -59,6 +59,7 @@ abstract class BatchRequest<R> extends CoordinatedRequest {
         this.routing = coordinator.routing();
         this.required = required;
         this.result = result;
+        // The argument true marks a call to a primary, as opposed to a fallback.
         this.self = new ReplicaCall(coordinator.self(), true);
     }
 
@@ -169,9 +170,11 @@ abstract class BatchRequest<R> extends CoordinatedRequest {
     private boolean hasQuorum(Item item) {
         int count = 0;
         for (ReplicaCall call : item.confirmedBy) {
+            // A confirmation does not count if the replica has lost its data since it was asked.
             count += call.hasLostData() ? 0 : 1;
         }
-        // If the ring has changed, no key succeeds: it would need a quorum of the new primaries too (traps T17).
+        // A ring change replaces the routing table. Then no key succeeds, as it would need a quorum of the new
+        // primaries too (T17 in docs/internals/traps.md). The quorum size is capped at the number of primaries.
         return routing == coordinator.routing()
                 && count
                         >= PreferenceList.of(routing, store.name(), item.key.partition())
@@ -190,6 +193,7 @@ abstract class BatchRequest<R> extends CoordinatedRequest {
         onClose();
     }
 
+    /** Finishes the request, once. It is also called when all have answered, and at the timeout. */
     @Override
     public final void onClose() {
         if (!isFinished) {

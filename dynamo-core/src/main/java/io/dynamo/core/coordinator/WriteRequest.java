@@ -36,14 +36,16 @@ import org.jspecify.annotations.Nullable;
  * here, sends it to the other replicas, and succeeds after W acknowledgements. If a primary (one of the first N nodes
  * of the preference list) is down, slow or failing, a fallback stores a hint and counts in its place (§4.6).
  *
- * <p>While the partition moves to other nodes, the write needs one quorum of the current primaries and one of the
- * future primaries. A node that is in only one of these sets deletes its record if the other set ends up with the
- * partition. So it counts for the other quorum only if it also stores a hint, like any fallback.
+ * <p>A membership change may move the partition to other nodes. Meanwhile the quorum is <em>joint</em>: the write needs
+ * one quorum of the current primaries and one of the future primaries. A node that is in only one of these sets deletes
+ * its record if the other set ends up with the partition. So it counts for the other set's quorum only if it also
+ * stores a hint, like any fallback.
  *
  * <p>Once the version is minted, every failure has the outcome UNKNOWN: a replica may have stored it.
  */
 final class WriteRequest extends QuorumRequest {
 
+    // A hedge asks one more replica after a short delay. A write asks all N at once, so it never hedges.
     private static final long NO_HEDGE_NANOS = Long.MAX_VALUE / 2;
     /** A joining node that no fallback can replace is asked this many times per retry base (normally one second). */
     private static final int JOINING_TRIES = 16;
@@ -227,7 +229,7 @@ final class WriteRequest extends QuorumRequest {
     void askSelf(ReplicaCall call) {
         call.hintFor = call.isPrimary ? List.of() : coordinator.primaries().ids(key);
         if (call != quorum.callTo(call.peer)) {
-            // This node is asked a second time, now as a fallback.
+            // The quorum knows this node by another call, so this is a second one, which asks it as a fallback.
             storeHint(call);
             return;
         }
@@ -257,6 +259,7 @@ final class WriteRequest extends QuorumRequest {
         }
     }
 
+    /** Delays the purge of the key's tombstones, as this write may still send versions that they have replaced. */
     @Override
     protected boolean mayHold(StoredKey other, long beforeNanos) {
         return key.equals(other);
@@ -300,6 +303,7 @@ final class WriteRequest extends QuorumRequest {
     @Override
     List<Peer> primariesNeededAsFallbacks() {
         boolean isDue = quorum.isJoint() && (!isPrimaryExpected() || elapsedNanos() >= resendNanos);
+        // unmet is the first set of primaries, current or future, that lacks its quorum.
         PreferenceList unmet = isDue && coordinator.primaries().isMoving(key) ? quorum.unmetList() : null;
         if (unmet == null || quorum.hasEnoughAnswers(unmet)) {
             return List.of();
@@ -325,6 +329,7 @@ final class WriteRequest extends QuorumRequest {
         return quorum.anyCall(call -> call.isPrimary && call.isOpen() && call.peer.isUp());
     }
 
+    /** Returns how long to wait for slow primaries; 0 if no fallback was asked, as there is none to settle for. */
     @Override
     long maxWaitNanos() {
         for (ReplicaCall call : calls) {
@@ -349,7 +354,8 @@ final class WriteRequest extends QuorumRequest {
     @Nullable
     Status recordResponse(ReplicaCall call, Message.Response response) {
         // A node may be asked to store both a record and a hint, so the response must be of the kind that this call
-        // asked for. Otherwise a duplicate response to one call would count for the other.
+        // asked for: a hint if and only if hintFor is not empty. Otherwise a duplicate response to one call would count
+        // for the other.
         return response instanceof PutReplicaResponse put && put.isHint() != call.hintFor.isEmpty()
                 ? successStatus(call)
                 : null;
@@ -377,6 +383,7 @@ final class WriteRequest extends QuorumRequest {
 
     @Override
     void fail() {
+        // The caller of an anonymous write learns its id only from this failure, and may then retry with it.
         if (command.attempt() == Attempt.ANONYMOUS) {
             rememberWriteId(command.id());
         }
@@ -403,6 +410,7 @@ final class WriteRequest extends QuorumRequest {
             }
         }
         int all = quorum.required();
+        // If enough replicas are connected in total, the shortage must be one of primaries (the option pw).
         boolean lacksPrimaries = countConnected(peer -> true) >= all;
         int needed = lacksPrimaries ? quorum.requiredPrimaries() : all;
         String operation = describe() + (lacksPrimaries ? " with pw = " + needed : "") + " was not started, as only "

@@ -28,11 +28,15 @@ final class ClusterPage {
     /** A page stops requesting further partitions once the timeout divided by this number has passed. */
     private static final int FILLING_DIVISOR = 8;
 
-    /** A page may still read ahead once if its first part took less than the timeout divided by this number. */
+    /**
+     * If the first part took less than the timeout divided by this number, there is time for a second round trip. The
+     * page then reads ahead once, even if the time for filling it has passed.
+     */
     private static final int SECOND_TRIP_DIVISOR = 3;
 
     private static final int PARTITIONS_AT_ONCE = 16;
     private static final int LARGE_RECORD_BYTES = LocalPage.BYTES_MAX / 4;
+    // A share is the byte limit of one partition that is read ahead. This value requests a part of normal size.
     private static final int NO_SHARE = 0;
     private static final byte[] NONE = {};
 
@@ -74,7 +78,8 @@ final class ClusterPage {
         this.startNanos = node.runtime().nanoTime();
         boolean isGroup = KeyGroups.of(prefix) != null;
         int partitions = isGroup ? 1 : node.partitions();
-        // A new scan has one slice and no read-ahead yet, and skips the partitions before that of the key 'after'.
+        // A new scan is slice 0 of 1, with a window of 0. It counts the partitions before that of the key 'after' as
+        // finished, so that it skips them.
         this.start = position.length > 0
                 ? ScanPosition.parse(position, partitions)
                 : new ScanPosition(0, 1, isGroup || after.length == 0 ? 0 : partitionOf(after), 0, after);
@@ -84,6 +89,7 @@ final class ClusterPage {
     }
 
     CompletableFuture<ClusterPage> read() {
+        // start.finished() is the number of the slice's partitions that need no more reading.
         return lastPartition < firstPartition // an empty slice
                 ? CompletableFuture.completedFuture(this)
                 : readFrom(firstPartition + start.finished(), start.after());
@@ -129,6 +135,7 @@ final class ClusterPage {
         // part.after() is the key after which this partition continues, or null if it has been read completely.
         int following = part.after() == null ? partition + 1 : partition;
         byte[] after = Objects.requireNonNullElse(part.after(), NONE);
+        // Past the last partition, the scan is complete and next stays empty.
         if (following <= lastPartition) {
             boolean hasRoom = entries.size() < LocalPage.RECORDS_MAX && bytes < LocalPage.BYTES_MAX;
             long spentNanos = node.runtime().nanoTime() - startNanos;

@@ -170,7 +170,10 @@ final class EmbeddedCluster implements LocalCluster {
         empty.forEach(opener -> start(opener, endpoints.get(openers.indexOf(opener))));
     }
 
-    /** Refuses stored data of a larger cluster, unless its membership has changed since the first state (0). */
+    /**
+     * Refuses stored data of a cluster that was created with more nodes than are being opened. The check applies only
+     * to state number 0, the initial membership, because nodes may have been added or removed since.
+     */
     private void checkInitialMembers(EmbeddedNode node) {
         ClusterState state = node.core().membership().state();
         if (state.number() == 0 && state.currentIds().size() > members.size()) {
@@ -218,6 +221,7 @@ final class EmbeddedCluster implements LocalCluster {
     private DynamoConfig configOf(String id, int nodes, int number) {
         String zone = zones.apply(id);
         DynamoConfig own = (zone.isEmpty() ? config : config.with("node.zone", zone)).with("node.id", id);
+        // A node that is already in members is restarting, and keeps its in-process address.
         if (number < members.size() && isInProcess()) {
             own = own.with("node.address", members.get(number).address());
         }
@@ -325,7 +329,8 @@ final class EmbeddedCluster implements LocalCluster {
         long reachable = running.keySet().stream()
                 .filter(other -> areConnected(node.id(), other))
                 .count();
-        // If another member is reachable, at least one of the memberCount - 1 others must be connected.
+        // missingMax limits the members that may be unconnected. A node that reaches only itself has no limit. Any
+        // other must be connected to at least one of the memberCount - 1 others, so memberCount - 2 may be missing.
         int missingMax = reachable == 1 ? Integer.MAX_VALUE : memberCount - 2;
         StoreQuorum quorum = node.core().routing().quorum(""); // the default N, R and W
         boolean cannotServe = reachable < Math.max(quorum.r(), quorum.w());

@@ -22,6 +22,7 @@ import java.util.function.Function;
 public final class RecordEvents {
 
     private final EventSink sink;
+    // Maps an actor (a writer id) to the id of the member that created it.
     private final Function<Actor, String> members;
 
     RecordEvents(EventSink sink, Function<Actor, String> members) {
@@ -48,6 +49,7 @@ public final class RecordEvents {
     LocalRecord toLocalRecord(StoredKey key, StoredRecord record) {
         VersionSet set = record.set();
         List<ClockEntry> clock = new ArrayList<>();
+        // Detached dots are writes that were seen out of sequence, so the version vector does not cover them.
         List<ClockEntry> detached = new ArrayList<>();
         set.context().vector().forEach(dot -> clock.add(entry(dot)));
         set.context().detached().forEach(dot -> detached.add(entry(dot)));

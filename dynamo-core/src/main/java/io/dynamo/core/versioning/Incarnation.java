@@ -24,6 +24,7 @@ import java.util.zip.CRC32;
  */
 public final class Incarnation {
 
+    // The tag is split: its upper 16 bits follow the time in high, and its lower 16 bits begin low.
     private static final int MILLIS_SHIFT = 16;
     private static final long MILLIS_MAX = -1L >>> MILLIS_SHIFT;
     private static final int TAG_SHIFT = 48;
@@ -60,7 +61,7 @@ public final class Incarnation {
         return (int) crc.getValue();
     }
 
-    /** Returns the first 32 bits of a directory's id. */
+    /** Returns the tag of a data directory, the first 32 bits of its id. It is distinct from the member's tag. */
     public static int tagOf(byte[] directory) {
         return ByteBuffer.wrap(Arrays.copyOf(directory, Integer.BYTES)).getInt();
     }

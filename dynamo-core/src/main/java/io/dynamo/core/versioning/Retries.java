@@ -19,7 +19,8 @@ final class Retries {
         if (!seen.hasRetries()) {
             return;
         }
-        // Remove a retry if its first attempt has just been overwritten.
+        // Remove a retry if its first attempt has just been overwritten. All retries share one dot, which is still in
+        // kept, so a version with the same write id whose dot is gone can only be the first attempt.
         kept.removeIf(version -> version.isRetry()
                 && before.stream()
                         .anyMatch(old -> old.writeId().equals(version.writeId()) && !hasDot(kept, old.dot())));

@@ -6,7 +6,10 @@ import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.deser.DeserializationProblemHandler;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Makes Jackson skip records that their constructors reject, so that a read can detect any other problem. */
+/**
+ * Makes Jackson skip a Java record whose constructor throws. If JSON is unreadable even with {@link #SKIPPING}, it has
+ * a problem other than such a rejection.
+ */
 final class Rejections extends DeserializationProblemHandler {
     static final JsonMapper SKIPPING = Jackson.MAPPER
             .rebuild()
