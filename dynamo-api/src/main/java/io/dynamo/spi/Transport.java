@@ -37,7 +37,7 @@ public interface Transport extends AutoCloseable {
 
     /**
      * Returns the size of the largest frame. One frame may hold a key with all its siblings, so a node refuses to start
-     * unless this is at least 512 KiB more than {@code limits.record}, the limit for such a key. Allow extra headroom,
+     * unless this is at least 512 KiB more than {@code limits.siblings-bytes}, the limit for such a key. Allow extra headroom,
      * because merging the copies of several replicas can exceed that limit.
      *
      * @return the size in bytes, which never changes; {@link Integer#MAX_VALUE} if there is no limit

@@ -10,8 +10,8 @@ import java.util.Optional;
  * @param keyBytes {@code limits.key}
  * @param valueBytes {@code limits.value}
  * @param siblings {@link #FACTOR} times {@code limits.siblings-max}
- * @param totalBytes the size of all siblings together: {@link #FACTOR} times {@code limits.record}, but no more than
- *     the nodes can send each other
+ * @param totalBytes the size of all siblings together: {@link #FACTOR} times {@code limits.siblings-bytes}, but no
+ *     more than the nodes can send each other
  * @hidden
  */
 public record RestoreLimits(int keyBytes, int valueBytes, int siblings, int totalBytes) {
@@ -31,7 +31,7 @@ public record RestoreLimits(int keyBytes, int valueBytes, int siblings, int tota
         if (count > siblings || bytes > totalBytes) {
             return Optional.of(count + " siblings of " + bytes + " bytes in all; allowed in a restore: "
                     + siblings + " of " + totalBytes + " bytes (" + FACTOR
-                    + " times limits.siblings-max and limits.record, within transport.grpc.queue-bytes)");
+                    + " times limits.siblings-max and limits.siblings-bytes, within transport.grpc.queue-bytes)");
         }
         return Optional.empty();
     }

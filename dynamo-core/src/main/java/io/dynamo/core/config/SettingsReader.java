@@ -199,10 +199,10 @@ public final class SettingsReader {
 
     private Limits limits() {
         long value = config.bytes("limits.value");
-        long entireRecord = config.bytes("limits.record");
+        long entireRecord = config.bytes("limits.siblings-bytes");
         int warn = config.number("advanced.limits.siblings-warn");
         int max = config.number("limits.siblings-max");
-        checkAtMost(config, "limits.value", "limits.record", config::bytes);
+        checkAtMost(config, "limits.value", "limits.siblings-bytes", config::bytes);
         if (settings.containsKey("advanced.limits.siblings-warn")) {
             checkAtMost(config, "advanced.limits.siblings-warn", "limits.siblings-max", config::number);
         }

@@ -48,7 +48,7 @@ final class WriteLimits {
         long grown = current - stored.valueBytesSeenBy(command.seen()) + bytes;
         if (siblingsAfter > 1 && grown > current && grown > store.recordBytesMax()) {
             throw new LimitExceededException("put " + key + " would grow the record to " + grown
-                    + " bytes; limits.record is " + store.recordBytesMax() + " bytes");
+                    + " bytes; limits.siblings-bytes is " + store.recordBytesMax() + " bytes");
         }
     }
 }

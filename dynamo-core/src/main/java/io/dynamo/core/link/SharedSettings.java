@@ -13,7 +13,8 @@ import java.util.function.Predicate;
 /** Compares the settings that must be equal on all nodes of a cluster. Pure. */
 public final class SharedSettings {
 
-    private static final List<String> SETTINGS_IN_BYTES = List.of("limits.key", "limits.value", "limits.record");
+    private static final List<String> SETTINGS_IN_BYTES =
+            List.of("limits.key", "limits.value", "limits.siblings-bytes");
 
     private static final String N = "quorum.n";
 
@@ -25,7 +26,7 @@ public final class SharedSettings {
         agreed.put("ring.hash", Ring.HASH);
         agreed.put("limits.key", Integer.toString(settings.limits().keyBytesMax()));
         agreed.put("limits.value", Integer.toString(settings.limits().valueBytesMax()));
-        agreed.put("limits.record", Integer.toString(settings.limits().recordBytesMax()));
+        agreed.put("limits.siblings-bytes", Integer.toString(settings.limits().recordBytesMax()));
         agreed.put("limits.siblings-max", Integer.toString(settings.limits().siblingsMax()));
         NodeSettings.Requests requests = settings.requests();
         agreed.put("message.lifetime", requests.messageLifetime().toString());

@@ -24,7 +24,7 @@ class ChangeLogIT {
                 .with("transport.grpc.queue-bytes", "1536KiB")
                 .with("cluster.partitions", 4)
                 .with("quorum.w", 1)
-                .with("limits.record", "1MiB");
+                .with("limits.siblings-bytes", "1MiB");
         try (LocalCluster cluster = DynamoNode.local(2, config);
                 CapturedLog log = new CapturedLog("io.dynamo.core")) {
             cluster.kill("b");

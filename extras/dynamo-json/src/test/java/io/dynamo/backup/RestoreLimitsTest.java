@@ -36,7 +36,7 @@ class RestoreLimitsTest {
         "10B",
         "limits.value",
         "1KiB",
-        "limits.record",
+        "limits.siblings-bytes",
         "1KiB",
         "limits.siblings-max",
         "2",
@@ -98,7 +98,7 @@ class RestoreLimitsTest {
                                 line -> assertThat(line).contains("files/a-very-long-key", "limits.key"),
                                 line -> assertThat(line).contains("files/long", "1025", "limits.value"),
                                 line -> assertThat(line).contains("files/many", "33", "limits.siblings-max"),
-                                line -> assertThat(line).contains("files/large", "limits.record"));
+                                line -> assertThat(line).contains("files/large", "limits.siblings-bytes"));
             }
             assertThat(Contents.of(target.node("a"), "files")).containsOnlyKeys("most");
             Store<byte[]> files = store(target.node("a"), "files");
@@ -106,7 +106,7 @@ class RestoreLimitsTest {
                     .hasMessageContaining("limits.siblings-max");
             assertThatThrownBy(() -> IntStream.range(0, 17)
                             .forEach(i -> files.put("large", new byte[1_024], Context.none(), Option.restored())))
-                    .hasMessageContaining("limits.record");
+                    .hasMessageContaining("limits.siblings-bytes");
         }
     }
 

@@ -72,7 +72,7 @@ class LimitsTest {
     @Tag("deep")
     void siblings_aboveTheCap_surviveHandoffAndAntiEntropy() {
         String small =
-                "limits.siblings-max 2 advanced.limits.siblings-warn 1 limits.value 1KiB limits.record 1KiB anti-entropy.interval 1m";
+                "limits.siblings-max 2 advanced.limits.siblings-warn 1 limits.value 1KiB limits.siblings-bytes 1KiB anti-entropy.interval 1m";
         try (TestCluster cluster = TestCluster.of(4, small.split(" "))) {
             String key = cluster.keyNotOn("d", 3);
             VersionSet large = write(1, "1").merge(write(2, "2".repeat(5_000))).merge(write(3, "3"));
@@ -94,7 +94,7 @@ class LimitsTest {
 
     @Test
     void record_atTheCap_onlyGrowthIsRefused() {
-        try (TestCluster cluster = TestCluster.of(1, "limits.value", "1KiB", "limits.record", "4KiB")) {
+        try (TestCluster cluster = TestCluster.of(1, "limits.value", "1KiB", "limits.siblings-bytes", "4KiB")) {
             String large = "x".repeat(900);
             List<Context> writeResults = new ArrayList<>();
             for (int i = 0; i < 4; i++) {
@@ -105,7 +105,7 @@ class LimitsTest {
                     .isInstanceOfSatisfying(
                             LimitExceededException.class,
                             e -> assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED))
-                    .hasMessageContaining("limits.record is 4096");
+                    .hasMessageContaining("limits.siblings-bytes is 4096");
 
             cluster.text("a").put("k", "9" + large, writeResults.get(0));
             assertThat(cluster.values("a", "k"))
@@ -141,7 +141,7 @@ class LimitsTest {
 
     /** Each of three replicas has accepted another value that fills the record. */
     private static TestCluster withThreeFullSiblings() {
-        TestCluster cluster = TestCluster.of(3, "limits.value", "4KiB", "limits.record", "4KiB");
+        TestCluster cluster = TestCluster.of(3, "limits.value", "4KiB", "limits.siblings-bytes", "4KiB");
         cluster.network.lose(message -> true);
         for (String node : List.of("a", "b", "c")) {
             cluster.text(node).put("k", node.repeat(3_500), Context.none(), Option.w(1));

@@ -282,7 +282,7 @@ class IdentityTest {
         "cluster.partitions, 64",
         "limits.key, 2KiB",
         "limits.value, 2MiB",
-        "limits.record, 8MiB",
+        "limits.siblings-bytes, 8MiB",
         "limits.siblings-max, 200",
     })
     void differentSharedSetting_isRefusedByName(String name, String value) {

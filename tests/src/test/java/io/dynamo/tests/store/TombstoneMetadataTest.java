@@ -38,7 +38,7 @@ class TombstoneMetadataTest {
             DynamoConfig.empty()
                     .with("cluster.partitions", 4)
                     .with("limits.value", "16KiB")
-                    .with("limits.record", "32KiB"));
+                    .with("limits.siblings-bytes", "32KiB"));
     private final DynamoNode node = cluster.open("a");
     private final Store<byte[]> bytes = node.store("shop", Codec.bytes(), Reconciler.siblings());
     private final Store<Document> documents = node.store("shop", Document.CODEC, Document.RECONCILER);
@@ -64,7 +64,7 @@ class TombstoneMetadataTest {
             delete(writeResults.get(i), large(i));
         }
 
-        assertThatThrownBy(() -> delete(writeResults.get(3), large(3))).hasMessageContaining("limits.record");
+        assertThatThrownBy(() -> delete(writeResults.get(3), large(3))).hasMessageContaining("limits.siblings-bytes");
 
         bytes.delete("k");
         assertThat(bytes.get("k").siblings()).isEmpty();
@@ -78,7 +78,7 @@ class TombstoneMetadataTest {
             bytes.put("k", large(i), Context.none());
         }
 
-        assertThatThrownBy(() -> bytes.put("k", large(3), both)).hasMessageContaining("limits.record");
+        assertThatThrownBy(() -> bytes.put("k", large(3), both)).hasMessageContaining("limits.siblings-bytes");
     }
 
     @Test
