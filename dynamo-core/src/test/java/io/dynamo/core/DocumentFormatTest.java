@@ -27,6 +27,14 @@ class DocumentFormatTest {
         assertThat(merged.sum("/coins")).isEqualTo(303);
     }
 
+    /** Another writer finds the removed counter by a hash of its path. */
+    @Test
+    void document_withARemovedCounter_matchesItsGoldenBytes() {
+        Document counted = written(Document.EMPTY.add("/münzen", 5), 1);
+
+        Golden.check("removed-counter", Document.CODEC.encode(written(counted.remove("/münzen"), 2)));
+    }
+
     @Test
     void cart_matchesItsGoldenBytes() {
         AddWinsCart cart = AddWinsCart.EMPTY.add("book", 2).set("pen", 4).add("pen", 1);

@@ -90,6 +90,7 @@ class DirectoryTableTest {
     @Test
     void table_matchesItsGoldenBytes() {
         Golden.check("member-table", DirectoryTableCodec.encode(sample()));
+        Golden.check("member-table-digest", Long.toHexString(sample().digest()));
         assertThat(sample().digest())
                 .isEqualTo(DirectoryTableCodec.decode(DirectoryTableCodec.encode(sample()))
                         .digest());
