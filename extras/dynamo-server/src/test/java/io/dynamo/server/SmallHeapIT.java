@@ -28,10 +28,12 @@ class SmallHeapIT {
 
     private static final int VALUE_BYTES = 1_000_000;
     private static final Option PATIENTLY = Option.timeout(Duration.ofSeconds(10));
+    // A put is retried with its write id until its timeout, so the id must be remembered for longer.
+    private static final String LONG_RETENTION = "write-id.retention=1m";
 
     @Test
     void concurrentScans_ofLargeValues_succeed(@TempDir Path directory) {
-        try (Processes cluster = new Processes(directory, "cluster.partitions=16")) {
+        try (Processes cluster = new Processes(directory, "cluster.partitions=16", LONG_RETENTION)) {
             cluster.bootstrap("a", "b", "c");
             cluster.awaitReady();
             try (DynamoClient client =
@@ -68,7 +70,7 @@ class SmallHeapIT {
     void putAllAndGetAll_of200Megabytes_succeedOnHeapsOf192(@TempDir Path directory) {
         List<String> keys = IntStream.range(0, 200).mapToObj(i -> "k" + i).toList();
         // Few partitions make large batches.
-        try (Processes cluster = new Processes(directory, "cluster.partitions=8")) {
+        try (Processes cluster = new Processes(directory, "cluster.partitions=8", LONG_RETENTION)) {
             cluster.bootstrap("a", "b", "c");
             cluster.awaitReady();
             try (DynamoClient client =
