@@ -43,7 +43,7 @@ class MissingPrimariesTest {
         assertThat(List.of(read.required(), read.acknowledged())).containsExactly(2, 1);
         assertThat(write)
                 .hasMessageStartingWith(
-                        "put s/k with pw = 2 was not started, as only 1 of its primaries can be reached");
+                        "put s/k with pw = 2 was not started, as only 1 of its primary replicas can be reached");
         assertThat(read).hasMessageStartingWith("get s/k with pr = 2: 1 of 2 needed answers");
     }
 
