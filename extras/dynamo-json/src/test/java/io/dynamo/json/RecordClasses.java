@@ -138,7 +138,12 @@ final class RecordClasses {
                     .filter(type -> !(type instanceof SetOf || type instanceof ListOf))
                     .toList();
         }
-        return all.stream().distinct().toList();
+        return all.stream().distinct().filter(type -> !hasIgnoredId(type)).toList();
+    }
+
+    /** Returns whether a list with ids lies within an indivisible element, which {@code Records.open} refuses. */
+    private static boolean hasIgnoredId(FieldType type) {
+        return type.toString().matches(".*(SetOf|ListOf)\\[.*ListWithIds\\[.*");
     }
 
     private static List<FieldType> containersOf(FieldType type, int variant) {
