@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -32,6 +33,9 @@ import org.springframework.session.SessionRepository;
 import org.springframework.session.UuidSessionIdGenerator;
 import org.springframework.session.config.annotation.web.http.EnableSpringHttpSession;
 import org.springframework.session.security.SpringSessionBackedSessionRegistry;
+import org.springframework.session.web.http.CookieSerializer;
+import org.springframework.session.web.http.HttpSessionIdResolver;
+import org.springframework.session.web.http.SessionRepositoryFilter;
 import org.springframework.web.filter.RequestContextFilter;
 
 /**
@@ -82,6 +86,24 @@ public final class DynamoSessionAutoConfiguration {
     @ConditionalOnMissingBean(value = RequestContextFilter.class, name = "requestContextFilter")
     static RequestContextFilter dynamoRequestContextFilter() {
         return new OrderedRequestContextFilter();
+    }
+
+    /**
+     * Installs {@link SessionCookies}, unless the application transports session ids in its own way. As a bean, it would
+     * turn off the serializer with which Spring Boot applies its cookie properties.
+     */
+    @Bean
+    @ConditionalOnMissingBean(HttpSessionIdResolver.class)
+    static BeanPostProcessor dynamoSessionCookies(ObjectProvider<CookieSerializer> serializer) {
+        return new BeanPostProcessor() {
+            @Override
+            public Object postProcessBeforeInitialization(Object bean, String name) {
+                if (bean instanceof SessionRepositoryFilter<?> filter) {
+                    serializer.ifUnique(it -> filter.setHttpSessionIdResolver(new SessionCookies(it)));
+                }
+                return bean;
+            }
+        };
     }
 
     /** Makes Spring Security's limit of sessions per user ({@code maximumSessions}) count those in the cluster. */

@@ -5,23 +5,30 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dynamo.api.Dynamo;
 import io.dynamo.api.Store;
 import io.dynamo.api.document.Document;
+import jakarta.servlet.http.HttpServletRequest;
 import java.awt.Point;
 import java.nio.charset.StandardCharsets;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.session.autoconfigure.DefaultCookieSerializerCustomizer;
 import org.springframework.boot.session.autoconfigure.SessionAutoConfiguration;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.core.convert.ConversionService;
 import org.springframework.core.convert.support.GenericConversionService;
+import org.springframework.mock.web.MockHttpServletRequest;
+import org.springframework.mock.web.MockHttpServletResponse;
 import org.springframework.security.core.session.SessionRegistry;
 import org.springframework.security.core.session.SessionRegistryImpl;
 import org.springframework.session.MapSessionRepository;
 import org.springframework.session.SessionIdGenerator;
 import org.springframework.session.SessionRepository;
+import org.springframework.session.web.http.HeaderHttpSessionIdResolver;
+import org.springframework.session.web.http.HttpSessionIdResolver;
+import org.springframework.session.web.http.SessionRepositoryFilter;
 
 @Tag("deep")
 class DynamoSessionAutoConfigurationTest {
@@ -49,6 +56,28 @@ class DynamoSessionAutoConfigurationTest {
                                     .expiresAt())
                             .isPresent();
                 });
+    }
+
+    @Test
+    void sessionId_travelsAsBootsCookieSerializerOrTheApplicationsResolverSays() {
+        WebApplicationContextRunner named = application.withBean(
+                DefaultCookieSerializerCustomizer.class, () -> cookie -> cookie.setCookieName("VISIT"));
+
+        named.run(
+                context -> assertThat(firstResponse(context).getCookie("VISIT")).isNotNull());
+        named.withBean(HttpSessionIdResolver.class, HeaderHttpSessionIdResolver::xAuthToken)
+                .run(context ->
+                        assertThat(firstResponse(context).getHeaderNames()).containsExactly("X-Auth-Token"));
+    }
+
+    private static MockHttpServletResponse firstResponse(ApplicationContext context) throws Exception {
+        MockHttpServletResponse response = new MockHttpServletResponse();
+        context.getBean(SessionRepositoryFilter.class)
+                .doFilter(
+                        new MockHttpServletRequest(),
+                        response,
+                        (request, unused) -> ((HttpServletRequest) request).getSession());
+        return response;
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.dynamo.api.document.Document;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -81,6 +82,16 @@ class DynamoSessionRepositoryTest {
         a.save(slow);
 
         assertThat(attributes(id)).isEqualTo(Map.of("cart", "book", "theme", "dark"));
+    }
+
+    @Test
+    void logout_hidesTheSessionAtItsInstance_evenBeforeItIsWritten() {
+        List<Optional<DynamoSession>> found = new ArrayList<>();
+        race = () -> found.add(Optional.ofNullable(a.findById(id)));
+
+        a.deleteById(id);
+
+        assertThat(found).containsExactly(Optional.empty());
     }
 
     @ParameterizedTest

@@ -1,6 +1,9 @@
 package io.dynamo.spring;
 
 import jakarta.annotation.PreDestroy;
+import jakarta.servlet.Filter;
+import jakarta.servlet.ServletRequestAttributeEvent;
+import jakarta.servlet.ServletRequestAttributeListener;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import jakarta.servlet.http.HttpSession;
@@ -10,19 +13,28 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.BrokenBarrierException;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import org.springframework.aop.scope.ScopedObject;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.core.Ordered;
 import org.springframework.security.config.Customizer;
 import org.springframework.security.config.annotation.web.builders.HttpSecurity;
 import org.springframework.security.core.userdetails.User;
 import org.springframework.security.core.userdetails.UserDetailsService;
 import org.springframework.security.web.SecurityFilterChain;
+import org.springframework.session.web.http.CookieSerializer;
+import org.springframework.session.web.http.DefaultCookieSerializer;
+import org.springframework.util.StringUtils;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.context.annotation.SessionScope;
@@ -36,6 +48,10 @@ import org.springframework.web.servlet.view.RedirectView;
 @RestController
 @Import(ScriptedApplication.Cart.class)
 class ScriptedApplication {
+    private static final CyclicBarrier MEETING = new CyclicBarrier(2);
+    private static final String DISPATCHED = "dispatched";
+    private static final String INTRUDED = "intruded";
+
     @Autowired
     private Cart cart;
 
@@ -66,6 +82,46 @@ class ScriptedApplication {
                 .headers(headers -> headers.disable())
                 .formLogin(Customizer.withDefaults())
                 .build();
+    }
+
+    /** Takes its time, so that an asynchronous handler can commit the response while the cookie is being written. */
+    @Bean
+    static CookieSerializer cookieSerializer() {
+        return new DefaultCookieSerializer() {
+            @Override
+            public void writeCookieValue(CookieValue cookie) {
+                LockSupport.parkNanos(1_000_000);
+                super.writeCookieValue(cookie);
+            }
+        };
+    }
+
+    /** Reports when the container's thread has left Spring Session's filter for the first time. */
+    @Bean
+    static FilterRegistrationBean<Filter> dispatchEnd() {
+        FilterRegistrationBean<Filter> registration = new FilterRegistrationBean<>((request, response, chain) -> {
+            CompletableFuture<Boolean> dispatched = new CompletableFuture<>();
+            request.setAttribute(DISPATCHED, dispatched);
+            chain.doFilter(request, response);
+            dispatched.complete(true);
+        });
+        registration.setOrder(Ordered.HIGHEST_PRECEDENCE);
+        return registration;
+    }
+
+    /** Asks for the session just when Spring Session detaches it from the request, as another thread might. */
+    @Bean
+    static ServletRequestAttributeListener intruder() {
+        return new ServletRequestAttributeListener() {
+            @Override
+            public void attributeRemoved(ServletRequestAttributeEvent event) {
+                if (event.getValue() instanceof HttpSession
+                        && event.getServletRequest().getAttribute(INTRUDED) instanceof HttpServletRequest request) {
+                    request.removeAttribute(INTRUDED);
+                    request.getSession(false);
+                }
+            }
+        };
     }
 
     @GetMapping("/text")
@@ -102,25 +158,35 @@ class ScriptedApplication {
 
     @GetMapping("/callable")
     Callable<String> callable(HttpServletRequest request, HttpServletResponse response) {
-        request.getSession();
-        return () -> run(request, response);
+        String seen = runBeforeReturning(request, response);
+        return () -> seen + run(request, response);
     }
 
     @GetMapping("/future")
     CompletableFuture<String> future(HttpServletRequest request, HttpServletResponse response) {
-        request.getSession();
-        return CompletableFuture.supplyAsync(() -> run(request, response));
+        String seen = runBeforeReturning(request, response);
+        return CompletableFuture.supplyAsync(() -> seen + run(request, response));
     }
 
     @GetMapping("/stream")
     StreamingResponseBody stream(HttpServletRequest request, HttpServletResponse response) {
-        request.getSession();
+        runBeforeReturning(request, response);
         return body -> run(request, response);
     }
 
+    /** Runs the steps that an asynchronous handler takes on the container's thread. */
+    private String runBeforeReturning(HttpServletRequest request, HttpServletResponse response) {
+        request.getSession();
+        return run(request.getParameter("before"), request, response);
+    }
+
     private String run(HttpServletRequest request, HttpServletResponse response) {
+        return run(request.getParameter("steps"), request, response);
+    }
+
+    private String run(String steps, HttpServletRequest request, HttpServletResponse response) {
         List<String> seen = new ArrayList<>();
-        for (String step : request.getParameter("steps").split(",", -1)) {
+        for (String step : StringUtils.tokenizeToStringArray(steps, ",")) {
             String[] words = (step + "::").split(":", -1);
             String name = words[1];
             String value = words[2];
@@ -140,6 +206,14 @@ class ScriptedApplication {
                     request.changeSessionId();
                 }
                 case "flush" -> flush(request, response);
+                case "finish" -> {
+                    response.setHeader("Connection", "close");
+                    response.setContentLength(0);
+                    flush(request, response);
+                }
+                case "settle" -> ((CompletableFuture<?>) request.getAttribute(DISPATCHED)).join();
+                case "intrude" -> request.setAttribute(INTRUDED, request);
+                case "meet" -> meetOtherRequest();
                 // Moves the following steps relative to the save that runs when a request turns asynchronous.
                 case "work" -> LockSupport.parkNanos(Integer.parseInt(value) * 300_000L);
                 case "show" -> seen.add(show(request));
@@ -155,6 +229,14 @@ class ScriptedApplication {
             response.flushBuffer();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    private static void meetOtherRequest() {
+        try {
+            MEETING.await(10, TimeUnit.SECONDS);
+        } catch (InterruptedException | BrokenBarrierException | TimeoutException e) {
+            throw new IllegalStateException(e);
         }
     }
 

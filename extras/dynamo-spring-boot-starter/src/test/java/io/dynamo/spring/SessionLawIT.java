@@ -33,6 +33,7 @@ class SessionLawIT {
     private static final int REQUESTS_PER_HISTORY = 12;
     private static final String SHOW = "/text?steps=show";
     private static final List<String> NAMES = List.of("a", "a", "a/b~", "");
+    private static final List<String> BEAN_VERBS = List.of("buy", "buy", "cart", "cart", "checkout", "checkout");
     private static final List<String> SYNCHRONOUS =
             List.of("text", "empty", "chunked", "thrown", "refused", "redirect");
     private static final List<String> ASYNCHRONOUS = List.of("callable", "future", "stream");
@@ -88,12 +89,25 @@ class SessionLawIT {
         assertThat(differences).isEmpty();
     }
 
+    /** The generator found this race, but its small sample rarely hits it. */
+    @Test
+    void streamThatIsFlushedWhileTheContainerSavesANewSession_hasItsCookie() {
+        List<String> history = List.of("/stream?before=set:a:1&steps=flush");
+        List<String> expected = play(history, tomcat);
+
+        for (int i = 0; i < Tier.size(30, 500); i++) {
+            assertThat(play(history, dynamo)).isEqualTo(expected);
+        }
+    }
+
     /** The generator avoids these histories, and the manual lists them. */
     @ParameterizedTest
     @ValueSource(
             strings = {
                 "/text?steps=set:a:1 /text?steps=renew,invalidate,get:a",
                 "/text?steps=timeout::0",
+                "/text?steps=set:a:1 /text?steps=intrude,invalidate,get:a,invalidate",
+                "/empty?steps=set:a:1,finish,set:a:2,meet,meet /text?steps=meet,get:a,set:a:2,meet",
             })
     void differenceThatSpringSessionCauses_alsoOccursWithItsOwnRepository(String requests) {
         List<String> history = List.of(requests.split(" "));
@@ -118,16 +132,29 @@ class SessionLawIT {
 
     private static String request(Random random, String kind) {
         List<String> verbs = new ArrayList<>(List.of("set", "set", "remove", "get", "add", "add", "drop", "timeout"));
-        verbs.addAll(List.of("show", "renew"));
-        verbs.addAll(ASYNCHRONOUS.contains(kind) ? List.of("work", "work", "work") : List.of("invalidate"));
-        if (!kind.equals("future")) { // Spring has no session scope on the application's own threads.
-            verbs.addAll(List.of("buy", "buy", "cart", "cart", "checkout", "checkout"));
+        verbs.addAll(List.of("show", "renew", "invalidate"));
+        verbs.addAll(BEAN_VERBS);
+        String path = "/" + kind + "?";
+        if (ASYNCHRONOUS.contains(kind)) {
+            path += "before=" + steps(random, verbs, random.nextInt(3)) + "&";
+            verbs.addAll(List.of("work", "work", "work"));
+        }
+        if (kind.equals("future")) { // Spring has no session scope on the application's own threads.
+            verbs.removeAll(BEAN_VERBS);
         }
         if (List.of("empty", "chunked", "stream").contains(kind)) {
             verbs.addAll(List.of("flush", "flush", "flush"));
         }
+        String steps = steps(random, verbs, 1 + random.nextInt(7));
+        // Tomcat, too, fails some requests that invalidate their session while the container's thread still uses it.
+        return path + "steps="
+                + (ASYNCHRONOUS.contains(kind) ? steps.replace("invalidate", "settle,invalidate") : steps);
+    }
+
+    /** Generates steps, and removes the verbs that must not follow them. */
+    private static String steps(Random random, List<String> verbs, int count) {
         List<String> steps = new ArrayList<>();
-        for (int left = 1 + random.nextInt(7); left > 0; left--) {
+        while (steps.size() < count) {
             String verb = pick(random, verbs);
             steps.add(verb + ":" + pick(random, NAMES) + ":" + pick(random, List.of(-1, 1, 2, 3)));
             if (verb.equals("flush")) { // No cookie can be set from here on.
@@ -136,7 +163,7 @@ class SessionLawIT {
                 verbs.remove("invalidate");
             }
         }
-        return "/" + kind + "?steps=" + String.join(",", steps);
+        return String.join(",", steps);
     }
 
     /** Ends by showing the session, both with the current cookie and with the one that was current halfway through. */
