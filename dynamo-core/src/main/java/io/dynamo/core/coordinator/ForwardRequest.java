@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * tried. When it is this node's turn, it coordinates the write itself, as a fallback (§4.6).
  *
  * <p>After an unanswered send, the write may have been <em>minted</em> (stored as a new version) without this node
- * knowing. So later candidates are told to look for that version before they mint, and any failure has the outcome
+ * knowing. Later candidates must therefore look for that version before they mint, and any failure has the outcome
  * UNKNOWN.
  */
 final class ForwardRequest extends CoordinatedRequest {

@@ -29,8 +29,8 @@ final class SessionTokens {
      * Returns the guarantee that a read with this token must meet: to include the writes that the token has seen. The
      * age of a token is that of its newest write. A token older than {@code session.lifetime} is expired: its writes
      * may have been deleted without a trace, so a read could wait for them forever. Even for a younger token, replicas
-     * may have pruned the version vector entries of past incarnations (runs) of a node, so the read is told which are
-     * running.
+     * may have pruned the version vector entries of past incarnations (runs) of a node, so the guarantee also names
+     * the incarnations that are still running.
      */
     SessionGuarantee guaranteeOf(Context token, String store, long generation, byte[] key) {
         checkSupported(store);

@@ -43,7 +43,7 @@ export function doublings(knows) {
   return [...new Set(moments)].map((after) => ({ after, count: times.filter((time) => time <= after).length }));
 }
 
-/** Returns the latest failure or recovery as news. A "belief" is the state in which one node sees another. */
+/** Describes the latest failure or recovery. A "belief" is the state in which one node sees another. */
 function failureDetectorNews({ ids, nodes }) {
   const beliefs = ids.flatMap((id) => Object.entries(nodes.get(id).beliefs).map(([about, { state, since }]) => ({ id, about, state, since })));
   const newest = Math.max(...beliefs.map(({ since }) => since));
@@ -60,7 +60,7 @@ function failureDetectorNews({ ids, nodes }) {
   return { title: `${about} is ${(STATES[state] ?? ["", state])[1]}`, at: newest, of: ids.filter((id) => id !== about), how: lesson("Each node detects this on its own, from heartbeats."), knows };
 }
 
-/** Returns the latest cluster change as news: which node learned of it when, and from whom. @returns {News} */
+/** Describes how the latest cluster change spread: which node learned of it when, and from whom. @returns {News} */
 export function clusterChangeNews({ ids, members }) {
   const first = Math.min(...members.told.map(({ at }) => at));
   const knows = members.told.filter(({ node }) => ids.includes(node))
