@@ -56,7 +56,8 @@ public final class Soak implements AutoCloseable {
      *
      * @param deadKeys keys that are deleted or expired, and still have records
      * @param vector the most entries in the version vector of a product
-     * @param entries how many entries the nodes read and wrote in this hour
+     * @param entries how many entries the nodes read and wrote in this hour, without the disk probes
+     * @param diskProbes how often the nodes tested their idle disks with an empty write in this hour
      * @param cpuNanos the CPU time of the nodes in this hour, without RocksDB's own threads
      */
     record Hour(
@@ -65,6 +66,7 @@ public final class Soak implements AutoCloseable {
             long deadKeys,
             int vector,
             long entries,
+            long diskProbes,
             long cpuNanos,
             long heapBytes,
             long nativeBytes,
@@ -79,6 +81,7 @@ public final class Soak implements AutoCloseable {
     private final Shop shop = new Shop(hosts);
     private final Map<String, Running> running = new TreeMap<>();
     private final LongAdder entries = new LongAdder();
+    private final LongAdder diskProbes = new LongAdder();
 
     Soak(Path directory, boolean isInMemory) {
         this.isInMemory = isInMemory;
@@ -206,7 +209,7 @@ public final class Soak implements AutoCloseable {
     private void start(String... ids) {
         List<CompletableFuture<Void>> starts = new ArrayList<>();
         for (String id : ids) {
-            CountingEngine engine = new CountingEngine(open(id), entries);
+            CountingEngine engine = new CountingEngine(open(id), entries, diskProbes);
             starts.add(hosts.start(config(id), id.charAt(0), engine)
                     .thenAccept(node -> running.put(id, new Running(node, engine))));
         }
@@ -263,6 +266,7 @@ public final class Soak implements AutoCloseable {
                 records / N - shop.liveKeys(),
                 vector,
                 work,
+                diskProbes.sumThenReset(),
                 cpuNanos,
                 heap,
                 nativeBytes,

@@ -33,6 +33,10 @@ class SoakIT {
                 if (!Soak.isOpen(i)) {
                     // A dozen sales, and the end of the last logins.
                     assertThat(hour.entries()).as("work in %s", hour).isLessThan(5_000);
+                    // Three nodes run at night, and each probes an idle disk every five seconds.
+                    assertThat(hour.diskProbes())
+                            .as("disk probes in %s", hour)
+                            .isLessThanOrEqualTo(isInMemory ? 0 : 3 * 3_600 / 5);
                 }
             }
         }
