@@ -51,10 +51,11 @@ record StoreDeletion(NodeLane lane, Set<String> stores, List<Integer> partitions
         });
     }
 
+    /** Aborts the transfers that may still carry the stores' records, and deletes the stores' pending purges. */
     private void finish() {
         lane.data().replica().clearCache();
         lane.handoff().abort();
-        lane.antiEntropy().beforePrimariesChange();
+        lane.antiEntropy().beforePrimariesChange(); // aborts the running exchanges
         partitions.forEach(lane.data().trees()::forget);
         new QueueCleanup(lane.purge(), stores, partitions).start();
         done.run();

@@ -49,11 +49,14 @@ final class StorePolicies {
         return new PurgePolicy(
                 minAgeMillis,
                 /* isPurgeEnabled= */ PurgeLane.everyNanos(settings.antiEntropy()) > 0,
-                settings.antiEntropy().purgeEntries().orElse(0),
+                settings.antiEntropy().purgeEntries().orElse(0), // obsolete entries before a vector is pruned; 0: never
                 store -> policy(store).lastWriteOnly());
     }
 
-    /** Estimates how long a tombstone stays: its minimum age plus the delay of a purge. Zero without purging. */
+    /**
+     * Estimates how long a tombstone stays: until it has the minimum age, and then for one message lifetime, for which
+     * a purge waits. Returns zero if purging is off.
+     */
     Duration tombstoneLifetime() {
         PurgePolicy purge = purgePolicy();
         return purge.isPurgeEnabled()
@@ -73,7 +76,7 @@ final class StorePolicies {
                         durability,
                         definitions.of(name).mode() == StoreMode.LWW,
                         store.clockTruncation().orElse(Truncation.OFF),
-                        /* isRaised= */ false,
+                        /* isRaised= */ false, // only a single request can raise the durability
                         store.writeBuffer().orElse(0)),
                 store.durability().filter(StoreDurability.ONE_OF_N::equals).isPresent(),
                 store.blindPut(),

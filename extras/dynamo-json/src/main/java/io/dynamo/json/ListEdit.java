@@ -196,7 +196,8 @@ record ListEdit(Edit edit, Node stored, @Nullable String id, List<Item> items) {
             Item item = storedItems.get(i);
             boolean isRenamed = item != null && !item.name().equals(names.get(i));
             Node node = item == null || isRenamed ? stored.child(names.get(i)) : item.content();
-            // An element with an id stores its first position in the child "", and a later one in its id field.
+            // An element with an id exists as long as its child "", in which the insert stores the position. A move
+            // writes to the id field instead, so that it cannot bring back an element that was removed concurrently.
             if (item == null) {
                 edit.set(id != null ? node.child("") : node, positions[i].toString());
             } else if (isRenamed || item.position().compareTo(positions[i]) != 0) {
@@ -211,7 +212,10 @@ record ListEdit(Edit edit, Node stored, @Nullable String id, List<Item> items) {
         return storedItems.contains(null);
     }
 
-    /** Returns a stored element's identity. If that is not wanted, recomputes it with the current record class. */
+    /**
+     * Returns a stored element's identity. If the new list ({@code wanted}) lacks it, another version of the
+     * application's class may have written the element, so the identity is computed as the caller would write it.
+     */
     private String identity(Item item, Set<String> wanted, Function<Node, JsonNode> reader) {
         if (wanted.contains(item.identity())) {
             return item.identity();
@@ -232,7 +236,10 @@ record ListEdit(Edit edit, Node stored, @Nullable String id, List<Item> items) {
         return unmatched;
     }
 
-    /** Returns an element's node name. A put renumbers duplicates, so that equal puts give equal names. */
+    /**
+     * Returns an element's node name. Equal values get a suffix: an update adds a random tag, so that concurrent
+     * inserts stay distinct, whereas a put (which replaces the value) numbers them, so that equal puts agree.
+     */
     private String name(@Nullable Item item, String identity, Map<String, Integer> counts) {
         if (item == null) {
             return id != null ? identity : StoredList.claimNextName(identity, edit.tag(), counts);

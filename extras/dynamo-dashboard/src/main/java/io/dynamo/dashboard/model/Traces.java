@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 /**
  * Assembles the traces of recent requests from the events of several nodes, which arrive in any order. The coordinator
  * reports a request with {@link RequestDone}, and each replica with {@link RequestServed}. If the node that received a
- * write (the entry node) forwarded it to the coordinator, both emit a {@code RequestDone}. Each expected report is a
- * future in a map. It is created by the report itself or by the event that waits for it, whichever arrives first.
+ * write (the entry node) forwarded it to the coordinator, both emit a {@code RequestDone}. Each report completes a
+ * future in a map, which is created by the report itself or by the event that waits for it, whichever arrives first.
  *
  * <p>The dashboard announces its own requests with {@link #expect}, to receive their traces. Thread-safe.
  */
@@ -43,7 +43,8 @@ public final class Traces {
 
     /**
      * The trace id of a request, and its coordinator's report. The two reports of a forwarded write share an instance,
-     * which they find by the write id (the id that all attempts of a write have in common).
+     * which they find by the write id (the id that all attempts of a write have in common). A read has no
+     * write id, and gets an instance of its own.
      */
     private record Write(long id, CompletableFuture<ReportedRequest> coordinated) {}
 

@@ -49,7 +49,7 @@ export function createRing(root, cluster, act, player, regions) {
     if (state.some((part, i) => part !== view.band?.[i])) { view.band = state; layers.band.replaceChildren(...band()); highlightNode(view.highlighted); }
     const aim = -360 * cluster.turnOf(view.key);
     layers.band.style.transition = view.turned ? "" : "none";
-    view.turned = true;
+    view.turned = true; // only the first rotation is not animated
     view.turn += ((aim - view.turn) % 360 + 540) % 360 - 180; // rotate the shorter way round
     layers.band.style.transformOrigin = `${x}px ${y}px`;
     layers.band.style.transform = `rotate(${view.turn}deg)`;
@@ -66,6 +66,7 @@ export function createRing(root, cluster, act, player, regions) {
     (view.next ?? cluster.next).forEach((next, p) => { if (next !== cluster.owners[p]) moves.set(next, (moves.get(next) ?? "") + slice(x, y, radius - BAND - 5, radius + 3, (p + 0.05) / count, (p + 0.95) / count)); });
     const taken = [...moves].map(([id, d]) => s("path", { class: "taken", fill: colour(id), d }));
     const spot = (turn) => polar(x, y, radius - BAND - 8, turn);
+    // `cluster.spots` lists the keys that are drawn as dots.
     const dots = cluster.spots.length > DOTS_MAX
       ? [s("path", { class: "dots", d: turns().map((turn) => `M${spot(turn).map((value) => value.toFixed(1)).join(" ")}h0`).join("") })]
       : cluster.spots.map((key) => {
@@ -116,6 +117,7 @@ export function createRing(root, cluster, act, player, regions) {
         s("text", { x: tx, y: ty + 5, "text-anchor": "middle" }, initials(id)));
     });
     const primariesWidth = stepsToReach(primaries.length) * CELL;
+    // The key's name is on a "flag" above the ring, at 7.9 pixels per character. Captions begin to its right.
     const afterFlag = (Math.min(view.key.length, 20) * 7.9 + 48) / 2 / (2 * Math.PI * (outer + 7));
     const small = radius < 200;
     const arcs = [["keeps", Math.max(begin, afterFlag), begin + primariesWidth, primaries.length === 1 ? "replica" : small ? "replicas" : `${primaries.length} replicas`], ["next", begin + primariesWidth, begin + steps * CELL, steps * CELL - primariesWidth > CELL * 1.5 ? (small ? "fallbacks" : "fallback nodes") : ""]];
