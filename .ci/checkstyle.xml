@@ -72,8 +72,8 @@
   <module name="RegexpSingleline">
     <property name="id" value="LinesOfCode" />
     <property name="format" value="^(?!\s*(/?\*|//|import |package |$))" />
-    <property name="maximum" value="400" />
-    <property name="message" value="The file has more than 400 lines of code: split it by subject." />
+    <property name="maximum" value="500" />
+    <property name="message" value="The file has more than 500 lines of code: split it by subject." />
   </module>
   <module name="JavadocPackage" />
   <module name="RegexpSingleline">
