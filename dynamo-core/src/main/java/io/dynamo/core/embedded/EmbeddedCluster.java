@@ -134,15 +134,15 @@ final class EmbeddedCluster implements LocalCluster {
     }
 
     /**
-     * Returns whether a node has a recent heartbeat from the current run (incarnation) of each other live node. Being
-     * connected is not enough: a connection whose last heartbeat predates the healing may still time out.
+     * Returns whether a node has a recent answer from the current run (incarnation) of each other live node. Being
+     * connected is not enough: a connection whose last answer predates the healing may still time out.
      */
     private boolean isReconnected(EmbeddedNode node) {
         return running.values().stream()
                 .filter(other -> other != node && other.health().live())
                 .allMatch(other -> !(node.core().membership().peer(other.id()) instanceof PeerLink link)
                         || (link.incarnationId() == other.core().membership().incarnationId()
-                                && node.runtime().nanoTime() - link.lastHeartbeatNanos()
+                                && node.runtime().nanoTime() - link.lastAnswerNanos()
                                         < PeerLink.HEARTBEAT_TIMEOUT_NANOS / 2));
     }
 

@@ -1,0 +1,75 @@
+package io.dynamo.tests.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dynamo.api.Codec;
+import io.dynamo.api.DynamoConfig;
+import io.dynamo.api.Reconciler;
+import io.dynamo.api.Store;
+import io.dynamo.testkit.SimulatedCluster;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Which links a faulty node keeps, and where reads look while disks are full. */
+class SickNodeTest {
+    private final SimulatedCluster cluster = SimulatedCluster.start(
+            1, 5, DynamoConfig.empty().with("storage.engine", "rocksdb").with("cluster.partitions", 16));
+
+    @Test
+    void pausedNode_keepsItsLinks() {
+        cluster.pause("a", Duration.ofSeconds(20));
+
+        assertThat(cluster.runUntil(() -> !missingAtA().isEmpty(), Duration.ofSeconds(25))).isFalse();
+    }
+
+    @Test
+    void nodeThatPausesRepeatedly_dropsOnlyTheLinkToADeadMember() {
+        cluster.crash("b");
+        for (int i = 0; i < 4; i++) {
+            cluster.pause("a", Duration.ofSeconds(2));
+            cluster.run(Duration.ofSeconds(3));
+        }
+
+        assertThat(missingAtA()).containsExactly("b");
+    }
+
+    @Test
+    void nodeWhoseMessagesNeverArrive_stopsServing() {
+        List.of("b", "c", "d", "e").forEach(other -> cluster.disconnect("a", other));
+        cluster.run(Duration.ofSeconds(4));
+
+        assertThat(cluster.open("a").health().serving()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void writesThatWentAroundFullDisks_areReadAndDeleted(int fullDisks) {
+        List<String> keys = IntStream.range(0, 40).mapToObj(i -> "key" + i).toList();
+        Store<String> notes = cluster.open("a").store("notes", Codec.utf8(), Reconciler.siblings());
+        notes.put("first", "note");
+        cluster.ids().subList(0, fullDisks).forEach(id -> cluster.fillDisk(id, true));
+        cluster.run(Duration.ofSeconds(10));
+        keys.forEach(key -> notes.put(key, "note"));
+
+        assertThat(keys).allMatch(key -> notes.get(key).value().isPresent());
+        assertThat(notes.getAll(keys).reads().values())
+                .hasSameSizeAs(keys)
+                .allMatch(read -> read.value().isPresent());
+        keys.subList(20, 40).forEach(notes::delete);
+
+        cluster.heal();
+        for (int round = 0; round < 30; round++) {
+            assertThat(keys.stream().filter(key -> notes.get(key).value().isPresent()))
+                    .containsExactlyElementsOf(keys.subList(0, 20));
+            cluster.run(Duration.ofMillis(100));
+        }
+    }
+
+    private List<String> missingAtA() {
+        return cluster.open("a").health().missing();
+    }
+}
