@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -222,6 +223,14 @@ final class Quorum {
             }
         }
         return true;
+    }
+
+    /** Returns the primaries of the first list that have neither answered nor refused the request. */
+    Stream<Peer> unansweredPrimaries() {
+        return Arrays.stream(firstList().peers(), 0, firstList().primaryCount()).filter(primary -> {
+            ReplicaCall call = callTo(primary);
+            return call == null || !(call.isOk() || call.status == Status.FAILED);
+        });
     }
 
     /**

@@ -43,6 +43,11 @@ abstract class QuorumRequest extends CoordinatedRequest {
     /** Waits for late answers end at multiples of this, so that many requests share one timer. */
     private static final long STRAGGLERS_END_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
+    /** A request waits for primaries that may answer soon for its timeout divided by this. */
+    private static final int PRIMARY_WAIT_DIVISOR = 3;
+    /** How often a request that waits for primaries checks whether their links have returned. */
+    private static final long RELINK_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
     final Quorum quorum;
     final List<ReplicaCall> calls;
 
@@ -54,6 +59,8 @@ abstract class QuorumRequest extends CoordinatedRequest {
     private long lastAskNanos;
     // Suspends evaluate() while several replicas are being asked, because this node may answer synchronously.
     private boolean isAsking;
+    // Until when, counted from its start, the request may wait for primaries; 0 if it has not had to.
+    private long primaryWaitEndNanos;
     private boolean hasResult;
     private boolean isFinished;
 
@@ -194,6 +201,9 @@ abstract class QuorumRequest extends CoordinatedRequest {
         if (nowNanos - lastAskNanos >= hedgeNanos() && nextIndex < targetCount) {
             recordSendReason("hedge");
             askNext();
+        }
+        if (primaryWaitEndNanos > 0) {
+            askRelinkedPrimaries();
         }
         int newlyOverdue = 0;
         for (ReplicaCall call : calls) {
@@ -352,7 +362,11 @@ abstract class QuorumRequest extends CoordinatedRequest {
             return;
         }
         while (!hasResult) {
-            if (quorum.isMet() && maySucceed() && !askNewPrimaries()) {
+            boolean isMet = quorum.isMet();
+            if (isMet && awaitsPrimaries()) {
+                scheduleWake();
+                return;
+            } else if (isMet && maySucceed() && !askNewPrimaries()) {
                 hasResult = true;
                 succeed();
             } else if (!primariesNeededAsFallbacks().isEmpty()) {
@@ -377,6 +391,44 @@ abstract class QuorumRequest extends CoordinatedRequest {
         } else {
             finish();
         }
+    }
+
+    /**
+     * Returns whether a quorum that relies on fallbacks should wait for a primary, so that reads and writes meet there.
+     * After the wait, the fallbacks count (ADR 0022).
+     */
+    private boolean awaitsPrimaries() {
+        if (quorum.isMetByPrimaries() || quorum.unansweredPrimaries().noneMatch(this::mayAnswerSoon)) {
+            return false;
+        }
+        if (primaryWaitEndNanos == 0) {
+            primaryWaitEndNanos = elapsedNanos() + (deadlineNanos - startNanos) / PRIMARY_WAIT_DIVISOR;
+        }
+        return elapsedNanos() < primaryWaitEndNanos;
+    }
+
+    /**
+     * When this node's isolation ends, its links return one by one, so an answer of any member announces the others.
+     * A write has its own, shorter wait for a primary that is up, unless heartbeats show that the network is slow.
+     */
+    private boolean mayAnswerSoon(Peer primary) {
+        if (primary.isExpectedBack() && quorum.anyCall(call -> call.isOk() && !call.peer.isSelf())) {
+            return true;
+        }
+        boolean isWaiting = primaryWaitEndNanos > 0;
+        return primary.isUp() && (isWaiting || !quorum.isWrite() || 2 * primary.longestTripNanos() > resendNanos);
+    }
+
+    private void askRelinkedPrimaries() {
+        quorum.unansweredPrimaries().filter(Peer::isLinked).forEach(primary -> {
+            ReplicaCall call = quorum.callTo(primary);
+            if (call == null) {
+                ask(primary);
+            } else if (!call.isOpen()) {
+                call.reopen();
+                ask(call);
+            }
+        });
     }
 
     /** Returns whether the request may succeed now that the quorum is reached. */
@@ -439,6 +491,9 @@ abstract class QuorumRequest extends CoordinatedRequest {
         } else {
             if (startNanos + maxWaitNanos() > now) {
                 wake = Math.min(wake, startNanos + maxWaitNanos());
+            }
+            if (primaryWaitEndNanos > 0) {
+                wake = Math.min(wake, now + RELINK_CHECK_NANOS);
             }
             if (askAgainNanos() > 0) {
                 wake = Math.min(wake, Math.max(now + 1, lastAskNanos + askAgainNanos()));

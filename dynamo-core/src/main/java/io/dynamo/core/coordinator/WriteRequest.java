@@ -53,7 +53,7 @@ final class WriteRequest extends QuorumRequest {
      * A write waits for slow primaries for the retry base divided by this, before it settles for fallbacks. A
      * forwarding node waits twice as long for its coordinator.
      */
-    private static final int PRIMARY_WAIT_DIVISOR = 16;
+    private static final int SLOW_PRIMARY_DIVISOR = 16;
 
     private final StoredKey key;
     private final WriteCommand command;
@@ -334,7 +334,7 @@ final class WriteRequest extends QuorumRequest {
     long maxWaitNanos() {
         for (ReplicaCall call : calls) {
             if (!call.isPrimary) {
-                return retryBaseNanos / PRIMARY_WAIT_DIVISOR + awaitedDistanceNanos();
+                return retryBaseNanos / SLOW_PRIMARY_DIVISOR + awaitedDistanceNanos();
             }
         }
         return 0;

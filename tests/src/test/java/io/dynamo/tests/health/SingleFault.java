@@ -1,0 +1,74 @@
+package io.dynamo.tests.health;
+
+import io.dynamo.testkit.SimulatedCluster;
+import java.time.Duration;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/** The ways in which one node can be faulty, while the other nodes and the links between them work. */
+enum SingleFault {
+    CRASH,
+    WIPE,
+    PAUSE,
+    /** The node runs for a second or less between its pauses. */
+    REPEATED_PAUSES,
+    ISOLATED,
+    /** The node is isolated, and its links return one by one within 600 ms. */
+    LINKS_RETURN_IN_TURN,
+    ONE_BROKEN_LINK,
+    /** None of the node's messages arrive. */
+    MUTED,
+    /** No message reaches the node. */
+    DEAF,
+    /** The network holds all messages to and from the node, and then delivers them at once. */
+    CLOGGED,
+    SLOW_NETWORK,
+    SLOW_DISK,
+    HUNG_DISK,
+    FULL_DISK,
+    WRONG_CLOCK;
+
+    /** Starts the fault, and schedules its end. */
+    void inject(SimulatedCluster cluster, String node, Duration length, RandomGenerator random) {
+        List<String> others =
+                cluster.ids().stream().filter(id -> !id.equals(node)).toList();
+        switch (this) {
+            case CRASH -> cluster.crash(node);
+            case WIPE -> cluster.wipe(node);
+            case PAUSE -> cluster.pause(node, length);
+            case REPEATED_PAUSES -> {
+                for (long at = 0; at < length.toMillis(); at += random.nextInt(1_000)) {
+                    Duration pause = Duration.ofMillis(Math.min(length.toMillis() - at, random.nextInt(300, 4_500)));
+                    cluster.after(Duration.ofMillis(at), () -> cluster.pause(node, pause));
+                    at += pause.toMillis();
+                }
+            }
+            case ISOLATED, LINKS_RETURN_IN_TURN -> cluster.isolate(node);
+            case ONE_BROKEN_LINK -> {
+                cluster.disconnect(node, others.get(0));
+                cluster.disconnect(others.get(0), node);
+            }
+            case MUTED -> others.forEach(other -> cluster.disconnect(node, other));
+            case DEAF -> others.forEach(other -> cluster.disconnect(other, node));
+            case CLOGGED -> {
+                others.forEach(other -> cluster.clog(node, other, length));
+                others.forEach(other -> cluster.clog(other, node, length));
+            }
+            case SLOW_NETWORK -> cluster.slow(node, random.nextInt(100, 1_000));
+            case SLOW_DISK -> cluster.slowDisk(node, random.nextInt(100, 1_000));
+            case HUNG_DISK -> cluster.hangDisk(node, true);
+            case FULL_DISK -> cluster.fillDisk(node, true);
+            case WRONG_CLOCK -> cluster.jumpClock(node, Duration.ofHours(random.nextBoolean() ? 1 : -1));
+        }
+        if (this != LINKS_RETURN_IN_TURN) {
+            cluster.after(length, cluster::heal);
+            return;
+        }
+        for (String other : others) {
+            cluster.after(length.plusMillis(random.nextInt(600)), () -> {
+                cluster.reconnect(node, other);
+                cluster.reconnect(other, node);
+            });
+        }
+    }
+}

@@ -1,0 +1,77 @@
+package io.dynamo.tests.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dynamo.api.DynamoConfig;
+import io.dynamo.testkit.SimulatedCluster;
+import io.dynamo.tests.health.SequentialCalls.Defect;
+import io.dynamo.testsupport.Tier;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * With default quorums and one faulty node of three or five, calls on the healthy nodes succeed, and each read sees the
+ * last acknowledged write. Calls on the faulty node may fail. Clients use that node too, so its answers are checked.
+ */
+@Tag("deep")
+@Tag("nightly")
+class SingleFaultSimTest {
+    private static final int SEEDS = Integer.getInteger("fault.seeds", Tier.size(4, 40));
+    private static final int DENSE_RATE = 500;
+    // The calls that have piled up in front of the node arrive at once when the fault ends.
+    private static final int BACKLOG_RATE = 50_000;
+    private static final int SPARSE_RATE = 40;
+    private static final Duration EDGE = Duration.ofMillis(200);
+
+    @ParameterizedTest
+    @EnumSource(SingleFault.class)
+    void oneFaultyNode_isInvisible(SingleFault fault) {
+        List<Defect> defects = new ArrayList<>();
+        List<String> violations = new ArrayList<>();
+        int ended = 0;
+        for (int seed = 1; seed <= SEEDS; seed++) {
+            SequentialCalls calls = run(fault, seed);
+            ended += calls.ended;
+            defects.addAll(calls.defects);
+            for (Defect defect : calls.defects) {
+                if (!defect.involvesFaultyNode() || !defect.isFailure()) {
+                    violations.add("seed " + seed + ": " + defect);
+                }
+            }
+        }
+        long failed = defects.stream().filter(Defect::isFailure).count();
+        System.out.printf(
+                "%s: %d calls, %d failed, %d stale, %d violations%n",
+                fault, ended, failed, defects.size() - failed, violations.size());
+        assertThat(ended).isGreaterThan(1_000 * SEEDS);
+        assertThat(violations).isEmpty();
+    }
+
+    /** Every fourth cluster has three nodes. Every third fault ends before the links time out, or about then. */
+    private static SequentialCalls run(SingleFault fault, int seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        int nodes = seed % 4 == 0 ? 3 : 5;
+        Duration length = Duration.ofMillis(seed % 3 == 0 ? random.nextInt(500, 4_000) : random.nextInt(4_000, 14_000));
+        DynamoConfig config = DynamoConfig.empty().with("storage.engine", "rocksdb").with("cluster.partitions", 32);
+        SimulatedCluster cluster = SimulatedCluster.start(seed, nodes, config);
+        String faulty = cluster.ids().get(random.nextInt(nodes));
+        SequentialCalls calls = new SequentialCalls(cluster, faulty, random);
+
+        calls.run(Duration.ofMillis(random.nextInt(1_000, 2_000)), DENSE_RATE);
+        Duration end = cluster.now().plus(length);
+        fault.inject(cluster, faulty, length, random);
+        calls.run(EDGE, DENSE_RATE);
+        calls.run(length.minus(EDGE.multipliedBy(2)), SPARSE_RATE);
+        calls.run(end.minus(cluster.now()), DENSE_RATE);
+        calls.run(Duration.ofMillis(3), BACKLOG_RATE);
+        calls.run(Duration.ofSeconds(1), DENSE_RATE);
+        calls.run(Duration.ofSeconds(5), SPARSE_RATE);
+        cluster.run(Duration.ofSeconds(10));
+        return calls;
+    }
+}
