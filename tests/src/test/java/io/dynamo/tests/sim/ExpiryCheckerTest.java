@@ -86,6 +86,20 @@ class ExpiryCheckerTest {
     }
 
     @Test
+    void expiredValue_isExtendedByAReplacedSibling_onlyIfTheReadReturnsThatSibling() {
+        written(KEY, 0, 1, 0);
+        written(KEY, 1, 2, LIFE);
+        cluster.run(Duration.ofSeconds(2));
+        judge.writesBlindly(2);
+        CausalContext all = CausalContext.of(List.of(written(KEY, 2, 3, 0).dot()), List.of());
+
+        judge.judge(KEY, List.of(0, 1, 2), all, time.now());
+        assertThat(violations).isEmpty();
+        judge.judge(KEY, List.of(1, 2), all, time.now());
+        assertThat(violations).singleElement().asString().endsWith("has returned with a later write");
+    }
+
+    @Test
     void expiredValueThatReturnsWithARetry_isExemptOnlyIfOneOfItsCoordinatorsLackedIt() {
         Version expired = written(KEY, 0, 1, LIFE);
         cluster.run(Duration.ofSeconds(2));
