@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Lists the harm that removing members, raising N or dropping a store would cause, as sentences for the operator. A
@@ -34,8 +35,13 @@ final class Consequences {
      * @param freeBytes the free storage space of each member; contains only the members that are up
      * @param recovering the members that have lost data, and have not recovered it yet
      * @param sizes the size of each moving partition that a primary has reported
+     * @param copied for each member that is up, how much of each partition it has received in an unfinished change
      */
-    record Survey(Map<String, Long> freeBytes, List<String> recovering, Map<Integer, PartitionSize> sizes) {
+    record Survey(
+            Map<String, Long> freeBytes,
+            List<String> recovering,
+            Map<Integer, PartitionSize> sizes,
+            Map<String, Map<Integer, PartitionSize>> copied) {
 
         boolean isUp(String id) {
             return freeBytes.containsKey(id);
@@ -166,18 +172,24 @@ final class Consequences {
 
     /** Reports members that would receive more data than they have free space for. */
     private void addFullMembers() {
-        Map<String, Long> gains = new TreeMap<>();
-        for (Move move : new Moves(settings, after.placement(), after.latestPlacement()).withSizes(survey.sizes())) {
-            move.to().stream()
-                    .filter(id -> !move.from().contains(id))
-                    .forEach(id -> gains.merge(id, move.bytes() + move.keys() * KEY_OVERHEAD_BYTES, Long::sum));
-        }
-        gains.forEach((id, bytes) -> {
+        Moves moves = new Moves(settings, after.placement(), after.latestPlacement());
+        List<Move> planned = moves.withSizes(survey.sizes());
+        survey.copied().forEach((id, copied) -> {
+            // Data that has already arrived is missing from the free space, and must not count twice.
+            Stream<Move> arrived =
+                    moves.withSizes(copied).stream().filter(move -> copied.containsKey(move.partition()));
+            long bytes = gainedBytes(id, planned.stream()) - gainedBytes(id, arrived);
             long free = Math.max(0, survey.freeBytes().getOrDefault(id, Long.MAX_VALUE));
             if (bytes > free) {
                 sentences.add("node " + id + " would be full, and refuse writes: it gets about " + bytes
                         + " bytes, and has room for " + free);
             }
         });
+    }
+
+    private static long gainedBytes(String id, Stream<Move> moves) {
+        return moves.filter(move -> Moves.isGainFor(id, move))
+                .mapToLong(move -> move.bytes() + move.keys() * KEY_OVERHEAD_BYTES)
+                .sum();
     }
 }

@@ -32,6 +32,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -190,7 +191,19 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection {
                 .toList();
         List<Integer> moving =
                 toView(after).moves().stream().map(Move::partition).distinct().toList();
-        return statuses.sizes(moving).thenApply(sizes -> new Survey(freeBytes, recovering, sizes));
+        Map<String, Map<Integer, PartitionSize>> copied = new TreeMap<>();
+        CompletableFuture<?> measured = CompletableFuture.completedFuture(null);
+        for (String id : freeBytes.keySet()) {
+            List<Integer> incoming = now.moves().stream()
+                    .filter(move -> Moves.isGainFor(id, move))
+                    .map(Move::partition)
+                    .distinct()
+                    .toList();
+            // The members measure in parallel, but their results are added one after another.
+            measured = measured.thenCombine(statuses.sizesOn(id, incoming), (previous, sizes) -> copied.put(id, sizes));
+        }
+        return measured.thenCombine(
+                statuses.sizes(moving), (previous, sizes) -> new Survey(freeBytes, recovering, sizes, copied));
     }
 
     private Membership toView(Preview preview, ClusterChange change) {

@@ -94,6 +94,11 @@ final class Moves {
         return size;
     }
 
+    /** Returns whether a move makes a member a new primary. */
+    static boolean isGainFor(String id, Move move) {
+        return move.to().contains(id) && !move.from().contains(id);
+    }
+
     static List<String> primaries(Placement placement, int partition, int n) {
         return Arrays.stream(placement.preferenceList(partition))
                 .limit(n)

@@ -27,7 +27,9 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Collects what the members report: their status, their free space, and the sizes of partitions. A member is
@@ -151,13 +153,28 @@ final class StatusCollector {
 
     /** Returns the partition sizes that arrive in time. Measuring is costly, so only one request runs at a time. */
     CompletableFuture<Map<Integer, PartitionSize>> sizes(List<Integer> partitions) {
+        // Only the first primaries, up to the smallest N of any store, hold the data of all stores.
+        return sizes(
+                partitions,
+                partition -> Arrays.stream(core.routing().preferenceList(partition))
+                        .limit(core.routing().replicasMin()));
+    }
+
+    /** Returns the sizes of one member's copies, which may be incomplete. */
+    CompletableFuture<Map<Integer, PartitionSize>> sizesOn(String id, List<Integer> partitions) {
+        return sizes(
+                partitions, partition -> Stream.ofNullable(core.membership().peer(id)));
+    }
+
+    private CompletableFuture<Map<Integer, PartitionSize>> sizes(
+            List<Integer> partitions, IntFunction<Stream<Peer>> replicas) {
         long endNanos = core.runtime().nanoTime() + SIZES_TIMEOUT.toNanos();
         Map<Integer, PartitionSize> sizes = new TreeMap<>();
         List<Peer> failed = new ArrayList<>();
         CompletableFuture<?> done = CompletableFuture.completedFuture(null);
         for (int partition : partitions) {
             done = done.thenComposeAsync(
-                    previous -> measure(partition, endNanos, failed, sizes),
+                    previous -> measure(partition, replicas, endNanos, failed, sizes),
                     core.firstLane().lane()::executeLater);
         }
         return done.thenApply(last -> sizes);
@@ -165,10 +182,12 @@ final class StatusCollector {
 
     /** Asks one primary for a size. Skips primaries that failed earlier, as each request would wait for its timeout. */
     private CompletableFuture<Void> measure(
-            int partition, long endNanos, List<Peer> failed, Map<Integer, PartitionSize> sizes) {
-        // Only the first primaries, up to the smallest N of any store, hold the data of all stores.
-        Peer primary = Arrays.stream(core.routing().preferenceList(partition))
-                .limit(core.routing().replicasMin())
+            int partition,
+            IntFunction<Stream<Peer>> replicas,
+            long endNanos,
+            List<Peer> failed,
+            Map<Integer, PartitionSize> sizes) {
+        Peer primary = replicas.apply(partition)
                 .filter(peer -> peer.isLinked() && !failed.contains(peer))
                 .findFirst()
                 .orElse(null);
@@ -181,7 +200,7 @@ final class StatusCollector {
                 .thenAccept(answer -> sizes.put(partition, answer.getSize()))
                 .exceptionallyCompose(failure -> {
                     failed.add(primary);
-                    return measure(partition, endNanos, failed, sizes);
+                    return measure(partition, replicas, endNanos, failed, sizes);
                 });
     }
 
