@@ -22,6 +22,15 @@ groups:
           summary: "Unreachable members: {{ $value }}."
           runbook: docs/monitoring.md#dynamomembermissing
 
+      - alert: DynamoMemberFlapping
+        # A single outage does not fire this, however many members it affects.
+        expr: increase(dynamo_members_suspicions_total[5m]) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "Members repeatedly stop responding to node {{ $labels.node }}."
+          runbook: docs/monitoring.md#dynamomemberflapping
+
       - alert: DynamoHintsOld
         expr: max by (job, target) (dynamo_hints_oldest_seconds) > 3600
         labels: { severity: warning }
@@ -52,6 +61,14 @@ groups:
         annotations:
           summary: "Node {{ $labels.node }} has found {{ $value }} partitions whose data is lost."
           runbook: docs/monitoring.md#dynamopartitionslost
+
+      - alert: DynamoRequestsFailing
+        expr: sum by (job, node) (rate(dynamo_requests_failed_total[2m])) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "On node {{ $labels.node }}, {{ $value | humanize }} requests fail per second."
+          runbook: docs/monitoring.md#dynamorequestsfailing
 
       - alert: DynamoRequestsShed
         expr: rate(dynamo_requests_shed_total[2m]) > 0

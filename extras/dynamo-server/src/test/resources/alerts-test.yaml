@@ -38,6 +38,29 @@ tests:
       - { expr: *firing, eval_time: 60m }
       - { expr: *firing, eval_time: 61m, exp_samples: [{ labels: '{alertname="DynamoHintsOld", target="c"}', value: 1 }] }
 
+  # Node a suspects a member every three minutes. Node b suspects nine at once, and restarts later.
+  - interval: 1m
+    input_series:
+      - *serving
+      - { series: 'dynamo_members_suspicions_total{node="a"}', values: 0 1x2 2x2 3x2 4x2 5x2 6x9 }
+      - { series: 'dynamo_members_suspicions_total{node="b"}', values: 0 9x9 0x14 }
+    promql_expr_test:
+      - { expr: *firing, eval_time: 15m }
+      - { expr: *firing, eval_time: 16m, exp_samples: [{ labels: '{alertname="DynamoMemberFlapping", node="a"}', value: 1 }] }
+      - { expr: *firing, eval_time: 22m }
+
+  # Requests fail in two stores in turn on node a, and in one burst on node b.
+  - interval: 1m
+    input_series:
+      - *serving
+      - { series: 'dynamo_requests_failed_total{node="a", store="carts"}', values: 0+5x3 15x8 }
+      - { series: 'dynamo_requests_failed_total{node="a", store="notes"}', values: 0x3 5+5x3 20x4 }
+      - { series: 'dynamo_requests_failed_total{node="b", store="notes"}', values: 0 900x11 }
+    promql_expr_test:
+      - { expr: *firing, eval_time: 5m }
+      - { expr: *firing, eval_time: 6m, exp_samples: [{ labels: '{alertname="DynamoRequestsFailing", node="a"}', value: 1 }] }
+      - { expr: *firing, eval_time: 10m }
+
   # Two members are down in turn, with a gap between them.
   - interval: 1m
     input_series:
