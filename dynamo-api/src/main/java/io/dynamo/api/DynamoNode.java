@@ -36,7 +36,7 @@ public interface DynamoNode extends Dynamo {
      * may be the node itself.
      *
      * <p>The node may still be recovering data when this method returns. In a rolling restart, wait for
-     * {@link io.dynamo.api.admin.Health#ready()} before you stop the next node.
+     * {@link io.dynamo.api.admin.Health#ready()} on every node before you stop the next node.
      *
      * @throws ConfigException if the configuration is invalid; the exception lists every problem found
      * @throws StorageFailedException if the storage cannot be opened or is corrupt

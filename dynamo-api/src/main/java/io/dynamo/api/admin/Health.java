@@ -7,7 +7,7 @@ import java.util.List;
  *
  * <p>Use {@code live} to decide whether to restart the node, and {@code serving} to decide whether to send requests to
  * it. Use {@code recovered} as the readiness probe of a platform that restarts nodes, such as Kubernetes. In a rolling
- * restart that you control, wait for {@code ready} before you stop the next node.
+ * restart that you control, wait for {@code ready} on every node before you stop the next node.
  *
  * @param live false only if a restart can help, as after a storage failure. A node stays live while its disk is slow
  *     or hangs, and while its in-memory storage is full

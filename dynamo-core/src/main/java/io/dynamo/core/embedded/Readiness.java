@@ -115,7 +115,7 @@ public final class Readiness {
     }
 
     private static String readyMessage(EmbeddedNode node) {
-        return node.otherMembers().isEmpty() ? "ready" : "ready: the next node may be stopped";
+        return node.otherMembers().isEmpty() ? "ready" : "ready: once all nodes are, the next one may be stopped";
     }
 
     /** Logs once that the node is ready. The runtime cancels this when the node is closed. */

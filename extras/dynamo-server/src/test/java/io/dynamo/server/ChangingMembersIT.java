@@ -229,7 +229,7 @@ class ChangingMembersIT {
         for (String id : List.copyOf(cluster.running())) {
             cluster.stop(id);
             cluster.start(id);
-            cluster.client(id).awaitHealth(HealthResponse::getReady);
+            cluster.running().forEach(each -> cluster.client(each).awaitHealth(HealthResponse::getReady));
         }
     }
 }

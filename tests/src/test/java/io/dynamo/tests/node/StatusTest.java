@@ -84,6 +84,12 @@ class StatusTest {
             cluster.network.lose(sent -> sent.touches("b") && sent.touches("c"));
             cluster.time.run(Duration.ofSeconds(5));
 
+            // Node a sees nothing wrong itself, which is why status and wait-ready use the reports of all members.
+            assertThat(status(cluster, "a").getNodesList())
+                    .map(NodeStatus::getReady)
+                    .containsExactly(true, false, false);
+            assertThat(List.of("a", "b", "c"))
+                    .noneMatch(id -> status(cluster, id).getHealthy());
             assertThat(status(cluster, "a").getUnresponsiveList()).isEmpty();
             assertThat(problems(status(cluster, "a")))
                     .satisfiesExactly(
