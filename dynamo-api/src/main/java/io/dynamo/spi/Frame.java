@@ -54,6 +54,16 @@ public interface Frame {
     }
 
     /**
+     * Returns the node that the sender expects at the address, even if any node may receive this frame. A transport
+     * that finds another node there should resolve the address again.
+     *
+     * @return the node id; empty if the sender expects no particular node, as at a seed
+     */
+    default String expectedNode() {
+        return receiver();
+    }
+
+    /**
      * Wraps bytes that were received from the network.
      *
      * @param bytes exactly one message. The array is not copied, and decoded values point into it, so it must never

@@ -225,6 +225,10 @@ final class RingCache {
         StreamObserver<RingResponse> answer = new StreamObserver<>() {
             @Override
             public void onNext(RingResponse response) {
+                // A stale DNS record can lead to another member. A mere seed may lead to any of them.
+                boolean isIntended = node.equals(addressOf(response.getNode()))
+                        || !known.members().contains(node);
+                channels.verify(node, isIntended && response.getCluster().equals(cluster()));
                 onRingResponse(node, response);
                 channels.clearSuspicion(node);
             }

@@ -14,16 +14,18 @@ public final class MessageFrame implements Frame {
     private final Envelope envelope;
     // The node id of the recipient; empty if any node may receive the frame.
     private final String receiver;
+    private final String expectedNode;
     // Null until first needed. Not synchronized, because racing threads compute the same bytes.
     private @Nullable Frame encoded;
 
     public MessageFrame(Envelope envelope) {
-        this(envelope, /* receiver= */ "");
+        this(envelope, /* receiver= */ "", /* expectedNode= */ "");
     }
 
-    public MessageFrame(Envelope envelope, String receiver) {
+    public MessageFrame(Envelope envelope, String receiver, String expectedNode) {
         this.envelope = envelope;
         this.receiver = receiver;
+        this.expectedNode = expectedNode;
     }
 
     /**
@@ -71,6 +73,11 @@ public final class MessageFrame implements Frame {
     @Override
     public String receiver() {
         return receiver;
+    }
+
+    @Override
+    public String expectedNode() {
+        return expectedNode;
     }
 
     @Override

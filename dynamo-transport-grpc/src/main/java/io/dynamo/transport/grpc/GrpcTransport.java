@@ -68,7 +68,7 @@ final class GrpcTransport implements Transport {
     @Override
     public boolean send(Address to, Frame frame) {
         GrpcEndpoint open = endpoint;
-        return open != null && open.peer(to).offer(frame.encoded(), frame.receiver());
+        return open != null && open.peer(to).offer(frame.encoded(), frame.receiver(), frame.expectedNode());
     }
 
     @Override
