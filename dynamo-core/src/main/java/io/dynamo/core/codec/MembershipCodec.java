@@ -40,7 +40,8 @@ final class MembershipCodec {
 
     // In these two lists, the index of a constant is its number in the protocol: append, never reorder.
     static final List<StoreMode> MODES = List.of(StoreMode.UNDECIDED, StoreMode.LWW, StoreMode.SIBLINGS);
-    private static final List<StorageState> STORAGE_STATES = List.of(StorageState.values());
+    private static final List<StorageState> STORAGE_STATES = List.of(
+            StorageState.WRITABLE, StorageState.OVERLOADED, StorageState.FULL, StorageState.FAILED, StorageState.SLOW);
 
     static final List<Row> ROWS = List.of(
             Row.of(

@@ -1,6 +1,7 @@
 package io.dynamo.tests.health;
 
 import io.dynamo.spi.KeySpace;
+import io.dynamo.spi.WriteBatch;
 import io.dynamo.tests.scripted.TestCluster;
 import io.dynamo.tests.scripted.TestEngine;
 import java.time.Duration;
@@ -16,7 +17,12 @@ enum Fault {
     DOWN,
     PAUSED,
     ISOLATED,
+    MUTED,
+    BROKEN_LINK,
     WRONG_CLOCK;
+
+    static final int MEMORY_BYTES = 1 << 20;
+    private static final byte BALLAST = 0x7f;
 
     /** Returns whether an affected node still responds to probes, scrapes and clients. */
     boolean responds() {
@@ -33,14 +39,18 @@ enum Fault {
                     engine.damage(
                             KeySpace.RECORDS,
                             engine.entries(KeySpace.RECORDS).get(0).getKey());
-                case FULL_MEMORY -> engine.isFull = true;
-                case SLOW_DISK -> engine.writeQueueFill = 0.6;
+                case FULL_MEMORY -> fill(engine);
+                case SLOW_DISK -> engine.setSyncTime(cluster.time, Duration.ofSeconds(3));
                 case DOWN -> cluster.kill(id);
                 case PAUSED -> {
                     cluster.standStill(id);
                     cluster.network.hold(sent -> affected.stream().anyMatch(sent::touches));
                 }
                 case ISOLATED -> cluster.network.lose(sent -> affected.stream().anyMatch(sent::touches));
+                case MUTED -> cluster.network.lose(sent -> affected.contains(sent.from()));
+                case BROKEN_LINK ->
+                    cluster.network.lose(
+                            sent -> sent.isBetween("a", "b") || (affected.contains("c") && sent.isBetween("c", "d")));
                 case WRONG_CLOCK -> cluster.stepClock(id, clockError(affected, id));
             }
         }
@@ -57,16 +67,29 @@ enum Fault {
                     cluster.kill(id);
                     cluster.start(id);
                 }
-                case FULL_MEMORY -> engine.isFull = false;
-                case SLOW_DISK -> engine.writeQueueFill = 0;
+                case FULL_MEMORY -> free(engine);
+                case SLOW_DISK -> engine.setSyncTime(cluster.time, Duration.ZERO);
                 case DOWN -> cluster.start(id);
                 case PAUSED -> cluster.resume(id);
-                case ISOLATED -> cluster.network.heal();
+                case ISOLATED, MUTED, BROKEN_LINK -> cluster.network.heal();
                 case WRONG_CLOCK ->
                     cluster.stepClock(id, clockError(affected, id).negated());
             }
         }
         cluster.network.deliverHeld(1);
+    }
+
+    /** Uses up the engine's space with entries that the node never reads. */
+    private static void fill(TestEngine engine) {
+        for (byte i = 0; i < 100 && !engine.isFull(); i++) {
+            engine.prepare(new WriteBatch().put(KeySpace.META, new byte[] {BALLAST, i}, new byte[MEMORY_BYTES / 50]));
+        }
+    }
+
+    private static void free(TestEngine engine) {
+        for (byte i = 0; i < 100; i++) {
+            engine.prepare(new WriteBatch().delete(KeySpace.META, new byte[] {BALLAST, i}));
+        }
     }
 
     private static Duration clockError(List<String> affected, String id) {

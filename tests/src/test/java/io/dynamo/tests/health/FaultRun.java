@@ -5,6 +5,7 @@ import io.dynamo.api.admin.Health;
 import io.dynamo.metrics.NodeMetrics;
 import io.dynamo.proto.ClusterStatus;
 import io.dynamo.tests.scripted.TestCluster;
+import io.dynamo.tests.scripted.TestEngine;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -37,7 +38,9 @@ final class FaultRun implements AutoCloseable {
     FaultRun(Fault fault, boolean isOnAll) {
         this.fault = fault;
         this.affected = isOnAll ? NODES : List.of("a");
-        NODES.forEach(id -> cluster.engine(id).isInMemory = fault == Fault.FULL_MEMORY);
+        if (fault == Fault.FULL_MEMORY) {
+            NODES.forEach(id -> cluster.changeEngine(id, TestEngine.inMemory(Fault.MEMORY_BYTES)));
+        }
         NODES.forEach(cluster::start);
         cluster.link();
         IntStream.range(0, 20).forEach(i -> cluster.text("a").put("old" + i, "value"));
@@ -111,7 +114,7 @@ final class FaultRun implements AutoCloseable {
         List<String> ids = responding.stream()
                 .filter(id -> check.test(cluster.node(id).health()))
                 .toList();
-        return Map.of(NODES, "all", NODES.subList(1, 4), "others", List.of(), "none")
+        return Map.of(NODES, "all", NODES.subList(1, 4), "others", NODES.subList(2, 4), "other two", List.of(), "none")
                 .getOrDefault(ids, ids.toString());
     }
 

@@ -35,14 +35,27 @@ class FaultTableTest {
     /** Long enough for each alert to fire and to end, except for those that wait for an hour. */
     private static final Duration ALERTS_SETTLE = Duration.ofMinutes(7);
 
-    record Row(Fault fault, boolean isOnAll, List<String> checks, String status, String log, String alerts) {
+    record Row(
+            Fault fault,
+            boolean isOnAll,
+            List<String> checks,
+            String client,
+            String status,
+            String log,
+            String alerts) {
         static Row parse(String line) {
             List<String> cells = Stream.of(line.replace("`", "").split("\\|"))
                     .map(String::strip)
                     .toList();
             Fault fault = Fault.valueOf(cells.get(1).toUpperCase(Locale.ROOT).replace(' ', '_'));
             return new Row(
-                    fault, cells.get(2).equals("all"), cells.subList(3, 7), cells.get(7), cells.get(8), cells.get(9));
+                    fault,
+                    cells.get(2).equals("all"),
+                    cells.subList(3, 7),
+                    cells.get(7),
+                    cells.get(8),
+                    cells.get(9),
+                    cells.get(10));
         }
 
         @Override
@@ -94,6 +107,10 @@ class FaultTableTest {
                 run.run(duration);
             });
             softly.assertThat(checks(run)).as("checks, %s", row).isEqualTo(row.checks());
+            // Clients need real gRPC, so this checks only that the column follows from the nodes' answers.
+            softly.assertThat(run.passing(Health::serving).equals("none") ? "no" : "yes")
+                    .as("client, %s", row)
+                    .isEqualTo(row.client());
             softly.assertThat(run.status().map(FaultTableTest::describe).orElse(NOTHING))
                     .as("status, %s", row)
                     .containsSubsequence(row.status().split("(?<=^\\d,) "));

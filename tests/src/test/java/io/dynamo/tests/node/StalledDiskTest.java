@@ -80,7 +80,7 @@ class StalledDiskTest {
     void pauseOfTheProcess_isNotBlamedOnTheDisk() {
         cluster.hangDisk("a", true);
         notes("b").put("k", "v");
-        cluster.run(Duration.ofSeconds(6));
+        cluster.run(Duration.ofSeconds(1));
         cluster.pause("a", Duration.ofMinutes(1));
 
         cluster.run(Duration.ofSeconds(61));
