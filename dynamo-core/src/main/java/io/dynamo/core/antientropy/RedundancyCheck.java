@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * the check is done (ADR 0024).
  *
  * <p>The remaining copy may be a hint, and Merkle trees do not include hints. So the check first waits until all
- * members have <em>caught up</em>: they are connected, and have nothing to recover or hand off. Then it asks one
+ * members have <em>caught up</em>: they can store data, and have nothing to recover or hand off. Then it asks one
  * primary of each partition to compare it with all the others. Partitions for which that fails are retried every
  * second.
  *
@@ -87,7 +87,10 @@ public final class RedundancyCheck {
 
     private boolean haveAllCaughtUp() {
         return recovery.incompleteCount(services.node().partitions()) == 0
-                && Stream.of(services.routing().members()).allMatch(peer -> peer.isLinked() && !peer.isCatchingUp());
+                && Stream.of(services.routing().members())
+                        .allMatch(peer -> peer.isLinked()
+                                && !peer.isCatchingUp()
+                                && !services.storageOf(peer).rejectsNewData());
     }
 
     /**

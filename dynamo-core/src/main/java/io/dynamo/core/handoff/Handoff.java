@@ -305,7 +305,9 @@ public final class Handoff {
 
     private boolean isReachable(Peer target) {
         Long until = backOffUntilNanos.get(target.id());
-        return target.isUp() && (until == null || services.runtime().nanoTime() - until >= 0);
+        return target.isUp()
+                && services.canStore(target)
+                && (until == null || services.runtime().nanoTime() - until >= 0);
     }
 
     private boolean isInFlight(Delivery delivery) {

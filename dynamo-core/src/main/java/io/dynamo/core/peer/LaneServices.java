@@ -2,6 +2,7 @@ package io.dynamo.core.peer;
 
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.datadir.RecoveryState;
+import io.dynamo.core.datadir.StorageState;
 import io.dynamo.core.events.EventSink;
 import io.dynamo.core.metrics.NodeStats;
 import io.dynamo.core.replica.Replica;
@@ -43,6 +44,16 @@ public record LaneServices(
     /** Returns whether this node may lack data of a store, so that it rejects reads of a partition. */
     public boolean isRecovering(String store, int partition) {
         return primaries.isRecovering(recovery(), store, partition);
+    }
+
+    /** Returns the state of a member's storage: the current one for this node, else that of the last heartbeat. */
+    public StorageState storageOf(Peer member) {
+        return member.isSelf() ? node.storage().state() : member.storage();
+    }
+
+    /** Returns whether a member is connected, and can store at least deletes. */
+    public boolean canStore(Peer member) {
+        return member.isLinked() && storageOf(member) != StorageState.FAILED;
     }
 
     public NodeSettings settings() {

@@ -223,13 +223,12 @@ public final class PurgeLane implements PartitionListener {
                     .startNextRound();
         } else {
             checking.add(partition);
-            // This node cannot lead a round now. If it should and records are due, report the disconnected members.
+            // This node cannot lead a round now. If it should and records are due, report the unavailable members.
             runLocalWork(SPOT_CHECK_ENTRIES, release -> {
                 boolean isAnyDue = !readDuePage(partition, services.runtime().wallMillis(), null, SPOT_CHECK_ENTRIES)
                         .candidates()
                         .isEmpty();
-                onChecked(
-                        partition, isAnyDue && isFirstPrimary(partition) ? disconnectedMembers(partition) : List.of());
+                onChecked(partition, isAnyDue && isFirstPrimary(partition) ? unavailableMembers(partition) : List.of());
                 release.run();
             });
         }
@@ -243,7 +242,7 @@ public final class PurgeLane implements PartitionListener {
     boolean mayStartRound(int partition) {
         return isStable(partition)
                 && isFirstPrimary(partition)
-                && disconnectedMembers(partition).isEmpty();
+                && unavailableMembers(partition).isEmpty();
     }
 
     /**
@@ -259,9 +258,9 @@ public final class PurgeLane implements PartitionListener {
         return services.routing().ownRank(partition) == 0;
     }
 
-    private List<String> disconnectedMembers(int partition) {
+    private List<String> unavailableMembers(int partition) {
         return Arrays.stream(services.routing().preferenceList(partition))
-                .filter(peer -> !peer.isLinked())
+                .filter(peer -> !services.canStore(peer))
                 .map(Peer::id)
                 .toList();
     }
