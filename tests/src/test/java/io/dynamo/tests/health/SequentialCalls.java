@@ -71,7 +71,9 @@ final class SequentialCalls {
             List<String> ids = cluster.ids();
             DynamoNode node = cluster.node(random.nextBoolean() ? faulty : ids.get(random.nextInt(ids.size())));
             // The simulator returns a restarted node earlier than DynamoNode.open would.
-            if (node != null && !idle.isEmpty() && (stores.containsKey(node) || node.health().serving())) {
+            if (node != null
+                    && !idle.isEmpty()
+                    && (stores.containsKey(node) || node.health().serving())) {
                 start(node, idle.remove());
             }
         }
@@ -110,8 +112,9 @@ final class SequentialCalls {
     private CompletionStage<?> read(AsyncStore<String> store, Key key, long[] seen) {
         CompletionStage<ReadResult<String>> call = random.nextBoolean()
                 ? store.get(key.name)
-                : store.getAll(List.of(key.name)).thenApply(all -> Optional.ofNullable(all.reads().get(key.name))
-                        .orElseThrow(() -> new IllegalStateException(all.toString())));
+                : store.getAll(List.of(key.name))
+                        .thenApply(all -> Optional.ofNullable(all.reads().get(key.name))
+                                .orElseThrow(() -> new IllegalStateException(all.toString())));
         return call.thenAccept(read -> {
             seen[0] = number(read.value());
             key.lastRead = read;

@@ -23,7 +23,8 @@ class SickNodeTest {
     void pausedNode_keepsItsLinks() {
         cluster.pause("a", Duration.ofSeconds(20));
 
-        assertThat(cluster.runUntil(() -> !missingAtA().isEmpty(), Duration.ofSeconds(25))).isFalse();
+        assertThat(cluster.runUntil(() -> !missingAtA().isEmpty(), Duration.ofSeconds(25)))
+                .isFalse();
     }
 
     @Test

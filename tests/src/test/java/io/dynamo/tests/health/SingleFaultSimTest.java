@@ -57,7 +57,8 @@ class SingleFaultSimTest {
         SplittableRandom random = new SplittableRandom(seed);
         int nodes = seed % 4 == 0 ? 3 : 5;
         Duration length = Duration.ofMillis(seed % 3 == 0 ? random.nextInt(500, 4_000) : random.nextInt(4_000, 14_000));
-        DynamoConfig config = DynamoConfig.empty().with("storage.engine", "rocksdb").with("cluster.partitions", 32);
+        DynamoConfig config =
+                DynamoConfig.empty().with("storage.engine", "rocksdb").with("cluster.partitions", 32);
         SimulatedCluster cluster = SimulatedCluster.start(seed, nodes, config);
         String faulty = cluster.ids().get(random.nextInt(nodes));
         SequentialCalls calls = new SequentialCalls(cluster, faulty, random);
