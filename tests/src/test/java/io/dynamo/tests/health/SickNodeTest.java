@@ -46,6 +46,18 @@ class SickNodeTest {
         assertThat(cluster.open("a").health().serving()).isFalse();
     }
 
+    @Test
+    void joiningNode_besideOneDeadMemberOfThree_isServing() {
+        SimulatedCluster three =
+                SimulatedCluster.start(1, 3, DynamoConfig.empty().with("cluster.partitions", 16));
+        three.crash("c");
+        String joining = three.join();
+        three.run(Duration.ofSeconds(30));
+
+        three.open(joining).store("notes", Codec.utf8(), Reconciler.siblings()).put("key", "note");
+        assertThat(three.open(joining).health().serving()).isTrue();
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
     void writesThatWentAroundFullDisks_areReadAndDeleted(int fullDisks) {
