@@ -6,7 +6,6 @@ import io.dynamo.api.ReplicaAnswer;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteId;
 import io.dynamo.client.mapping.ErrorMapper;
-import io.dynamo.client.proto.AdminGrpc;
 import io.dynamo.client.proto.Failure;
 import io.dynamo.client.proto.Failure.Kind;
 import io.dynamo.client.tls.ConnectionErrors;
@@ -53,7 +52,7 @@ final class FailoverCall<Q, A> {
      * @param request creates the request of one attempt; the argument says whether an earlier attempt may have arrived
      * @param id the id by which nodes recognize the retries of a write; null for a request that changes nothing
      * @param timeout the time limit for all attempts together
-     * @param isHedged whether to ask the next node while one does not answer
+     * @param hedge when to ask the next node while one does not answer
      */
     record Operation<Q, A>(
             String name,
@@ -61,7 +60,15 @@ final class FailoverCall<Q, A> {
             Function<Boolean, Q> request,
             @Nullable WriteId id,
             Duration timeout,
-            boolean isHedged) {}
+            Hedge hedge) {}
+
+    enum Hedge {
+        /** After the failover delay. */
+        SOON,
+        /** After a quarter of the timeout, for a request on which even a healthy node may work for long. */
+        LATE,
+        NEVER
+    }
 
     private final Operation<Q, A> operation;
     private final Channels channels;
@@ -164,7 +171,7 @@ final class FailoverCall<Q, A> {
 
     private void setTimer(long delayNanos, Runnable task) {
         cancelTimer();
-        if (operation.isHedged() && next < nodes.size() && !result.isDone()) {
+        if (operation.hedge() != Hedge.NEVER && next < nodes.size() && !result.isDone()) {
             try {
                 failoverTimer = channels.loop().schedule(task, delayNanos, TimeUnit.NANOSECONDS);
             } catch (RejectedExecutionException e) {
@@ -183,10 +190,7 @@ final class FailoverCall<Q, A> {
 
     private long failoverDelayNanos() {
         long shareNanos = operation.timeout().toNanos() / NODES_PER_TIMEOUT;
-        // A status request gets the longer delay: even a healthy node waits seconds for an unresponsive member.
-        return operation.method().equals(AdminGrpc.getStatusMethod())
-                ? shareNanos
-                : Math.min(shareNanos, channels.failoverNanos);
+        return operation.hedge() == Hedge.LATE ? shareNanos : Math.min(shareNanos, channels.failoverNanos);
     }
 
     /** Tries the next node, unless a node with an open attempt still answers other calls, or all others are down. */
@@ -277,7 +281,7 @@ final class FailoverCall<Q, A> {
                 isRefused = true;
             }
             // A call that is not hedged has no failover timer, so it detects an unresponsive node when it times out.
-            boolean isOverdue = failure == null && !operation.isHedged() && leftNanos() <= 0;
+            boolean isOverdue = failure == null && operation.hedge() == Hedge.NEVER && leftNanos() <= 0;
             if (isOverdue && channels.unresponsiveNanos(attempt.node) >= failoverDelayNanos()) {
                 channels.suspect(attempt.node);
             }

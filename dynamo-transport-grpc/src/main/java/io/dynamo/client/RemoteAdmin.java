@@ -4,6 +4,7 @@ import io.dynamo.api.UnavailableException;
 import io.dynamo.api.admin.ClusterAdmin;
 import io.dynamo.api.admin.ClusterChange;
 import io.dynamo.api.admin.StoreView;
+import io.dynamo.client.FailoverCall.Hedge;
 import io.dynamo.client.proto.AdminGrpc;
 import io.dynamo.client.proto.InspectRequest;
 import io.dynamo.client.proto.InspectResponse;
@@ -70,7 +71,7 @@ final class RemoteAdmin implements ClusterAdmin, Inspection {
                 isRetry -> StatusRequest.newBuilder().setCluster(cluster).build(),
                 /* id= */ null,
                 STATUS_LIMIT,
-                /* isHedged= */ true);
+                Hedge.LATE);
         return connection
                 .askAny(operation, response -> response.getMembership().getRing())
                 .thenApplyAsync(Function.identity(), connection.runtime().callbacks());
@@ -96,7 +97,12 @@ final class RemoteAdmin implements ClusterAdmin, Inspection {
                 .setRequest(adminRequest)
                 .build();
         FailoverCall.Operation<InspectRequest, InspectResponse> operation = new FailoverCall.Operation<>(
-                "node " + member, AdminGrpc.getInspectMethod(), isRetry -> request, null, connection.timeout(), false);
+                "node " + member,
+                AdminGrpc.getInspectMethod(),
+                isRetry -> request,
+                null,
+                connection.timeout(),
+                Hedge.NEVER);
         return connection
                 .askMember(operation, member, InspectResponse::getRing)
                 .thenApplyAsync(
@@ -137,7 +143,7 @@ final class RemoteAdmin implements ClusterAdmin, Inspection {
                 /* id= */ null,
                 limit,
                 // A change may take long, so a slow response is no reason to ask a second node.
-                /* isHedged= */ false);
+                Hedge.NEVER);
         return connection
                 .askAny(operation, io.dynamo.proto.Membership::getRing)
                 .thenApply(MembershipMapper::toMembership);

@@ -1,7 +1,6 @@
 package io.dynamo.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.dynamo.api.Codec;
@@ -10,7 +9,6 @@ import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.Option;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
-import io.dynamo.api.UnavailableException;
 import io.dynamo.client.ScriptedNode.Answer;
 import io.dynamo.spi.Address;
 import io.dynamo.transport.grpc.CapturedLog;
@@ -179,11 +177,11 @@ class ClientZoneIT {
         eu.forEach(node -> node.answer(Answer.FROZEN));
 
         for (int i = 0; i < eu.size(); i++) {
-            assertThatThrownBy(() -> store.scan("", Option.timeout(Duration.ofMillis(100)))
-                            .toList())
-                    .isInstanceOf(UnavailableException.class);
+            assertThat(store.scan("", SOON)).isEmpty();
         }
+        int asked = asked(eu);
 
         assertThat(store.scan("", SOON)).isEmpty();
+        assertThat(asked(eu)).isEqualTo(asked);
     }
 }

@@ -149,7 +149,12 @@ class SlowNodeIT {
     private CompletableFuture<FailoverCall.Answered<GetResponse>> getAtFirstNode(Duration timeout) {
         channels.slowNodes.addLatency(false, 1);
         var get = new FailoverCall.Operation<>(
-                "get", KeyValueGrpc.getGetMethod(), again -> GetRequest.getDefaultInstance(), null, timeout, true);
+                "get",
+                KeyValueGrpc.getGetMethod(),
+                again -> GetRequest.getDefaultInstance(),
+                null,
+                timeout,
+                FailoverCall.Hedge.SOON);
         Route route = client.ring().route("s", "k", false);
         return new FailoverCall<>(
                         get, new Calls(channels, 1 << 20), route, client.ring().localZoneNodes(), false)

@@ -119,18 +119,20 @@ class SickNodeIT {
             Application viaNew = new Application("new");
             Application viaNode = new Application("node");
             viaOld.call(old);
+            old.store("listed", Codec.utf8(), Reconciler.siblings()).put("key", "value");
             enter(state, cluster);
             CompletableFuture<Void> end = new CompletableFuture<>();
             List<CompletableFuture<Integer>> rounds = List.of(
                     repeat(end, 100, () -> viaOld.call(old)),
                     repeat(end, 100, () -> viaNode.call(healthy)),
                     repeat(end, 700, () -> viaNew.connectAndCall(seeds)),
+                    repeat(end, 150, () -> checkScans(old)),
                     repeat(end, 1_500, () -> checkStatus(seeds)));
             FaultyMachine machine = FaultyMachine.of(name, SICK);
             try {
                 suffer(cluster, machine, state, fault);
                 end.complete(null);
-                System.out.println(name + ": rounds of the old client, a node, new clients and status: "
+                System.out.println(name + ": rounds of the old client, a node, new clients, scans and status: "
                         + rounds.stream().map(CompletableFuture::join).toList());
             } finally {
                 end.complete(null);
@@ -230,6 +232,12 @@ class SickNodeIT {
                     return rounds;
                 },
                 callers);
+    }
+
+    private static void checkScans(Dynamo dynamo) {
+        Store<String> listed = dynamo.store("listed", Codec.utf8(), Reconciler.siblings());
+        assertThat(listed.keys()).containsExactly("key");
+        assertThat(listed.scan("")).hasSize(1);
     }
 
     private static void checkStatus(String seeds) {
