@@ -65,6 +65,11 @@ final class HeartbeatSender {
         isCatchingUp = catchingUp;
     }
 
+    /** Returns whether a member, which may be this node, reports that it has data to recover or hand off. */
+    boolean reportsCatchingUp(PeerLink link) {
+        return link.isSelf() ? isCatchingUp.getAsBoolean() : link.isLinked() && link.isCatchingUp();
+    }
+
     /** Records the time for the next heartbeat number, from which {@link #isTooOld} bounds the age of frames. */
     void beginRound() {
         times.recordSample(lastNumber.get() + 1, services.runtime().nanoTime());

@@ -16,8 +16,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which links a faulty node keeps, and where reads look while disks are full. */
 class SickNodeTest {
-    private final SimulatedCluster cluster = SimulatedCluster.start(
-            1, 5, DynamoConfig.empty().with("storage.engine", "rocksdb").with("cluster.partitions", 16));
+    private static final DynamoConfig CONFIG =
+            DynamoConfig.empty().with("storage.engine", "rocksdb").with("cluster.partitions", 16);
+
+    private final SimulatedCluster cluster = SimulatedCluster.start(1, 5, CONFIG);
 
     @Test
     void pausedNode_keepsItsLinks() {
@@ -80,6 +82,26 @@ class SickNodeTest {
                     .containsExactlyElementsOf(keys.subList(0, 20));
             cluster.run(Duration.ofMillis(100));
         }
+    }
+
+    @Test
+    void writesThatWentAroundFullDisks_areReadDuringALongHandoff() {
+        SimulatedCluster slow = SimulatedCluster.start(1, 5, CONFIG.with("hints.rate", "1KiB"));
+        List<String> keys = IntStream.range(0, 100).mapToObj(i -> "key" + i).toList();
+        Store<String> notes = slow.open("a").store("notes", Codec.utf8(), Reconciler.siblings());
+        notes.put("first", "note");
+        List.of("a", "b").forEach(id -> slow.fillDisk(id, true));
+        slow.run(Duration.ofSeconds(10));
+        keys.forEach(key -> notes.put(key, "note".repeat(500)));
+
+        slow.heal();
+        slow.run(Duration.ofSeconds(15));
+
+        assertThat(keys.stream().filter(key -> notes.get(key).value().isEmpty()))
+                .isEmpty();
+        assertThat(slow.open("c").health().ready()).isFalse();
+        assertThat(slow.runUntil(() -> slow.open("c").health().ready(), Duration.ofMinutes(5)))
+                .isTrue();
     }
 
     private List<String> missingAtA() {
