@@ -224,7 +224,7 @@ abstract class QuorumRequest extends CoordinatedRequest {
         for (; newlyOverdue > 0; newlyOverdue--) {
             askNext();
         }
-        resendNanos = withBackoff(resendNanos);
+        resendNanos = primaryWaitEndNanos > 0 ? resendNanos : withBackoff(resendNanos);
         isAsking = false;
         evaluate();
     }
@@ -407,16 +407,20 @@ abstract class QuorumRequest extends CoordinatedRequest {
         return elapsedNanos() < primaryWaitEndNanos;
     }
 
-    /**
-     * When this node's isolation ends, its links return one by one, so an answer of any member announces the others.
-     * A write has its own, shorter wait for a primary that is up, unless heartbeats show that the network is slow.
-     */
     private boolean mayAnswerSoon(Peer primary) {
-        if (primary.isExpectedBack() && quorum.anyCall(call -> call.isOk() && !call.peer.isSelf())) {
+        // Another member answers after this node was isolated, or only after a resend: the fault was probably at this
+        // node, whose links now return one by one.
+        if (quorum.anyCall(call -> call.isOk()
+                && !call.peer.isSelf()
+                && (primary.isExpectedBack() || (call.isOverdue && primary.isLinked())))) {
             return true;
         }
-        boolean isWaiting = primaryWaitEndNanos > 0;
-        return primary.isUp() && (isWaiting || !quorum.isWrite() || 2 * primary.longestTripNanos() > resendNanos);
+        // A write that has asked a primary over a fast network has its own, shorter wait.
+        boolean hasOwnWait = quorum.isWrite()
+                && primaryWaitEndNanos == 0
+                && quorum.callTo(primary) != null
+                && 2 * primary.longestTripNanos() <= resendNanos;
+        return primary.isUp() && !hasOwnWait;
     }
 
     private void askRelinkedPrimaries() {
