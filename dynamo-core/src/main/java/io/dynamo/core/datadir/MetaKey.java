@@ -46,6 +46,9 @@ public record MetaKey(String name) {
     /** By store: the mode and N of its definition. They are part of the key, so writes may arrive in any order. */
     public static final MetaKey STORE = new MetaKey("store/");
 
+    /** By store, like {@link #STORE}: the definition with which it was used before any member had answered. */
+    public static final MetaKey DEFERRED_STORE = new MetaKey("deferred-store/");
+
     /** By member: the data directory that it had when this node connected to it. */
     public static final MetaKey LINKED_DIRECTORY = new MetaKey("directory/");
 

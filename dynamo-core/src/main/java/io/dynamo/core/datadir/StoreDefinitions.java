@@ -50,6 +50,8 @@ public final class StoreDefinitions {
     // False until a member has sent its definitions. Until then, this node leaves the defaults (siblings, default N)
     // undecided, because in a merge they would override what the cluster has already defined.
     private volatile boolean hasPeerDefinitions;
+    // The definitions that wait for that. They are stored too, because their stores may hold acknowledged writes.
+    private final ConcurrentMap<String, StoreDefinition> deferred = new ConcurrentSkipListMap<>();
     // The generation of each store's data on this node. A definition's may be higher: it can arrive before the drop.
     private volatile Map<String, Long> generations = Collections.emptyMap();
     private volatile Set<String> dropping = Collections.emptySet();
@@ -64,14 +66,19 @@ public final class StoreDefinitions {
         this.settings = settings;
         this.runtime = runtime;
         this.meta = meta;
-        for (String key : meta.getAll(MetaKey.STORE).keySet()) {
+        load(MetaKey.STORE, (name, stored) -> update(name, stored::merge));
+        load(MetaKey.DEFERRED_STORE, (name, stored) -> deferred.merge(name, stored, StoreDefinition::merge));
+        settings.stores().forEach((name, store) -> define(name, store.definition()));
+    }
+
+    private void load(MetaKey kind, BiConsumer<String, StoreDefinition> into) {
+        for (String key : meta.getAll(kind).keySet()) {
             // The key is name/mode/N, followed by /generation unless that is 0.
             String[] parts = key.split("/", -1);
             long generation = parts.length > 3 ? Long.parseLong(parts[3]) : 0;
             StoreMode mode = StoreMode.valueOf(parts[1]);
-            update(parts[0], new StoreDefinition(mode, Integer.parseInt(parts[2]), generation)::merge);
+            into.accept(parts[0], new StoreDefinition(mode, Integer.parseInt(parts[2]), generation));
         }
-        settings.stores().forEach((name, store) -> define(name, store.definition()));
     }
 
     /** Sets the listener for definitions that this node makes itself. It runs before the store is used. */
@@ -85,6 +92,19 @@ public final class StoreDefinitions {
 
     public SortedMap<String, StoreDefinition> all() {
         return new TreeMap<>(known);
+    }
+
+    /** Returns the stores that exist, including those whose definitions wait for the first answer of a member. */
+    public SortedMap<String, StoreDefinition> listed() {
+        SortedMap<String, StoreDefinition> listed = new TreeMap<>(deferred);
+        known.forEach((name, current) -> listed.put(name, completed(current, listed.getOrDefault(name, current))));
+        listed.values().removeIf(StoreDefinition::isEmpty);
+        return listed;
+    }
+
+    /** Fills in the undecided parts from a deferred definition, unless the store was dropped since. */
+    private static StoreDefinition completed(StoreDefinition current, StoreDefinition wanted) {
+        return current.generation() == wanted.generation() ? current.orElse(wanted) : current;
     }
 
     /** Returns a number that is equal on nodes with equal definitions. */
@@ -101,16 +121,18 @@ public final class StoreDefinitions {
     public void ensureDefined(String name, StoreMode expected) {
         StoreDefinition current = of(name);
         if (current.mode() == StoreMode.UNDECIDED || current.n() == StoreDefinition.UNDECIDED_N) {
-            if (!known.containsKey(name) && known.size() >= STORES_MAX) {
+            if (!known.containsKey(name) && !deferred.containsKey(name) && known.size() + deferred.size() >= STORES_MAX) {
                 throw new IllegalArgumentException("cannot create store " + name + ": the limit is " + STORES_MAX
                         + " stores, dropped ones included");
             }
             boolean isCallersChoice = settings.store(name).reconciler().isEmpty();
             StoreMode mode = expected == StoreMode.LWW && isCallersChoice ? expected : StoreMode.SIBLINGS;
-            define(
-                    name,
-                    settings.store(name).definition().orElse(new StoreDefinition(mode, StoreDefinition.DEFAULT_N)));
+            StoreDefinition wanted = settings.store(name).definition().orElse(new StoreDefinition(mode, StoreDefinition.DEFAULT_N));
+            define(name, wanted);
             current = of(name);
+            if (current.mode() == StoreMode.UNDECIDED) {
+                defer(name, current.orElse(wanted));
+            }
         }
         if (expected != StoreMode.UNDECIDED && current.mode() != StoreMode.UNDECIDED && expected != current.mode()) {
             throw new IllegalArgumentException("store " + name + " is defined with mode = " + text(current.mode())
@@ -126,6 +148,7 @@ public final class StoreDefinitions {
     /** Defines the configured stores, and warns of contradictions. Call it once all members have responded. */
     public void defineConfigured(Placement placement) {
         hasPeerDefinitions = true;
+        defineDeferred();
         settings.stores().forEach((name, store) -> {
             define(name, store.definition());
             ignoredReconciler(name)
@@ -187,11 +210,12 @@ public final class StoreDefinitions {
     public void learn(Map<String, StoreDefinition> theirs) {
         theirs.forEach(this::learn);
         hasPeerDefinitions = true;
+        defineDeferred();
     }
 
     private void learn(String name, StoreDefinition definition) {
         if (update(name, definition::merge)) {
-            persist(name);
+            persist(MetaKey.STORE.of(key(name, of(name))));
         }
     }
 
@@ -236,9 +260,29 @@ public final class StoreDefinitions {
         return generations.getOrDefault(name, 0L);
     }
 
+    private void defer(String name, StoreDefinition wanted) {
+        if (!wanted.equals(deferred.put(name, wanted))) {
+            persist(MetaKey.DEFERRED_STORE.of(key(name, wanted)));
+        }
+        if (hasPeerDefinitions) { // the first member has answered meanwhile
+            defineDeferred();
+        }
+    }
+
+    private void defineDeferred() {
+        deferred.forEach((name, wanted) -> {
+            decide(name, before -> completed(before, wanted));
+            deferred.remove(name, wanted);
+        });
+    }
+
     private void define(String name, StoreDefinition wanted) {
-        if (update(name, before -> before.orElse(hasPeerDefinitions ? wanted : wanted.withDefaultsUndecided()))) {
-            persist(name);
+        decide(name, before -> before.orElse(hasPeerDefinitions ? wanted : wanted.withDefaultsUndecided()));
+    }
+
+    private void decide(String name, UnaryOperator<StoreDefinition> change) {
+        if (update(name, change)) {
+            persist(MetaKey.STORE.of(key(name, of(name))));
             onDefined.accept(name, of(name));
         }
     }
@@ -260,11 +304,11 @@ public final class StoreDefinitions {
     }
 
     /** Stores a definition and syncs it at once, because a later sync by another thread might not include it. */
-    private void persist(String name) {
+    private void persist(MetaKey definition) {
         meta.sync(
-                MetaKey.STORE.of(key(name, of(name))).put(new byte[0]),
+                definition.put(new byte[0]),
                 () -> {},
-                failure -> runtime.schedule(RETRY_NANOS, () -> persist(name)));
+                failure -> runtime.schedule(RETRY_NANOS, () -> persist(definition)));
     }
 
     static String key(String name, StoreDefinition definition) {

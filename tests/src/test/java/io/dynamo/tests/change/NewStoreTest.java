@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dynamo.api.AsyncStore;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
+import io.dynamo.api.Option;
 import io.dynamo.api.Reconciler;
+import io.dynamo.api.admin.StoreDrop;
 import io.dynamo.api.admin.StoreMode;
 import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.api.admin.StoreView;
@@ -20,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Stores come with a rolling deployment, and a contradiction fails only the opening of its store (ADR 0044). */
 class NewStoreTest {
@@ -181,5 +184,27 @@ class NewStoreTest {
         assertKnownEverywhere("orders", StoreMode.LWW, 3);
         assertThatThrownBy(() -> hosts.await(all.get("k")))
                 .hasMessageContaining("store orders is defined with mode = lww");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void storeFirstWrittenWithoutPeers_isListed(boolean restarts) {
+        live.stop("a", "b", "c");
+        live.start("c", 3);
+        hosts.await(orders("c", Reconciler.siblings()).put("k", "paid", Context.none(), Option.w(1)));
+        if (restarts) {
+            live.stop("c");
+            live.start("c", 3);
+        }
+        List<StoreView> alone = live.node("c").admin().stores();
+        live.start("a", 1);
+        live.start("b", 2);
+
+        assertKnownEverywhere("orders", StoreMode.SIBLINGS, 3);
+        assertThat(alone).contains(new StoreView("orders", StoreMode.SIBLINGS, 3));
+
+        hosts.await(live.node("a").admin().change(new StoreDrop("orders", true)));
+        restart("c");
+        assertThat(live.node("c").admin().stores()).extracting(StoreView::name).doesNotContain("orders");
     }
 }
