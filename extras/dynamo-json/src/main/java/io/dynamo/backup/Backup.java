@@ -53,6 +53,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Not thread-safe. Writing blocks; an interrupt ends it with {@link InterruptedIOException}.
  */
 public final class Backup {
+    private static final int SYMBOLIC_LINKS_MAX = 40;
+
     private final Dynamo dynamo;
     private final Set<String> selectedStores = new TreeSet<>();
     private boolean mayDegrade;
@@ -116,16 +118,19 @@ public final class Backup {
 
     /**
      * Writes the backup to a file that only its owner may read. It replaces an earlier file only once it is complete
-     * and synced to disk.
+     * and synced to disk. A symbolic link is followed, even if its target does not exist yet.
      *
      * @see #writeTo(OutputStream)
      */
     public Summary writeTo(Path file) throws IOException {
         Path target = file.toAbsolutePath();
+        for (int i = 0; i < SYMBOLIC_LINKS_MAX && Files.isSymbolicLink(target); i++) {
+            target = target.resolveSibling(Files.readSymbolicLink(target));
+        }
         Path directory = target.getParent();
         if (directory == null
                 || !Files.isDirectory(directory)
-                || (Files.exists(target) && !Files.isRegularFile(target))) {
+                || Files.isSymbolicLink(target) || (Files.exists(file) && !Files.isRegularFile(file))) {
             throw new IOException(file + "; allowed: a regular file in a directory that exists");
         }
         Path part = Files.createTempFile(directory, "." + target.getFileName(), ".part");
@@ -253,7 +258,7 @@ public final class Backup {
                     if (replicas == 0) {
                         replicas = Math.max(1, primaryCount(name) - skippedReplicas);
                     }
-                    page = scan.next(Option.r(replicas));
+                    page = scan.next(Option.r(replicas), Option.pr(replicas));
                     pace.recordSuccess();
                 } catch (DynamoException e) {
                     if (mayDegrade && replicas > 1 && e instanceof QuorumException) {
@@ -302,12 +307,9 @@ public final class Backup {
         }
 
         private UnavailableException failedException(String reason, @Nullable DynamoException cause) {
-            boolean areAllUp = cause != null && pace.areAllUp();
             return new UnavailableException(
                     "the backup has failed: " + reason
-                            + (areAllUp
-                                    ? ". All members answer now: see their logs"
-                                    : ". Start the members that are down")
+                            + ". " + pace.advice()
                             + (mayDegrade ? "" : ", or ask for a degraded backup, which may lack recent writes"),
                     Outcome.NOT_APPLIED,
                     /* writeId= */ null,

@@ -18,6 +18,7 @@ final class Pace {
     private static final int CONCURRENCY_MAX = 128;
     private static final int HEAP_BYTES_PER_UNIT = 8 << 20; // per unit of concurrency
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final String START_MEMBERS = "Start the members that are down";
 
     private final Dynamo dynamo;
     private final Duration maxWait;
@@ -58,11 +59,18 @@ final class Pace {
         }
     }
 
-    boolean areAllUp() {
+    /** Returns what an operator should do after the maximum wait has passed. */
+    String advice() {
         try {
-            return status().getUnresponsiveList().isEmpty();
+            ClusterStatus status = status();
+            boolean areAllUp = status.getUnresponsiveList().isEmpty();
+            if (status.getMembership().getMovesCount() > 0 || status.getNodesList().stream().anyMatch(node -> node.getRecoveringCount() > 0)) {
+                return (areAllUp ? "" : START_MEMBERS + ", unless they are being removed. ")
+                        + "Wait until the membership change or recovery has finished (see dynamo status)";
+            }
+            return areAllUp ? "All members answer now: see their logs" : START_MEMBERS;
         } catch (DynamoException e) {
-            return false;
+            return START_MEMBERS;
         }
     }
 

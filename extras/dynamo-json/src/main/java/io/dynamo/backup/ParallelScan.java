@@ -37,7 +37,7 @@ final class ParallelScan {
     }
 
     /** Returns the next page, which may be empty. After a failure, the next call requests the same page again. */
-    List<Entry<byte[]>> next(Option quorum) throws InterruptedIOException {
+    List<Entry<byte[]>> next(Option... quorum) throws InterruptedIOException {
         while (requests.size() < positions.size()) {
             requests.add(store.scanPage(positions.get(requests.size()), quorum));
         }

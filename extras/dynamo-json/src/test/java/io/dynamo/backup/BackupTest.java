@@ -14,6 +14,7 @@ import io.dynamo.api.LocalCluster;
 import io.dynamo.api.Option;
 import io.dynamo.api.Store;
 import io.dynamo.api.UnavailableException;
+import io.dynamo.api.admin.MembershipChange;
 import io.dynamo.json.Counters;
 import java.io.IOException;
 import java.io.InputStream;
@@ -34,6 +35,8 @@ import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what a backup contains, and what it does while a member is down. */
@@ -217,6 +220,54 @@ class BackupTest {
         }
     }
 
+    @Test
+    @Tag("deep")
+    void degraded_needsOnePrimary_evenIfTheStoreSetsPr() throws IOException {
+        try (LocalCluster cluster = cluster(3, "stores.files.pr", "2")) {
+            store(cluster.node("a"), "files").put("k", bytes("x"), Option.w(3));
+            cluster.kill("b");
+            cluster.kill("c");
+            Backup backup = Backup.of(cluster.node("a")).degraded().maxWait(Duration.ofSeconds(1));
+
+            assertThat(backup.writeTo(file).keys()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    @Tag("deep")
+    void timeout_duringARemoval_saysToWait() {
+        try (LocalCluster cluster = cluster(4, "anti-entropy.rate", "16KiB")) {
+            Dynamo a = cluster.node("a");
+            for (int i = 0; i < 100; i++) {
+                store(a, "files").put("key" + i, new byte[40_000], Context.none());
+            }
+            cluster.kill("d");
+            patiently("d is down").until(() -> !cluster.node("a").health().missing().isEmpty());
+            var unused = a.admin().change(MembershipChange.remove("d").forced());
+            patiently("the removal").until(() -> !a.admin().members().moves().isEmpty());
+
+            assertThatThrownBy(() -> Backup.of(a).maxWait(Duration.ZERO).writeTo(file))
+                    .hasMessageContaining("Wait until");
+        }
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void symbolicLink_isKept_andItsTargetIsWritten() throws IOException {
+        try (LocalCluster cluster = cluster(1)) {
+            Path link = Files.createSymbolicLink(file.resolveSibling("latest"), file.getFileName());
+            for (String key : List.of("creates the target", "replaces it")) {
+                store(cluster.node("a"), "files").put(key, bytes("x"));
+                Backup.of(cluster.node("a")).writeTo(link);
+
+                assertThat(link).isSymbolicLink();
+                assertThat(keysInFile()).contains(key);
+            }
+            Path loop = Files.createSymbolicLink(file.resolveSibling("loop"), Path.of("loop"));
+            assertThatThrownBy(() -> Backup.of(cluster.node("a")).writeTo(loop)).hasMessageContaining("allowed: a regular file");
+        }
+    }
+
     /** Returns as soon as all members answer, long before the node has what it has missed. */
     private static CompletableFuture<?> restart(LocalCluster cluster, String id) {
         CompletableFuture<?> caughtUp =
@@ -231,7 +282,7 @@ class BackupTest {
 
     private List<String> keysInFile() throws IOException {
         List<String> keys = new ArrayList<>();
-        try (BackupReader reader = new BackupReader(file, false)) {
+        try (BackupReader reader = new BackupReader(file, Files.newInputStream(file), false)) {
             for (SavedKey saved = reader.next(); saved != null; saved = reader.next()) {
                 keys.add(saved.key());
             }
