@@ -17,12 +17,14 @@ import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import picocli.AutoComplete;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -59,6 +61,8 @@ final class DynamoCommand extends ChangeCommands {
     /** Standard output, for bytes. {@link #out} writes text to it. */
     final OutputStream output;
 
+    private final Map<String, String> overrides = new TreeMap<>();
+
     @Spec
     private CommandSpec spec;
 
@@ -94,8 +98,26 @@ final class DynamoCommand extends ChangeCommands {
             if (!name.startsWith("dynamo.")) {
                 throw new ParameterException(spec.commandLine(), "-D" + name + "; allowed: -Ddynamo.NAME=VALUE");
             }
-            System.setProperty(name, value);
+            overrides.put(name, value);
         });
+    }
+
+    /** Applies the options that all subcommands inherit, and refuses those that the given one would ignore. */
+    void applyCommonOptions(CommandLine command) {
+        String name = command.getCommandName();
+        boolean isNode = name.equals("serve");
+        boolean isClient = !isNode && !name.equals("monitor-backups") && !name.equals("completion");
+        if (seed != null && !isClient) {
+            throw new ParameterException(command, name + " does not use --connect" + (isNode ? ": to join a cluster, set -Ddynamo.cluster.seeds=" + seed : ""));
+        }
+        for (String property : overrides.keySet()) {
+            String setting = property.substring("dynamo.".length());
+            if (!(isNode ? Settings.isForNode(setting) : isClient && Settings.isForClient(setting))) {
+                String allowed = isNode ? "node settings" : isClient ? "-Ddynamo.client.*" : "no settings";
+                throw new ParameterException(command, name + " does not use -D" + property + "; allowed: " + allowed);
+            }
+        }
+        overrides.forEach(System::setProperty);
     }
 
     @Command(

@@ -6,6 +6,7 @@ import io.dynamo.api.Outcome;
 import io.dynamo.internal.Library;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
+import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -80,7 +81,7 @@ public final class Main {
     /** Builds the command line parser. Its output is UTF-8 in every locale, like keys and records. */
     static CommandLine commandLine(InputStream input, OutputStream output, String... args) {
         CommandLine dynamo = withCommands(new CommandLine(new DynamoCommand(input, output)), args)
-                .setOut(new PrintWriter(output, true, StandardCharsets.UTF_8))
+                .setOut(new PrintWriter(unchecked(output), true, StandardCharsets.UTF_8))
                 .setErr(new PrintWriter(System.err, true, StandardCharsets.UTF_8))
                 // A key may begin with @, which picocli would otherwise treat as the name of an argument file.
                 .setExpandAtFiles(false)
@@ -92,6 +93,20 @@ public final class Main {
                         UsageMessageSpec.SECTION_KEY_COMMAND_LIST,
                         help -> help.commandList(new TreeMap<>(help.subcommands())));
         return dynamo;
+    }
+
+    /** Makes write errors unchecked, because a {@link PrintWriter} swallows checked ones. */
+    private static OutputStream unchecked(OutputStream output) {
+        return new FilterOutputStream(output) {
+            @Override
+            public void write(byte[] bytes, int offset, int length) {
+                try {
+                    out.write(bytes, offset, length);
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e.getMessage(), e);
+                }
+            }
+        };
     }
 
     /**
@@ -129,7 +144,14 @@ public final class Main {
                         "-h, --help and --version take no arguments: put -- before a key or value that begins with -");
             }
         }
-        return new RunLast().execute(parsed);
+        List<CommandLine> commands = parsed.asCommandLineList();
+        CommandLine last = commands.get(commands.size() - 1);
+        commands.get(0).<DynamoCommand>getCommand().applyCommonOptions(last);
+        try {
+            return new RunLast().execute(parsed);
+        } catch (UncheckedIOException e) { // picocli wraps only the failures of commands
+            throw new CommandLine.ExecutionException(last, "cannot print the help", e);
+        }
     }
 
     /** Prints an expected failure and returns its exit code. Any other is a bug, and is rethrown for a stack trace. */

@@ -51,15 +51,23 @@ final class Settings {
         if (!problems.isEmpty()) {
             throw new ConfigException(problems);
         }
-        return select(name -> !name.startsWith(CLIENT_PREFIX) || file.get(name).isPresent());
+        return select(name -> isForNode(name) || file.get(name).isPresent());
     }
 
     /** Returns all but the node and testkit settings. Unknown names remain, so that the client reports them. */
     DynamoConfig forClient() {
-        return select(name -> name.startsWith(CLIENT_PREFIX)
+        return select(Settings::isForClient);
+    }
+
+    static boolean isForNode(String name) {
+        return !name.startsWith(CLIENT_PREFIX);
+    }
+
+    static boolean isForClient(String name) {
+        return name.startsWith(CLIENT_PREFIX)
                 || !(SettingNames.isKnown(name)
                         || name.matches(NODE_ONLY_PATTERN)
-                        || name.matches(SettingNames.TEST_PROPERTY_REGEX)));
+                        || name.matches(SettingNames.TEST_PROPERTY_REGEX));
     }
 
     private DynamoConfig select(Predicate<String> isWanted) {

@@ -60,7 +60,6 @@ final class StatusCommand implements Callable<Integer> {
         } else {
             print(status, out);
         }
-        // dynamo.out() is avoided because a PrintWriter swallows write errors.
         dynamo.output.write(text.toString().getBytes(StandardCharsets.UTF_8));
         return status.getHealthy() ? ExitCode.OK : ExitCode.SOFTWARE;
     }
