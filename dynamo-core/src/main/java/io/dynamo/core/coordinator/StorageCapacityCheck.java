@@ -45,7 +45,6 @@ final class StorageCapacityCheck {
             return false;
         }
         VersionSet stored = replica.peek(key);
-        // In a last-write-wins store, a write also replaces versions that its writer has not seen.
-        return value.length > stored.valueBytesSeenBy(store.lastWriteOnly() ? stored.context() : command.seen());
+        return value.length + replica.keptBeside(stored, command, store).valueBytes() > stored.valueBytes();
     }
 }

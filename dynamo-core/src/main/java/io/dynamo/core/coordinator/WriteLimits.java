@@ -24,15 +24,17 @@ final class WriteLimits {
         }
         VersionSet stored = replica.peek(key);
         int siblingsBefore = stored.versions().size();
-        int siblingsAfter = store.lastWriteOnly() ? 1 : stored.countUnseenBy(command.seen()) + 1;
+        VersionSet kept = replica.keptBeside(stored, command, store);
+        int siblingsAfter = kept.versions().size() + 1;
         byte[] value = command.value() == null ? command.tombstoneMetadata() : command.value();
         long bytes = value == null ? 0 : value.length;
         // A write that restores a backup has its own limits for siblings.
         if (command.restored() && siblingsAfter > 1) {
-            long kept = stored.valueBytesSeenBy(stored.context()) - stored.valueBytesSeenBy(command.seen());
-            store.restoreLimits().exceededBy(siblingsAfter, kept + bytes).ifPresent(message -> {
-                throw new LimitExceededException(message);
-            });
+            store.restoreLimits()
+                    .exceededBy(siblingsAfter, kept.valueBytes() + bytes)
+                    .ifPresent(message -> {
+                        throw new LimitExceededException(message);
+                    });
             return;
         }
         // A record that already exceeds a limit still accepts the writes that do not make it larger.
@@ -45,7 +47,7 @@ final class WriteLimits {
             LOG.warn("{} now has {} siblings; writers should put with the context of a read", key, siblingsAfter);
         }
         long current = stored.encodedBytes();
-        long grown = current - stored.valueBytesSeenBy(command.seen()) + bytes;
+        long grown = current - stored.valueBytes() + kept.valueBytes() + bytes;
         if (siblingsAfter > 1 && grown > current && grown > store.recordBytesMax()) {
             throw new LimitExceededException("put " + key + " would grow the record to " + grown
                     + " bytes; limits.siblings-bytes is " + store.recordBytesMax() + " bytes");

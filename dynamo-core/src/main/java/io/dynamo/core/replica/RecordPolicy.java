@@ -7,7 +7,7 @@ import io.dynamo.spi.Durability;
  * Defines how replicas store the records of a store.
  *
  * @param durability what an acknowledgement of a write guarantees
- * @param lastWriteOnly whether only the version with the highest timestamp is kept
+ * @param lastWriteOnly whether readers see only the version with the highest timestamp
  * @param entriesMax the number of entries in a record's context above which a write drops the oldest (clock truncation,
  *     Dynamo §4.4); {@link Truncation#OFF} to keep all
  * @param isRaised whether this write asks for more durability than the store's default, so that the record on disk may

@@ -4,6 +4,7 @@ import io.dynamo.api.WriteId;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,11 @@ public final class VersionSet {
 
     /** The record of an unknown key. */
     public static final VersionSet EMPTY = new VersionSet(CausalContext.EMPTY, new Version[0]);
+
+    /** Orders writes by when they began. An id from a fast clock counts only up to the version's timestamp. */
+    private static final Comparator<Version> BY_START = Comparator.<Version>comparingLong(
+                    version -> Math.min(version.writeId().epochMillis(), HybridClock.millis(version.timestamp())))
+            .thenComparing(Version::writeId);
 
     private final CausalContext context;
     // Sorted by dot; every dot is in the context.
@@ -126,23 +132,46 @@ public final class VersionSet {
     /**
      * Removes the concurrent versions that lose to a new write in a last-write-wins store.
      *
-     * @param beganAt the timestamp at which the write began. Versions with a later timestamp stay, because the write
+     * @param beganAt the timestamp at which the write began. Versions with a later timestamp may stay, as the write
      *     may have been delayed on its way and really be the older one
      * @param trustedMax the highest plausible timestamp; a version above it comes from a wrong clock and is removed
-     * @return the new version, those that win over it, and those that may be newer
+     * @return the new write and its {@link #rivalsOf rivals}
      */
     public VersionSet withoutLosers(Version newest, long beganAt, long trustedMax) {
         if (versions.length == 1) {
             return this;
         }
-        List<Version> kept = new ArrayList<>(1);
+        List<Version> kept =
+                new ArrayList<>(rivalsOf(newest.writeId(), Math.min(beganAt, newest.timestamp()), trustedMax)
+                        .versions());
+        kept.removeIf(version -> version == newest);
+        kept.add(newest);
+        return of(context, kept);
+    }
+
+    /**
+     * Returns the versions that stay beside a write in a last-write-wins store. Of the other writes that may be newer,
+     * these are at most two: the current winner, and the one that began last (ADR 0036).
+     */
+    public VersionSet rivalsOf(WriteId id, long beganAt, long trustedMax) {
+        List<Version> kept = new ArrayList<>(0);
+        Version winner = null;
+        Version last = null;
         for (Version version : versions) {
             Version latest = latestAttempt(version);
             // The stored versions were written earlier, so they lose if the timestamps are equal.
-            boolean mayBeNewer = latest.timestamp() > Math.min(beganAt, newest.timestamp());
-            if (version == newest || (mayBeNewer && latest.timestamp() <= trustedMax)) {
+            if (latest.timestamp() > beganAt && latest.timestamp() <= trustedMax) {
                 kept.add(version);
+                if (!version.writeId().equals(id)) {
+                    winner = winner == null || latest.winsOver(winner) ? latest : winner;
+                    last = last == null || BY_START.compare(latest, last) > 0 ? latest : last;
+                }
             }
+        }
+        if (winner != null && last != null) {
+            // Removing one attempt of a write would remove the other too, so whole writes are selected.
+            List<WriteId> ids = List.of(id, winner.writeId(), last.writeId());
+            kept.removeIf(version -> !ids.contains(version.writeId()));
         }
         return new VersionSet(context, kept.toArray(Version[]::new));
     }
@@ -230,6 +259,18 @@ public final class VersionSet {
             unseen += seen.contains(version.dot()) ? 0 : 1;
         }
         return unseen;
+    }
+
+    /** Returns the versions that a context has not seen. */
+    public VersionSet unseenBy(CausalContext seen) {
+        List<Version> kept = new ArrayList<>(0);
+        versions().forEach(version -> keepUnseen(version, seen, kept));
+        return new VersionSet(context, kept.toArray(Version[]::new));
+    }
+
+    /** Returns the total size of the values and tombstone metadata. */
+    public long valueBytes() {
+        return valueBytesSeenBy(context);
     }
 
     /** Returns how many bytes of values and tombstone metadata a write with this context would replace. */

@@ -202,6 +202,31 @@ class VersionSetTest {
                 .containsExactly("late");
     }
 
+    @Test
+    void lateWrite_keepsThePreviousWinnerAndTheLastToBegin_despiteWrongClocks() {
+        Version late = timed("late", 1, 9);
+        VersionSet all = VersionSet.of(
+                CausalContext.EMPTY,
+                List.of(
+                        timed("fast clock", 99, 4),
+                        timed("began last", 6, 6),
+                        timed("other", 3, 7),
+                        timed("slow clock", 2, 8),
+                        late));
+
+        assertThat(values(all.withoutLosers(late, HybridClock.at(1_999), Long.MAX_VALUE)))
+                .containsExactlyInAnyOrder("late", "slow clock", "began last");
+    }
+
+    private static Version timed(String value, long beganMillis, long storedMillis) {
+        return new Version(
+                new Dot(A, storedMillis),
+                HybridClock.at(storedMillis * 1_000),
+                0,
+                new WriteId(beganMillis, 1),
+                value.getBytes(StandardCharsets.UTF_8));
+    }
+
     private static VersionSet attempt(WriteId id, Dot dot) {
         return VersionSet.EMPTY.write(CausalContext.EMPTY, new Version(dot, 0, 0, id, new byte[] {1}));
     }

@@ -45,7 +45,10 @@ final class RetryBugs {
                     .inProfile("swarm")
                     .failsTest("OutcomeTest", "forwardedPut_minted_thenTooFewReplicasForTheSender_isUnknown"),
             PlantedBug.named("each retry of a write gets a dot of its own")
-                    .in("Replica", "write.attempt() == Attempt.RETRY_CHECKED", "false")
+                    .in(
+                            "Replica",
+                            "isCheckedRetry = write.attempt() == Attempt.RETRY_CHECKED",
+                            "isCheckedRetry = false")
                     .breaks("I3")
                     .inProfile("forwarded")
                     .failsTest("WriteIdTest", "firstAttempt_thatArrivesAfterItsRetryWasReplaced_doesNotComeBack"),

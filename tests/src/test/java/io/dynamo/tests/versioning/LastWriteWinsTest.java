@@ -18,6 +18,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** In lww stores the highest timestamp wins on all replicas, and wrong clocks lose no new write (traps T22). */
 class LastWriteWinsTest {
@@ -89,6 +91,81 @@ class LastWriteWinsTest {
             cluster.network.heal();
 
             assertThat(store(cluster, "c").get("k", Option.r(3)).value()).contains("new");
+        }
+    }
+
+    /** All ids are older than all stored versions, as with a backlog or a slow clock. */
+    @ParameterizedTest
+    @CsvSource({"0, false", "1, false", "-1, false", "-1, true"})
+    void lww_busyKey_storesAtMostThreeWrites(int stepMillis, boolean isRetry) {
+        try (TestCluster cluster = TestCluster.of(3, LWW)) {
+            cluster.time.run(TestCluster.SECOND);
+            long began = cluster.core("a").runtime().wallMillis() - 500;
+            for (int i = 0; i < 30; i++) {
+                WriteId id = new WriteId(began + (long) i * stepMillis, i);
+                Option attempt = isRetry ? Option.retryOf(id) : Option.writeId(id);
+                store(cluster, "a").put("k", "v" + i, Context.none(), attempt, Option.w(3));
+            }
+
+            assertThat(cluster.values("b", "k")).hasSizeLessThanOrEqualTo(3);
+            assertThat(store(cluster, "c").get("k").value()).contains(isRetry ? "v0" : "v29");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"put, new", "delete,", "expire,"})
+    void lww_manyFirstAttemptsArriveLate_theNewerWriteStillWins(String kind, String expected) {
+        try (TestCluster cluster = TestCluster.of(3, LWW)) {
+            long early = cluster.core("a").runtime().wallMillis();
+            cluster.time.run(Duration.ofMillis(5));
+            Store<String> b = store(cluster, "b");
+            switch (kind) {
+                case "put" -> b.put("k", "new", Context.none());
+                case "delete" -> b.delete("k", Context.none());
+                default -> b.put("k", "new", Context.none(), Option.expiresAfter(TestCluster.SECOND));
+            }
+            cluster.time.run(Duration.ofSeconds(2));
+            cluster.network.lose(message -> message.touches("a"));
+            for (int i = 0; i < 5; i++) {
+                WriteId id = new WriteId(early, i);
+                b.put("k", "old", Context.none(), Option.retryOf(id));
+                store(cluster, "a").put("k", "old", Context.none(), Option.writeId(id), Option.w(1));
+            }
+            cluster.network.heal();
+            cluster.link();
+
+            assertThat(store(cluster, "c").get("k", Option.r(3)).value().orElse(null))
+                    .isEqualTo(expected);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1KiB, 100, false, limits.siblings-bytes",
+        "4KiB, 1, false, limits.siblings-max",
+        "4KiB, 100, true, is full"
+    })
+    void lww_limits_countTheLosersThatStay(String bytes, String siblings, boolean isFull, String message) {
+        try (TestCluster cluster = TestCluster.of(
+                1,
+                "limits.value",
+                "1KiB",
+                "limits.siblings-bytes",
+                bytes,
+                "limits.siblings-max",
+                siblings,
+                "advanced.limits.siblings-warn",
+                "1")) {
+            Store<String> store = store(cluster, "a");
+            Option late = Option.writeId(new WriteId(cluster.core("a").runtime().wallMillis(), 7));
+            cluster.time.run(Duration.ofMillis(5));
+            store.put("k", "a".repeat(600), Context.none());
+            cluster.engine("a").isFull = isFull;
+
+            assertThatThrownBy(() -> store.put("k", "b".repeat(600), Context.none(), late))
+                    .hasMessageContaining(message);
+            store.put("k", "c".repeat(600), Context.none());
+            assertThat(cluster.values("a", "k")).containsExactly("c".repeat(600));
         }
     }
 
