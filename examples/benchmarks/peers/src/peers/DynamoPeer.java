@@ -83,7 +83,7 @@ final class DynamoPeer implements Peer {
     public long bulk(String job, Map<String, byte[]> entries) throws IOException {
         Store<byte[]> store = dynamo.store("values", Codec.bytes(), Reconciler.lastWriteWins());
         return switch (job) {
-            case "putAll" -> store.putAll(entries.entrySet().stream()).stored();
+            case "putAll" -> store.putAll(entries.entrySet().stream());
             case "getAll" ->
                 store.getAll(entries.keySet()).reads().values().stream()
                         .filter(read -> read.value().isPresent())

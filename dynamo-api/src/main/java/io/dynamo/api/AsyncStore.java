@@ -116,6 +116,5 @@ public interface AsyncStore<V> {
      *
      * @param entries the entries, which are consumed lazily on callback threads, one at a time
      */
-    CompletionStage<BulkWriteResult> putAll(
-            Stream<? extends Map.Entry<String, ? extends V>> entries, Option... options);
+    CompletionStage<Long> putAll(Stream<? extends Map.Entry<String, ? extends V>> entries, Option... options);
 }

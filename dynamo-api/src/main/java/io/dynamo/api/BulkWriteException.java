@@ -1,8 +1,11 @@
 package io.dynamo.api;
 
+import java.util.Map;
+
 /**
- * Thrown when {@link Store#putAll} ends early, because it made no progress, was interrupted or cancelled, or its node
- * or client was closed. The outcome is {@link Outcome#UNKNOWN}; {@link #result()} has the outcome of each failed key.
+ * Thrown when {@link Store#putAll} has not stored every entry: a key failed, or the call made no progress, was
+ * interrupted or cancelled, or its node or client was closed. The outcome is {@link Outcome#UNKNOWN};
+ * {@link #failures()} has the reason and the outcome of each failed key.
  *
  * <p>To continue, write the failed keys again, and all entries after the first {@link #attempted()}. The call may have
  * taken one of those later entries from the stream, so use a new stream.
@@ -11,24 +14,28 @@ public final class BulkWriteException extends UnavailableException {
     private static final long serialVersionUID = 1L;
 
     private final long attempted;
-    private final transient BulkWriteResult result;
+    private final long stored;
+    private final transient Map<String, DynamoException> failures;
 
     /**
      * Creates the exception.
      *
      * @param reason why the call ended
      * @param attempted the number of entries whose write was started
-     * @param result the result of those entries
+     * @param stored the number of those entries that were written
+     * @param failures the keys that failed
      */
-    public BulkWriteException(UnavailableException reason, long attempted, BulkWriteResult result) {
+    public BulkWriteException(
+            UnavailableException reason, long attempted, long stored, Map<String, DynamoException> failures) {
         super(
-                reason.getMessage() + "; " + result.stored() + " of the first " + attempted
+                reason.getMessage() + "; " + stored + " of the first " + attempted
                         + " entries are known to be stored, and no later entry was written",
                 Outcome.UNKNOWN,
                 null,
                 reason.getCause());
         this.attempted = attempted;
-        this.result = result;
+        this.stored = stored;
+        this.failures = failures;
     }
 
     /**
@@ -41,12 +48,22 @@ public final class BulkWriteException extends UnavailableException {
     }
 
     /**
-     * Returns the result of the attempted entries.
+     * Returns how many of the attempted entries are known to be stored.
      *
-     * @return the result. A write that was still in flight is a failure with the outcome {@link Outcome#UNKNOWN} and no
+     * @return the number of entries
+     */
+    public long stored() {
+        return stored;
+    }
+
+    /**
+     * Returns the keys that failed. A key that occurs several times in the stream is listed if its last attempted write
+     * failed. Its outcome is unknown if that write or the previous one has an unknown outcome.
+     *
+     * @return the failure of each key. A write that was still in flight has the outcome {@link Outcome#UNKNOWN} and no
      *     write id, and continues in the background
      */
-    public BulkWriteResult result() {
-        return result;
+    public Map<String, DynamoException> failures() {
+        return failures;
     }
 }

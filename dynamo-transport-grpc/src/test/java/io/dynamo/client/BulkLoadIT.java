@@ -2,7 +2,6 @@ package io.dynamo.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dynamo.api.BulkWriteResult;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
@@ -29,10 +28,10 @@ class BulkLoadIT {
             byte[] value = new byte[bytes];
             long start = System.nanoTime();
 
-            BulkWriteResult written = store.putAll(keys.stream().map(key -> Map.entry(key, value)));
+            long written = store.putAll(keys.stream().map(key -> Map.entry(key, value)));
 
-            System.out.println(written.stored() + " entries in " + Duration.ofNanos(System.nanoTime() - start));
-            assertThat(written).isEqualTo(new BulkWriteResult(count, Map.of()));
+            System.out.println(written + " entries in " + Duration.ofNanos(System.nanoTime() - start));
+            assertThat(written).isEqualTo(count);
             assertThat(store.getAll(keys).reads().values().stream()
                             .filter(read -> read.siblings().size() == 1)
                             .count())

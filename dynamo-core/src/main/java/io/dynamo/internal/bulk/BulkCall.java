@@ -3,7 +3,6 @@ package io.dynamo.internal.bulk;
 import io.dynamo.api.AsyncStore;
 import io.dynamo.api.BulkReadResult;
 import io.dynamo.api.BulkWriteException;
-import io.dynamo.api.BulkWriteResult;
 import io.dynamo.api.DynamoException;
 import io.dynamo.api.Expiry;
 import io.dynamo.api.Option;
@@ -54,11 +53,9 @@ import java.util.stream.Stream;
  * <p>A call ends in one of these ways:
  *
  * <ul>
- *   <li>Every key was attempted. The result lists the keys that have failed.
+ *   <li>Every key was attempted. If some have failed, {@code getAll} lists them, and {@code putAll} throws.
  *   <li>The call gives up early, because it makes no progress or its node or client is closed. {@code getAll} knows all
- *       its keys, and lists the remaining ones as failed. If {@code putAll} has not reached the end of its stream, it
- *       throws {@link BulkWriteException}, because a result cannot name entries that were never read, and the caller
- *       would miss them.
+ *       its keys, and lists the remaining ones as failed. {@code putAll} throws {@link BulkWriteException}.
  *   <li>The caller interrupts or cancels the call. It fails, but first waits for its writes in flight. Otherwise a
  *       second run of the same import could be concurrent with them, and create siblings.
  *   <li>The stream throws an exception, or an operation throws one that is not a {@link DynamoException}. The call
@@ -101,7 +98,7 @@ public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Re
         return new BulkReadResult<>(Collections.unmodifiableMap(reads), Collections.unmodifiableMap(failures));
     }
 
-    public static <V> BulkCall<BulkWriteResult> putAll(
+    public static <V> BulkCall<Long> putAll(
             StoreWriter<V> writer, Stream<? extends Map.Entry<String, ? extends V>> entries, Option... options) {
         Expiry expiry = RequestOptions.of(Verb.PUT_ALL, options).expiry();
         BatchWriter<V> batches = new BatchWriter<>(writer, options);
@@ -117,7 +114,7 @@ public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Re
     }
 
     /** Prepares a {@code putAll} that writes each entry as the update that {@code toChange} returns for it. */
-    public static <V> BulkCall<BulkWriteResult> updateAll(
+    public static <V> BulkCall<Long> updateAll(
             StoreWriter<Document> writer,
             Stream<? extends Map.Entry<String, ? extends V>> entries,
             BiFunction<String, V, UnaryOperator<Optional<Document>>> toChange,
@@ -156,7 +153,7 @@ public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Re
         });
     }
 
-    private static <V, R> BulkCall<BulkWriteResult> writeAll(
+    private static <V, R> BulkCall<Long> writeAll(
             StoreHandle<?> store,
             Option[] options,
             Stream<? extends Map.Entry<String, ? extends V>> entries,
@@ -180,16 +177,25 @@ public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Re
         return new BulkCall<>(bulk, BulkCall::writeResult, BulkCall::incomplete);
     }
 
-    private static BulkWriteResult writeResult(Report report) {
+    private static long writeResult(Report report) {
         if (report.endedEarly()) {
             throw incomplete(report);
         }
-        return new BulkWriteResult(report.successes(), report.failures());
+        if (!report.failures().isEmpty()) {
+            DynamoException first = report.failures().values().iterator().next();
+            String message =
+                    "putAll failed for " + report.failures().size() + " of its keys (the first failure is the cause)";
+            throw incomplete(report, new UnavailableException(message, first.outcome(), null, first));
+        }
+        return report.successes();
     }
 
     private static BulkWriteException incomplete(Report report) {
-        return new BulkWriteException(
-                stopReason(report), report.attempted(), new BulkWriteResult(report.successes(), report.failures()));
+        return incomplete(report, stopReason(report));
+    }
+
+    private static BulkWriteException incomplete(Report report, UnavailableException reason) {
+        return new BulkWriteException(reason, report.attempted(), report.successes(), report.failures());
     }
 
     private static UnavailableException stopReason(Report report) {

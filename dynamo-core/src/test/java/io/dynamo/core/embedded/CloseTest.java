@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.api.BulkWriteException;
-import io.dynamo.api.BulkWriteResult;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoConfig;
@@ -152,7 +151,7 @@ class CloseTest {
         node.close();
 
         assertThat(read.join().reads()).hasSameSizeAs(keys);
-        assertThat(written.join()).isEqualTo(new BulkWriteResult(100, Map.of()));
+        assertThat(written.join()).isEqualTo(100L);
     }
 
     @Test

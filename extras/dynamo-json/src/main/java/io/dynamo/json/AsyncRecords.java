@@ -1,7 +1,6 @@
 package io.dynamo.json;
 
 import io.dynamo.api.AsyncStore;
-import io.dynamo.api.BulkWriteResult;
 import io.dynamo.api.Option;
 import io.dynamo.api.RequestOptions;
 import io.dynamo.api.Store;
@@ -61,12 +60,11 @@ public final class AsyncRecords<R extends Record> {
     }
 
     /** Stores many records; see {@link Records#putAll}, and {@link AsyncStore#putAll} for cancellation. */
-    public CompletionStage<BulkWriteResult> putAll(
-            Stream<? extends Map.Entry<String, ? extends R>> entries, Option... options) {
+    public CompletionStage<Long> putAll(Stream<? extends Map.Entry<String, ? extends R>> entries, Option... options) {
         return BulkCall.start(preparePutAll(entries, options));
     }
 
-    Supplier<BulkCall<BulkWriteResult>> preparePutAll(
+    Supplier<BulkCall<Long>> preparePutAll(
             Stream<? extends Map.Entry<String, ? extends R>> entries, Option... options) {
         Objects.requireNonNull(entries, "entries");
         Option all = RequestOptions.needingPrimary(options);

@@ -1,6 +1,5 @@
 package io.dynamo.json;
 
-import io.dynamo.api.BulkWriteResult;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Dynamo;
 import io.dynamo.api.DynamoException;
@@ -185,12 +184,11 @@ public final class Records<R extends Record> {
      * {@link ValueException}. Only new keys are written in batches.
      *
      * @param entries the entries; the stream is consumed lazily on the calling thread, and is not closed
-     * @return the number of entries written, and the keys that failed. Always check the result, because a failed key
-     *     does not cause an exception
-     * @throws io.dynamo.api.BulkWriteException if the call gives up before the end of the stream, or the calling thread
-     *     is interrupted
+     * @return the number of entries written
+     * @throws io.dynamo.api.BulkWriteException unless the last entry of every key was stored, or if the calling
+     *     thread is interrupted. A failed key does not stop the others; the exception reports what was written
      */
-    public BulkWriteResult putAll(Stream<? extends Map.Entry<String, ? extends R>> entries, Option... options) {
+    public long putAll(Stream<? extends Map.Entry<String, ? extends R>> entries, Option... options) {
         return async().preparePutAll(entries, options).get().block();
     }
 

@@ -227,10 +227,7 @@ class RegionsIT implements Machines {
                 List<String> keys =
                         IntStream.range(0, BULK_KEYS).mapToObj(i -> "bulk" + i).toList();
                 switch (arguments[1]) {
-                    case "load" ->
-                        assertThat(values.putAll(keys.stream().map(key -> Map.entry(key, value(key))))
-                                        .failures())
-                                .isEmpty();
+                    case "load" -> values.putAll(keys.stream().map(key -> Map.entry(key, value(key))));
                     case "check" ->
                         assertThat(values.getAll(keys).reads())
                                 .hasSize(BULK_KEYS)

@@ -44,7 +44,7 @@ class SmallHeapIT {
                         .mapToObj(i -> "k" + i)
                         .filter(key -> Ring.partition(Ring.position(key.getBytes(StandardCharsets.UTF_8)), 16) > 0)
                         .map(key -> Map.entry(key, VALUE_BYTES / 2));
-                assertThat(sizes.putAll(entries, PATIENTLY).failures()).isEmpty();
+                sizes.putAll(entries, PATIENTLY);
 
                 Supplier<Long> fiveScans = () -> IntStream.range(0, 5)
                         .filter(i -> sizes.scan("", PATIENTLY).findFirst().isPresent())
@@ -80,7 +80,7 @@ class SmallHeapIT {
                 var written = sizes.putAll(keys.stream().map(key -> Map.entry(key, VALUE_BYTES)), PATIENTLY);
                 var read = sizes.getAll(keys, PATIENTLY);
 
-                assertThat(written.failures()).isEmpty();
+                assertThat(written).isEqualTo(keys.size());
                 assertThat(read.failures()).isEmpty();
                 assertThat(keys)
                         .allSatisfy(

@@ -114,8 +114,7 @@ class UpgradeIT {
         // Batches and large values have messages of their own.
         List<String> keys = IntStream.range(0, 20).mapToObj(i -> "large-" + i).toList();
         String large = step.repeat(3_000);
-        assertThat(notes.putAll(keys.stream().map(key -> Map.entry(key, large))).failures())
-                .isEmpty();
+        notes.putAll(keys.stream().map(key -> Map.entry(key, large)));
 
         appendDuring(() -> {
             cluster.stop(id);

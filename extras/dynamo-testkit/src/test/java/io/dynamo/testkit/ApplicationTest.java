@@ -135,9 +135,7 @@ class ApplicationTest {
     private static String run(long seed) {
         SimulatedCluster cluster = SimulatedCluster.start(seed, 3, ON_DISK);
         Store<String> notes = notes(cluster.open("a"));
-        assertThat(notes.putAll(IntStream.range(0, 50).mapToObj(i -> Map.entry("k" + i, "v")))
-                        .failures())
-                .isEmpty();
+        notes.putAll(IntStream.range(0, 50).mapToObj(i -> Map.entry("k" + i, "v")));
         assertThat(notes.scan("")).hasSize(50);
         return cluster.traceHash();
     }

@@ -1,6 +1,7 @@
 package io.dynamo.tests.sim;
 
 import io.dynamo.api.AsyncStore;
+import io.dynamo.api.BulkWriteException;
 import io.dynamo.api.Codec;
 import io.dynamo.api.DynamoException;
 import io.dynamo.api.DynamoNode;
@@ -261,6 +262,8 @@ final class Application {
                         && node.equals(cluster.node(node.id()))) {
                     options.add(Option.retryOf(known.writeId().get()));
                     attempt(tries + 1);
+                } else if (failure instanceof BulkWriteException bulk && bulk.attempted() == parts.size()) {
+                    parts.forEach(part -> ended(part, bulk.failures().get(part.name)));
                 } else {
                     parts.forEach(part -> ended(part, failure != null ? failure : failures.get(part.name)));
                 }
@@ -290,8 +293,7 @@ final class Application {
                             });
                 case PUT -> older.put(only.name, Order.Older.of(only.number), all);
                 case PUT_ALL ->
-                    older.putAll(parts.stream().map(part -> Map.entry(part.name, Order.Older.of(part.number))), all)
-                            .thenAccept(result -> failures = result.failures());
+                    older.putAll(parts.stream().map(part -> Map.entry(part.name, Order.Older.of(part.number))), all);
                 case DELETE -> orders.delete(only.name, all);
                 case GET_ALL ->
                     orders.getAll(keysToGet(), all)
@@ -330,9 +332,7 @@ final class Application {
                 case GET -> values.get(only.name, all).thenAccept(read -> returned(only, siblings.apply(only, read)));
                 case PUT -> values.put(only.name, "" + only.number, all);
                 case DELETE -> values.delete(only.name, all);
-                case PUT_ALL ->
-                    values.putAll(parts.stream().map(part -> Map.entry(part.name, "" + part.number)), all)
-                            .thenAccept(result -> failures = result.failures());
+                case PUT_ALL -> values.putAll(parts.stream().map(part -> Map.entry(part.name, "" + part.number)), all);
                 case GET_ALL ->
                     values.getAll(keysToGet(), all).thenAccept(result -> {
                         failures = result.failures();

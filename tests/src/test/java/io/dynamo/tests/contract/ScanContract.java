@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.api.BulkReadResult;
-import io.dynamo.api.BulkWriteResult;
 import io.dynamo.api.Context;
 import io.dynamo.api.Entry;
 import io.dynamo.api.Option;
@@ -37,7 +36,7 @@ abstract class ScanContract extends StoreFixture {
         Store<String> store = texts("orders");
         List<String> keys = numbered("{alice}", 300);
         assertThat(store.async().putAll(entries(keys)).toCompletableFuture().join())
-                .isEqualTo(new BulkWriteResult(300, Map.of()));
+                .isEqualTo(300L);
         store.putAll(entries(List.of("alice", "{alice2}1000", "{bob}1000")));
 
         assertThat(store.scan("{alice}")

@@ -2,8 +2,9 @@ package io.dynamo.tests.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.dynamo.api.BulkWriteResult;
+import io.dynamo.api.BulkWriteException;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoConfig;
@@ -105,7 +106,7 @@ class BatchTest {
     void putAll_ofNewAndOfExistingKeys_sendsOnlyBatches() {
         store.putAll(entries(1_000, "old"));
 
-        assertThat(store.putAll(entries(1_000, "new"))).isEqualTo(new BulkWriteResult(1_000, Map.of()));
+        assertThat(store.putAll(entries(1_000, "new"))).isEqualTo(1_000L);
         assertThat(cluster.network.sent(Message.KeyRequest.class)).isEmpty();
         assertThat(cluster.network.sent(BatchReplicaRequest.class)).hasSizeLessThan(400);
         assertThat(store.scan(""))
@@ -226,7 +227,9 @@ class BatchTest {
     void batch_withoutAQuorum_leavesTheOutcomeUnknown() {
         cluster.network.lose(sent -> isBatchWrite(sent) || sent.is(Message.KeyRequest.class));
 
-        assertThat(store.putAll(entries(1, "v")).failures().values())
+        assertThat(catchThrowableOfType(BulkWriteException.class, () -> store.putAll(entries(1, "v")))
+                        .failures()
+                        .values())
                 .singleElement()
                 .satisfies(failure -> {
                     assertThat(failure.outcome()).isEqualTo(Outcome.UNKNOWN);
@@ -356,8 +359,7 @@ class BatchTest {
         accounts("a").putAll(entries(20, new Account("x", 100)));
         assertThat(cluster.network.sent(Message.KeyRequest.class)).isEmpty();
 
-        assertThat(accounts("c").putAll(entries(20, new Account("y", 100))).stored())
-                .isEqualTo(20);
+        assertThat(accounts("c").putAll(entries(20, new Account("y", 100)))).isEqualTo(20);
 
         assertThat(accounts("b").scan("").map(Map.Entry::getValue)).hasSize(20).containsOnly(new Account("y", 100));
     }
@@ -376,8 +378,7 @@ class BatchTest {
     void importOfRecords_whoseBatchIsLate_countsOnce() {
         cluster.network.hold(BatchTest::isBatchWrite);
 
-        assertThat(await(accounts("a").async().putAll(entries(1, new Account("x", 100))))
-                        .stored())
+        assertThat(await(accounts("a").async().putAll(entries(1, new Account("x", 100)))))
                 .isOne();
         cluster.network.deliverHeld(2);
 
@@ -389,8 +390,7 @@ class BatchTest {
         cluster.network.lose(sent -> isBatchWrite(sent) || sent.is(PutReplicaRequest.class));
         cluster.time.after(Duration.ofMillis(1_200).toNanos(), cluster.network::heal);
 
-        assertThat(accounts("a").putAll(entries(1, new Account("x", 100))).stored())
-                .isOne();
+        assertThat(accounts("a").putAll(entries(1, new Account("x", 100)))).isOne();
         assertThat(accounts("b").get("k0")).contains(new Account("x", 100));
     }
 
@@ -402,7 +402,7 @@ class BatchTest {
 
         store.delete("k0");
 
-        assertThat(load).isCompletedWithValue(new BulkWriteResult(1, Map.of()));
+        assertThat(load).isCompletedWithValue(1L);
         assertThat(store.get("k0").siblings()).isEmpty();
     }
 

@@ -3,12 +3,13 @@ package io.dynamo.tests.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.dynamo.api.BulkReadResult;
 import io.dynamo.api.BulkWriteException;
-import io.dynamo.api.BulkWriteResult;
 import io.dynamo.api.Codec;
 import io.dynamo.api.DynamoConfig;
+import io.dynamo.api.DynamoException;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
@@ -51,7 +52,7 @@ class BulkTest {
         try (TestCluster cluster = TestCluster.of(3, "limits.in-flight", "5")) {
             Store<String> store = cluster.text("a");
 
-            assertThat(store.putAll(entries(300))).isEqualTo(new BulkWriteResult(300, Map.of()));
+            assertThat(store.putAll(entries(300))).isEqualTo(300L);
             assertThat(store.getAll(entries(300).map(Map.Entry::getKey).toList())
                             .reads()
                             .values())
@@ -77,7 +78,8 @@ class BulkTest {
         try (TestCluster cluster = TestCluster.of(1, "limits.in-flight", "1")) {
             assertThat(cluster.core("a").limit().enter()).isTrue();
 
-            BulkWriteResult result = cluster.text("a").putAll(entries(20));
+            var result = catchThrowableOfType(
+                    BulkWriteException.class, () -> cluster.text("a").putAll(entries(20)));
 
             assertThat(result.stored()).isZero();
             assertThat(result.failures().values()).hasSize(20).hasOnlyElementsOfType(OverloadedException.class);
@@ -115,9 +117,9 @@ class BulkTest {
             assertThatThrownBy(() -> cluster.text("a").putAll(entries))
                     .isInstanceOfSatisfying(BulkWriteException.class, e -> {
                         assertThat(e.attempted()).isEqualTo(taken.get()).isLessThan(200);
-                        assertThat(e.result().stored())
+                        assertThat(e.stored())
                                 .isPositive()
-                                .isEqualTo(e.attempted() - e.result().failures().size());
+                                .isEqualTo(e.attempted() - e.failures().size());
                     });
         }
     }
@@ -130,7 +132,7 @@ class BulkTest {
             var slow = entries(2).peek(entry -> cluster.time.run(Duration.ofSeconds(5)));
             var thenRoom = Stream.concat(slow, entries(1).peek(entry -> limit.leave()));
 
-            assertThat(cluster.text("a").putAll(thenRoom)).isEqualTo(new BulkWriteResult(3, Map.of()));
+            assertThat(cluster.text("a").putAll(thenRoom)).isEqualTo(3L);
         }
     }
 
@@ -153,7 +155,8 @@ class BulkTest {
             assertThat(result.handle((done, failure) -> failure).join().getCause())
                     .isInstanceOfSatisfying(BulkWriteException.class, e -> {
                         assertThat(e.attempted()).isEqualTo(takenBefore);
-                        assertThat(e.result()).isEqualTo(new BulkWriteResult(takenBefore, Map.of()));
+                        assertThat(e.stored()).isEqualTo(takenBefore);
+                        assertThat(e.failures()).isEmpty();
                     });
         }
     }
@@ -174,7 +177,7 @@ class BulkTest {
             assertThat(result.handle((done, failure) -> failure).join().getCause())
                     .isInstanceOfSatisfying(
                             BulkWriteException.class,
-                            e -> assertThat(e.result().failures()).containsOnlyKeys("k", ""));
+                            e -> assertThat(e.failures()).containsOnlyKeys("k", ""));
         }
     }
 
@@ -187,10 +190,26 @@ class BulkTest {
                     entries(100).peek(entry -> Thread.currentThread().interrupt())));
 
             assertThat(Thread.interrupted()).isTrue();
-            assertThat(thrown)
-                    .isInstanceOfSatisfying(
-                            BulkWriteException.class,
-                            e -> assertThat(e.result()).isEqualTo(new BulkWriteResult(1, Map.of())));
+            assertThat(thrown).isInstanceOfSatisfying(BulkWriteException.class, e -> {
+                assertThat(e.stored()).isOne();
+                assertThat(e.failures()).isEmpty();
+            });
+        }
+    }
+
+    @Test
+    void putAll_thatReadsItsWholeStreamButStoresNothing_throws() {
+        try (TestCluster cluster = TestCluster.of(3)) {
+            Store<String> store = cluster.text("a");
+            cluster.network.refuse(sent -> true);
+
+            assertThatThrownBy(() -> store.putAll(entries(3)))
+                    .isInstanceOf(BulkWriteException.class)
+                    .hasMessageContaining("3 of its keys")
+                    .hasCauseInstanceOf(DynamoException.class);
+            var async = store.async().putAll(entries(3));
+            cluster.time.run(Duration.ofSeconds(20));
+            assertThat(async).isCompletedExceptionally();
         }
     }
 
@@ -202,7 +221,7 @@ class BulkTest {
                     sent -> isOf(sent, GetReplicaRequest.class, "k3") || isOf(sent, PutReplicaRequest.class, "k7"));
 
             cluster.network.refuse(sent -> sent.is(BatchReplicaRequest.class));
-            BulkWriteResult written = store.putAll(entries(10));
+            var written = catchThrowableOfType(BulkWriteException.class, () -> store.putAll(entries(10)));
             BulkReadResult<String> read = store.getAll(List.of("k2", "k3"));
 
             assertThat(written.stored()).isEqualTo(8);
@@ -226,14 +245,14 @@ class BulkTest {
     void putAll_retriesAWriteThatTimedOut_underItsId() {
         try (TestCluster cluster = TestCluster.of(3, "request.timeout", "1s")) {
             cluster.network.lose(BulkTest::isWrite);
-            CompletableFuture<BulkWriteResult> result =
+            CompletableFuture<Long> result =
                     cluster.text("a").async().putAll(entries(1)).toCompletableFuture();
             cluster.time.run(Duration.ofMillis(950));
             VersionSet first = cluster.held("a", "k0");
             cluster.network.heal();
             cluster.time.runUntil(result::isDone, Duration.ofSeconds(5));
 
-            assertThat(result.join()).isEqualTo(new BulkWriteResult(1, Map.of()));
+            assertThat(result.join()).isEqualTo(1L);
             assertThat(cluster.held("a", "k0").versions())
                     .extracting(Version::writeId)
                     .containsExactly(first.versions().get(0).writeId());
@@ -251,18 +270,20 @@ class BulkTest {
 
     @Test
     void putAll_whoseLaterEntryOfAKeySucceeds_reportsNoFailure() {
-        assertThat(putAfterAnUnknownOutcome(false)).isEqualTo(new BulkWriteResult(1, Map.of()));
+        assertThat(putAfterAnUnknownOutcome(false)).isEqualTo(1L);
     }
 
     @Test
     void putAll_whoseLaterEntryOfAKeyIsNotApplied_keepsTheOutcomeUnknown() {
-        var failure = putAfterAnUnknownOutcome(true).failures().get("k");
+        var failure = catchThrowableOfType(BulkWriteException.class, () -> putAfterAnUnknownOutcome(true))
+                .failures()
+                .get("k");
 
         assertThat(failure.outcome()).isEqualTo(Outcome.UNKNOWN);
         assertThat(failure.writeId()).isEmpty();
     }
 
-    private static BulkWriteResult putAfterAnUnknownOutcome(boolean losesReads) {
+    private static long putAfterAnUnknownOutcome(boolean losesReads) {
         try (TestCluster cluster = TestCluster.of(3, "request.timeout", "1s")) {
             cluster.network.refuse(sent -> sent.is(BatchReplicaRequest.class));
             // Both attempts of the earlier entry have read the key by then.
@@ -272,11 +293,7 @@ class BulkTest {
                     : isWrite(sent)
                             && cluster.time.nowNanos()
                                     <= laterNanos + Duration.ofMillis(150).toNanos());
-            try {
-                return cluster.text("a").putAll(Stream.of(Map.entry("k", "earlier"), Map.entry("k", "later")));
-            } catch (BulkWriteException e) {
-                return e.result();
-            }
+            return cluster.text("a").putAll(Stream.of(Map.entry("k", "earlier"), Map.entry("k", "later")));
         }
     }
 
@@ -288,8 +305,10 @@ class BulkTest {
             cluster.network.refuse(sent -> sent.is(BatchReplicaRequest.class));
             cluster.network.lose(sent -> lost.stream().anyMatch(key -> isOf(sent, GetReplicaRequest.class, key)));
 
-            BulkWriteResult result =
-                    cluster.text("a").putAll(Stream.concat(lost.stream().map(key -> Map.entry(key, "v")), entries(50)));
+            var result = catchThrowableOfType(
+                    BulkWriteException.class,
+                    () -> cluster.text("a")
+                            .putAll(Stream.concat(lost.stream().map(key -> Map.entry(key, "v")), entries(50))));
 
             assertThat(result.stored()).isEqualTo(50);
         }
@@ -332,7 +351,7 @@ class BulkTest {
             OperationLimit limit = cluster.core("a").limit();
             cluster.network.refuse(sent -> BatchTest.isBatchWrite(sent) || (isWrite(sent) && limit.inFlight() > 8));
 
-            assertThat(cluster.text("a").putAll(entries(200))).isEqualTo(new BulkWriteResult(200, Map.of()));
+            assertThat(cluster.text("a").putAll(entries(200))).isEqualTo(200L);
         }
     }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.dynamo.api.BulkWriteResult;
+import io.dynamo.api.BulkWriteException;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoConfig;
@@ -86,7 +86,9 @@ class RecordPutTest {
         assertThatThrownBy(() -> players("a").put("k", ALICE))
                 .isInstanceOf(ValueException.class)
                 .hasMessageContaining("delete it first");
-        BulkWriteResult result = players("a").putAll(Stream.of("j", "k", "l").map(key -> Map.entry(key, ALICE)));
+        var result = catchThrowableOfType(
+                BulkWriteException.class,
+                () -> players("a").putAll(Stream.of("j", "k", "l").map(key -> Map.entry(key, ALICE))));
 
         assertThat(result.stored()).isEqualTo(2);
         assertThat(result.failures()).containsOnlyKeys("k");

@@ -60,7 +60,7 @@ class WatchedGroupSimTest {
 
     private void fill(String prefix, int count, Option... options) {
         var entries = IntStream.range(0, count).mapToObj(i -> Map.entry(prefix + i, "0"));
-        assertThat(writer.putAll(entries, options).failures()).isEmpty();
+        writer.putAll(entries, options);
     }
 
     private void assertCalls(Duration within, String... expected) {

@@ -1,6 +1,5 @@
 package io.dynamo.examples.benchmarks;
 
-import io.dynamo.api.BulkWriteResult;
 import io.dynamo.api.Codec;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
@@ -48,7 +47,7 @@ public final class GroupScan {
                 long start = System.nanoTime();
                 int from = keys;
                 keys = Integer.parseInt(args[i]);
-                BulkWriteResult loaded = orders.putAll(IntStream.range(from, keys)
+                long loaded = orders.putAll(IntStream.range(from, keys)
                         .mapToObj(key -> Map.entry(group(key / GROUP) + key, VALUE)));
                 double seconds = (System.nanoTime() - start) / 1e9;
                 // The first rounds compile the code.
@@ -58,13 +57,12 @@ public final class GroupScan {
                 long[] nanos = measure(orders, keys / GROUP);
                 System.out.printf(
                         Locale.ROOT,
-                        "%s, %d keys: scan p50 %.0f us, p99 %.0f us; putAll %.0f a second, %d failed%n",
+                        "%s, %d keys: scan p50 %.0f us, p99 %.0f us; putAll %.0f a second%n",
                         args[0],
                         keys,
                         nanos[SCANS / 2] / 1e3,
                         nanos[SCANS * 99 / 100] / 1e3,
-                        loaded.stored() / seconds,
-                        loaded.failures().size());
+                        loaded / seconds);
             }
         } finally {
             Directories.delete(directory);

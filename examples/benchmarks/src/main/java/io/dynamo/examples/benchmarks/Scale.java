@@ -1,7 +1,6 @@
 package io.dynamo.examples.benchmarks;
 
 import io.dynamo.api.AsyncStore;
-import io.dynamo.api.BulkWriteResult;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
 import io.dynamo.api.Option;
@@ -157,10 +156,7 @@ public final class Scale implements AutoCloseable {
     }
 
     private void load() {
-        BulkWriteResult result = store.putAll(IntStream.range(0, keys).mapToObj(i -> Map.entry("k" + i, value(i))));
-        if (result.stored() != keys) {
-            throw new IllegalStateException("the load is incomplete: " + result);
-        }
+        store.putAll(IntStream.range(0, keys).mapToObj(i -> Map.entry("k" + i, value(i))));
         awaitReady();
     }
 
