@@ -69,7 +69,7 @@ public interface LocalCluster extends AutoCloseable {
      * others.
      *
      * @throws IllegalArgumentException if it is the last node
-     * @throws IllegalStateException if no majority of the nodes agrees within 20 s
+     * @throws UnavailableException if no majority of the nodes agrees within 20 s
      */
     void remove(String id);
 

@@ -4,7 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown when an operation gets no result from a node: the node is closed, has stopped, was rejected by its cluster or
- * cannot be reached, or the caller was interrupted while it waited.
+ * cannot be reached, or the caller was interrupted while it waited. Also thrown when no majority of the members agrees
+ * to a cluster change.
  */
 public sealed class UnavailableException extends DynamoException permits BulkWriteException {
     private static final long serialVersionUID = 1L;

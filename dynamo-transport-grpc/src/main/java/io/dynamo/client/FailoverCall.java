@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
@@ -50,9 +51,10 @@ final class FailoverCall<Q, A> {
      *
      * @param name the name for messages, for example {@code get carts/alice}
      * @param request creates the request of one attempt; the argument says whether an earlier attempt may have arrived
-     * @param id the id by which nodes recognize the retries of a write; null for a request that changes nothing
+     * @param id the id by which nodes recognize the retries of a write; null for any other request
      * @param timeout the time limit for all attempts together
      * @param hedge when to ask the next node while one does not answer
+     * @param changesCluster whether this is a cluster change, which has an outcome but no write id
      */
     record Operation<Q, A>(
             String name,
@@ -60,7 +62,19 @@ final class FailoverCall<Q, A> {
             Function<Boolean, Q> request,
             @Nullable WriteId id,
             Duration timeout,
-            Hedge hedge) {}
+            Hedge hedge,
+            boolean changesCluster) {
+
+        Operation(
+                String name,
+                MethodDescriptor<Q, A> method,
+                Function<Boolean, Q> request,
+                @Nullable WriteId id,
+                Duration timeout,
+                Hedge hedge) {
+            this(name, method, request, id, timeout, hedge, /* changesCluster= */ false);
+        }
+    }
 
     enum Hedge {
         /** After the failover delay. */
@@ -319,6 +333,10 @@ final class FailoverCall<Q, A> {
         RuntimeException last = lastFailure != null
                 ? lastFailure
                 : new UnavailableException(operation.name() + ": no node has answered: " + failedAttempts);
+        if (operation.changesCluster() && mayHaveArrived && !(last instanceof CancellationException)) {
+            return new UnavailableException(
+                    "the change may continue: see members(); " + last.getMessage(), Outcome.UNKNOWN, null, last);
+        }
         if (operation.id() == null || !mayHaveArrived) {
             return last;
         }

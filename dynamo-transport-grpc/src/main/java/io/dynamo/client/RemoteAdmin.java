@@ -1,6 +1,5 @@
 package io.dynamo.client;
 
-import io.dynamo.api.UnavailableException;
 import io.dynamo.api.admin.ClusterAdmin;
 import io.dynamo.api.admin.ClusterChange;
 import io.dynamo.api.admin.StoreView;
@@ -13,7 +12,6 @@ import io.dynamo.client.proto.RingRequest;
 import io.dynamo.client.proto.StatusRequest;
 import io.dynamo.internal.admin.Inspection;
 import io.dynamo.internal.admin.MembershipMapper;
-import io.dynamo.internal.operation.Failures;
 import io.dynamo.proto.AdminRequest;
 import io.dynamo.proto.AdminResponse;
 import io.dynamo.proto.ChangeRequest;
@@ -22,7 +20,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
@@ -80,13 +77,13 @@ final class RemoteAdmin implements ClusterAdmin, Inspection {
     @Override
     public CompletionStage<Membership> plan(ClusterChange change) {
         Objects.requireNonNull(change, "change");
-        return translateFailure(ask(change, /* isPlan= */ true, PLAN_LIMIT));
+        return ask(change, /* isPlan= */ true, PLAN_LIMIT);
     }
 
     @Override
     public CompletionStage<Membership> change(ClusterChange change) {
         Objects.requireNonNull(change, "change");
-        return translateFailure(ask(change, /* isPlan= */ false, CHANGE_LIMIT));
+        return ask(change, /* isPlan= */ false, CHANGE_LIMIT);
     }
 
     @Override
@@ -109,31 +106,6 @@ final class RemoteAdmin implements ClusterAdmin, Inspection {
                         InspectResponse::getResponse, connection.runtime().callbacks());
     }
 
-    private CompletionStage<Membership> translateFailure(CompletionStage<Membership> answer) {
-        return answer.handleAsync(
-                (done, failure) -> {
-                    if (failure == null) {
-                        return done;
-                    }
-                    throw new CompletionException(translateFailure(Failures.unwrap(failure)));
-                },
-                connection.runtime().callbacks());
-    }
-
-    /**
-     * Converts an {@code UnavailableException} to the exception that a node in the same JVM would throw. If it has no
-     * cause, no node has answered, so the message warns that the change may still be running.
-     */
-    private static Throwable translateFailure(Throwable failure) {
-        if (!(failure instanceof UnavailableException)) {
-            return failure;
-        }
-        String warning = failure.getCause() == null
-                ? "no node has confirmed that the change has finished; the" + " change may continue: see members(); "
-                : "";
-        return new IllegalStateException(warning + failure.getMessage(), failure);
-    }
-
     private CompletionStage<Membership> ask(ClusterChange change, boolean isPlan, Duration limit) {
         ChangeRequest request = MembershipMapper.toProto(change, isPlan);
         FailoverCall.Operation<ChangeRequest, io.dynamo.proto.Membership> operation = new FailoverCall.Operation<>(
@@ -143,9 +115,12 @@ final class RemoteAdmin implements ClusterAdmin, Inspection {
                 /* id= */ null,
                 limit,
                 // A change may take long, so a slow response is no reason to ask a second node.
-                Hedge.NEVER);
+                Hedge.NEVER,
+                /* changesCluster= */ !isPlan);
         return connection
                 .askAny(operation, io.dynamo.proto.Membership::getRing)
-                .thenApply(MembershipMapper::toMembership);
+                .thenApply(MembershipMapper::toMembership)
+                // Unlike thenApplyAsync, this also moves a failure off the network thread.
+                .whenCompleteAsync((done, failure) -> {}, connection.runtime().callbacks());
     }
 }

@@ -8,8 +8,10 @@ import io.dynamo.api.Context;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoException;
 import io.dynamo.api.DynamoNode;
+import io.dynamo.api.Outcome;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
+import io.dynamo.api.UnavailableException;
 import io.dynamo.api.admin.ClusterAdmin.Move;
 import io.dynamo.api.admin.ClusterAdmin.Phase;
 import io.dynamo.api.admin.MembershipChange;
@@ -254,7 +256,9 @@ class GrowingIT {
                     .failsWithin(Duration.ofMinutes(1))
                     .withThrowableThat()
                     .havingCause()
-                    .isInstanceOf(IllegalStateException.class)
+                    .isInstanceOfSatisfying(
+                            UnavailableException.class,
+                            e -> assertThat(e.outcome()).isEqualTo(Outcome.UNKNOWN))
                     .withMessageContaining("no majority of [a, b, c]");
         }
     }

@@ -50,7 +50,8 @@ public interface ClusterAdmin {
      *
      * @return the members and moves at the start of the change. Completed exceptionally with an
      *     {@link IllegalArgumentException} if the change is not possible, such as the departure of the last member;
-     *     with an {@link IllegalStateException} if another change is about to end, or no node responds; or with an
+     *     with an {@link IllegalStateException} if another change is about to end; with an
+     *     {@link io.dynamo.api.UnavailableException} if no node can answer; or with an
      *     {@link io.dynamo.api.OverloadedException} if too many plans are being computed
      */
     CompletionStage<Membership> plan(ClusterChange change);
@@ -67,8 +68,8 @@ public interface ClusterAdmin {
      *     with an {@link IllegalArgumentException} if the change is not possible, or rejected; with a
      *     {@link java.util.concurrent.CancellationException} if it was aborted, or the new node did not start; with a
      *     {@link SecurityException} if the certificate of a remote client does not allow changes; or with an
-     *     {@link IllegalStateException} if its outcome is unknown, as when no majority of the members agrees within
-     *     20 seconds. A remote client tries each member for that long
+     *     {@link io.dynamo.api.UnavailableException}, whose outcome says whether the change may still take effect, if
+     *     the node stops or no majority agrees within 20 seconds. A remote client tries each member for that long
      */
     CompletionStage<Membership> change(ClusterChange change);
 

@@ -1,6 +1,8 @@
 package io.dynamo.core.admin;
 
+import io.dynamo.api.Outcome;
 import io.dynamo.api.OverloadedException;
+import io.dynamo.api.UnavailableException;
 import io.dynamo.api.admin.ClusterAdmin;
 import io.dynamo.api.admin.ClusterAdmin.Move;
 import io.dynamo.api.admin.ClusterAdmin.Phase;
@@ -418,9 +420,12 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection {
         return member != null && member.standing() == Standing.JOINED;
     }
 
-    private IllegalStateException unfinishedError(String reason) {
-        return new IllegalStateException(
-                "node " + core.id() + " " + reason + "; the change may continue: see members() of another node");
+    private UnavailableException unfinishedError(String reason) {
+        return new UnavailableException(
+                "node " + core.id() + " " + reason + "; the change may continue: see members() of another node",
+                Outcome.UNKNOWN,
+                null,
+                null);
     }
 
     private ClusterState nextState(ClusterState state, ClusterChange change) {
@@ -447,7 +452,7 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection {
         if (!wanted.store().isEmpty()) {
             Stores.checkName(wanted.store());
         }
-        Quorums.check(wanted, settings().store(wanted.store()));
+        Quorums.check(wanted, settings(), state.latestPlacement());
         return state.withQuorum(toView(state).quorum(wanted.store()), wanted);
     }
 

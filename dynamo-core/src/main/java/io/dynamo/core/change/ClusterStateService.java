@@ -1,5 +1,6 @@
 package io.dynamo.core.change;
 
+import io.dynamo.api.UnavailableException;
 import io.dynamo.api.inspect.NodeEvent.ClusterChanged;
 import io.dynamo.core.codec.ForeignText;
 import io.dynamo.core.config.NodeSettings;
@@ -511,7 +512,7 @@ public final class ClusterStateService {
     private void proposeOnce(ClusterState state, UnaryOperator<ClusterState> how) {
         var unused = proposer.tryChangeOnce(now -> now == state ? how.apply(now) : now)
                 .whenComplete((next, failure) -> {
-                    if (failure != null && !(failure instanceof IllegalStateException)) {
+                    if (failure != null && !(failure instanceof UnavailableException)) {
                         LOG.error(
                                 "node {}: the membership change cannot advance from {}", services.id(), state, failure);
                     }

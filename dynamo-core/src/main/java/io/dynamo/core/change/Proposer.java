@@ -1,5 +1,7 @@
 package io.dynamo.core.change;
 
+import io.dynamo.api.Outcome;
+import io.dynamo.api.UnavailableException;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.ClusterStateCodec;
 import io.dynamo.core.runtime.NodeServices;
@@ -46,7 +48,7 @@ public final class Proposer {
      *
      * @param how computes the successor of a state, on any thread; throws an {@link IllegalArgumentException} to
      *     refuse, and an {@link IllegalStateException} to be called again later
-     * @return the successor, once a majority has chosen it; fails if there is none within 20 s
+     * @return the successor, once a majority has chosen it; fails with {@link UnavailableException} after 20 s
      */
     public CompletableFuture<ClusterState> change(UnaryOperator<ClusterState> how) {
         return change(how, CHANGE_LIMIT_NANOS, states::adoptAndBroadcast);
@@ -69,7 +71,7 @@ public final class Proposer {
                 .thenApplyAsync(
                         successor -> {
                             if (!states.isUsedByAll(before, successor.currentIds())) {
-                                throw new IllegalStateException("the remaining members " + successor.currentIds()
+                                throw new UnavailableException("the remaining members " + successor.currentIds()
                                         + " do not all know " + before + " yet: try again in a few seconds");
                             }
                             states.adoptAndBroadcast(successor);
@@ -86,19 +88,23 @@ public final class Proposer {
     private CompletableFuture<ClusterState> change(
             UnaryOperator<ClusterState> how, long limitNanos, Consumer<@Nullable ClusterState> chosen) {
         Change change = new Change(how, services.runtime().nanoTime() + limitNanos, chosen, new CompletableFuture<>());
-        services.control().execute(() -> attempt(change));
+        services.control().execute(() -> attempt(change, Outcome.NOT_APPLIED));
         return change.result();
     }
 
-    private void attempt(Change change) {
+    /** Makes one attempt; {@code outcome} says whether earlier ones may have had an effect. */
+    private void attempt(Change change, Outcome outcome) {
         ClusterState before = states.current();
         String id = services.id();
         if (!before.voters().contains(id)) {
             change.result()
-                    .completeExceptionally(new IllegalStateException(
+                    .completeExceptionally(new UnavailableException(
                             "node " + id + " owns no partitions yet: ask one of " + before.voters()
                                     + ". If all of them are gone permanently, start an empty node with one of their ids,"
-                                    + " and ask it to remove the others with one forced command"));
+                                    + " and ask it to remove the others with one forced command",
+                            outcome,
+                            null,
+                            null));
         } else if (isComputing || !states.mayPropose(before)) {
             retryOrFail(change);
         } else {
@@ -140,16 +146,19 @@ public final class Proposer {
     private void retryOrFail(Change change) {
         if (services.runtime().nanoTime() >= change.deadlineNanos()) {
             change.result()
-                    .completeExceptionally(new IllegalStateException(
+                    .completeExceptionally(new UnavailableException(
                             "no majority of " + states.current().voters() + " has agreed within "
                                     + TimeUnit.NANOSECONDS.toSeconds(CHANGE_LIMIT_NANOS)
                                     + " s, or another change is running; if the vote had begun, the change"
                                     + " may still take effect when a majority is back: see members(). If"
                                     + " the majority is gone permanently, remove all members that are down"
-                                    + " with one forced command"));
+                                    + " with one forced command",
+                            Outcome.UNKNOWN,
+                            null,
+                            null));
             return;
         }
         // The delay is random, so that two nodes that propose at the same time do not keep colliding.
-        services.control().schedule(RETRY_NANOS + random.nextLong(RETRY_NANOS), () -> attempt(change));
+        services.control().schedule(RETRY_NANOS + random.nextLong(RETRY_NANOS), () -> attempt(change, Outcome.UNKNOWN));
     }
 }

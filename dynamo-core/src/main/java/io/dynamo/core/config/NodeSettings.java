@@ -169,6 +169,8 @@ public record NodeSettings(
      * @param expiresAfter the default time to live; empty for none
      * @param reconciler the name of a built-in reconciler; empty if the application provides its own
      * @param defaults the options of requests without their own
+     * @param explicitR the R that is configured for this store itself; empty if it is inherited
+     * @param explicitW the W that is configured for this store itself; empty if it is inherited
      */
     public record StoreSettings(
             int n,
@@ -179,7 +181,9 @@ public record NodeSettings(
             Optional<Integer> clockTruncation,
             Optional<Duration> expiresAfter,
             Optional<String> reconciler,
-            RequestDefaults defaults) {}
+            RequestDefaults defaults,
+            Optional<Integer> explicitR,
+            Optional<Integer> explicitW) {}
 
     /** The meaning of an acknowledgement. */
     public enum StoreDurability {

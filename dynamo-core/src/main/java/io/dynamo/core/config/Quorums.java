@@ -24,21 +24,26 @@ public final class Quorums {
         // The first source that has a store wins. First: the quorums that an operator has set.
         placement.quorums().forEach(quorum -> stores.put(quorum.store(), quorum));
         defaultQuorum = stores.getOrDefault("", defaults);
-        // Second: stores with their own N. If the configuration has a different N, then R and W are a majority.
+        // Second: stores with their own N. If the configuration has a different N, R and W default to a majority.
         placement.replicas().forEach((name, n) -> {
             StoreQuorum own = configured(name, settings.store(name));
-            stores.putIfAbsent(name, own.n() == n ? own : new StoreQuorum(name, n, n / 2 + 1, n / 2 + 1));
+            StoreQuorum majority = new StoreQuorum(name, n, n / 2 + 1, n / 2 + 1);
+            stores.putIfAbsent(name, own.n() == n ? own : inherit(name, settings.store(name), majority));
         });
-        // Third: the other configured stores, which use the default N. Their own R and W apply if they were configured
-        // for that N, and differ from the configured defaults.
-        settings.stores().forEach((name, store) -> {
-            StoreQuorum own = configured(name, store);
-            boolean applies = own.n() == defaultQuorum.n() && (own.r() != defaults.r() || own.w() != defaults.w());
-            stores.putIfAbsent(
-                    name,
-                    applies ? own : new StoreQuorum(name, defaultQuorum.n(), defaultQuorum.r(), defaultQuorum.w()));
-        });
+        // Third: the other configured stores, which use the default N.
+        settings.stores().forEach((name, store) -> stores.putIfAbsent(name, inherit(name, store, defaultQuorum)));
         stores.remove("");
+    }
+
+    /** Overrides a quorum with the store's explicit R and W, unless they were configured with another explicit N. */
+    private static StoreQuorum inherit(String name, StoreSettings store, StoreQuorum base) {
+        int n = base.n();
+        if (store.definition().n() != StoreDefinition.UNDECIDED_N && store.n() != n) {
+            return new StoreQuorum(name, n, base.r(), base.w());
+        }
+        int r = store.explicitR().orElse(base.r());
+        int w = store.explicitW().orElse(base.w());
+        return new StoreQuorum(name, n, Math.min(r, n), Math.min(w, n));
     }
 
     private static StoreQuorum configured(String name, StoreSettings store) {
@@ -63,22 +68,34 @@ public final class Quorums {
         return all().stream().mapToInt(StoreQuorum::n).max().orElseThrow();
     }
 
-    /** Throws {@link IllegalArgumentException} if the wanted N conflicts with another setting of the store. */
-    public static void check(StoreQuorum wanted, StoreSettings store) {
-        checkAtLeast(wanted, "pr", store.defaults().pr());
-        checkAtLeast(wanted, "pw", store.defaults().pw());
-        checkAtLeast(wanted, "durable", store.defaults().durable());
+    /** Throws {@link IllegalArgumentException} if the wanted N conflicts with a setting of an affected store. */
+    public static void check(StoreQuorum wanted, NodeSettings settings, Placement placement) {
+        check(wanted, settings.store(wanted.store()), "");
+        settings.stores().forEach((name, store) -> {
+            if (wanted.store().isEmpty() && !placement.replicas().containsKey(name)) {
+                String advice = " for store " + name + ": set the quorum of that store first";
+                checkAtLeast(wanted, "r", store.explicitR().orElse(0), advice);
+                checkAtLeast(wanted, "w", store.explicitW().orElse(0), advice);
+                check(wanted, store, advice);
+            }
+        });
+    }
+
+    private static void check(StoreQuorum wanted, StoreSettings store, String advice) {
+        checkAtLeast(wanted, "pr", store.defaults().pr(), advice);
+        checkAtLeast(wanted, "pw", store.defaults().pw(), advice);
+        checkAtLeast(wanted, "durable", store.defaults().durable(), advice);
         int max = store.clockTruncation().orElse(Integer.MAX_VALUE) / 2;
         if (wanted.n() > max) {
             throw new IllegalArgumentException(
-                    "n = " + wanted.n() + "; allowed: at most " + max + ", half of clock-truncation");
+                    "n = " + wanted.n() + "; allowed: at most " + max + ", half of clock-truncation" + advice);
         }
     }
 
-    private static void checkAtLeast(StoreQuorum wanted, String name, int least) {
+    private static void checkAtLeast(StoreQuorum wanted, String name, int least, String advice) {
         if (wanted.n() < least) {
             throw new IllegalArgumentException(
-                    "n = " + wanted.n() + "; allowed: at least " + name + " = " + least + ", as configured");
+                    "n = " + wanted.n() + "; allowed: at least " + name + " = " + least + ", as configured" + advice);
         }
     }
 }

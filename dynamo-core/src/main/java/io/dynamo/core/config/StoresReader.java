@@ -42,7 +42,9 @@ final class StoresReader {
                 /* clockTruncation= */ Optional.empty(),
                 /* expiresAfter= */ Optional.empty(),
                 /* reconciler= */ Optional.empty(),
-                defaults(/* store= */ "", n));
+                defaults(/* store= */ "", n),
+                /* explicitR= */ Optional.empty(),
+                /* explicitW= */ Optional.empty());
     }
 
     Map<String, StoreSettings> stores() {
@@ -82,7 +84,9 @@ final class StoresReader {
                 clockTruncation(name, n),
                 config.optional(key(name, "expires-after"), config::duration),
                 reconciler,
-                defaults(name, n));
+                defaults(name, n),
+                config.optional(key(name, "r"), config::number),
+                config.optional(key(name, "w"), config::number));
     }
 
     /** Reads the size of the write buffer, which needs an explicit durability other than {@code sync}. */

@@ -8,6 +8,7 @@ import io.dynamo.core.peer.RoutingTable;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.Placement;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -89,6 +90,11 @@ public final class MembershipRoutingTable implements RoutingTable {
     @Override
     public StoreQuorum quorum(String store) {
         return quorums.forStore(store);
+    }
+
+    @Override
+    public List<StoreQuorum> quorums() {
+        return quorums.all();
     }
 
     @Override

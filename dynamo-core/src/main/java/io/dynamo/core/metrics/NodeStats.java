@@ -6,6 +6,7 @@ import io.dynamo.api.inspect.NodeEvent.ReplicasCompared;
 import io.dynamo.api.inspect.NodeEvent.TombstoneRemoved;
 import io.dynamo.core.events.EventSink;
 import io.dynamo.proto.MemberStatus.State;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.LongAdder;
@@ -125,13 +126,16 @@ public final class NodeStats {
     }
 
     /** Counts and logs partitions that this node could not recover, because all replicas had lost their data. */
-    public void recordLostPartitions(String node, List<Integer> partitions) {
+    public void recordLostPartitions(String node, List<Integer> partitions, Collection<String> stores) {
         lostPartitions.add(partitions.size());
         LOG.error(
                 "data loss: all replicas of partitions {} had lost their data when node {}"
-                        + " recovered them; anything written there before is gone",
+                        + " recovered them; anything written there before is gone from the stores {}",
                 partitions,
-                node);
+                node,
+                stores.stream()
+                        .map(name -> name.isEmpty() ? "(any with the default N)" : name)
+                        .toList());
     }
 
     /** Logs the risks of a membership change that was forced, and counts the partitions that lost their last copy. */

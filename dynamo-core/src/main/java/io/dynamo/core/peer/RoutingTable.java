@@ -3,6 +3,7 @@ package io.dynamo.core.peer;
 import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.internal.runtime.NodeRuntime;
 import java.util.Arrays;
+import java.util.List;
 import java.util.LongSummaryStatistics;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,11 @@ public interface RoutingTable {
 
     /** Returns N, R and W of a store, or the unnamed default quorum if the store has none of its own. */
     StoreQuorum quorum(String store);
+
+    /** Returns the default quorum, followed by the quorum of each store that has its own. */
+    default List<StoreQuorum> quorums() {
+        return List.of(quorum(""));
+    }
 
     /** Returns the largest N of any store, including an N that a change in progress will set. */
     int replicasMax();

@@ -130,7 +130,9 @@ final class SettingsReaderTest {
                         Optional.of(50),
                         Optional.of(Duration.ofDays(7)),
                         Optional.empty(),
-                        new RequestDefaults(1, 1, 0, 0, 1, Duration.ofMillis(20), false)));
+                        new RequestDefaults(1, 1, 0, 0, 1, Duration.ofMillis(20), false),
+                        Optional.empty(),
+                        Optional.empty()));
         assertThat(node.store("other")).isEqualTo(node.storeDefaults());
     }
 
@@ -347,7 +349,9 @@ final class SettingsReaderTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                new RequestDefaults(r, w, pr, pw, durable, Duration.ofSeconds(3), false));
+                new RequestDefaults(r, w, pr, pw, durable, Duration.ofSeconds(3), false),
+                Optional.empty(),
+                Optional.empty());
     }
 
     private LoadedConfig parse(String dynamo) throws IOException {

@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
 import io.dynamo.api.Option;
+import io.dynamo.api.Outcome;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
+import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteResult;
 import io.dynamo.api.admin.ClusterAdmin;
 import io.dynamo.api.admin.ClusterAdmin.Membership;
@@ -108,6 +110,59 @@ class StoreQuorumTest {
 
             assertThat(readers(cluster, "b")).isEqualTo(3);
             assertThat(now.quorums()).containsExactly(new StoreQuorum("", 3, 3, 1), new StoreQuorum("small", 2, 2, 2));
+        }
+    }
+
+    @Test
+    void changeOfTheDefaults_keepsAnExplicitROrW() {
+        try (TestCluster cluster = TestCluster.of(
+                3,
+                "cluster.partitions",
+                "4",
+                "stores.notes.w",
+                "2",
+                "stores.orders.r",
+                "3",
+                "stores.fixed.n",
+                "3",
+                "stores.fixed.w",
+                "3")) {
+            for (int n : List.of(3, 6)) {
+                Membership now = change(cluster, "a", new StoreQuorum("", n, 1, 1));
+
+                assertThat(now.quorum("notes")).isEqualTo(new StoreQuorum("notes", n, 1, 2));
+                assertThat(now.quorum("orders")).isEqualTo(new StoreQuorum("orders", n, 3, 1));
+                assertThat(now.quorum("fixed").w()).isEqualTo(3);
+                assertThat(writers(cluster, "b")).isEqualTo(2);
+            }
+        }
+    }
+
+    @Test
+    void defaultN_belowASettingOfAStore_isRefusedAndNamesTheStore() {
+        StoreQuorum single = new StoreQuorum("", 1, 1, 1);
+        for (String setting : List.of("r", "w", "pw")) {
+            try (TestCluster cluster = TestCluster.of(3, "cluster.partitions", "4", "stores.notes." + setting, "2")) {
+                assertThat(refusal(cluster, single)).hasMessageContainingAll("store notes", setting + " = 2");
+                assertThatThrownBy(() -> change(cluster, "a", single)).hasMessageContaining("store notes");
+
+                change(cluster, "a", new StoreQuorum("notes", 3, 2, 2));
+                assertThat(change(cluster, "a", single).quorum("notes").w()).isEqualTo(2);
+            }
+        }
+    }
+
+    @Test
+    void change_withoutAMajority_isUnavailable() {
+        try (TestCluster cluster = TestCluster.of(3, "cluster.partitions", "4")) {
+            cluster.kill("b");
+            cluster.kill("c");
+
+            assertThatThrownBy(() -> change(cluster, "a", new StoreQuorum("", 3, 1, 1)))
+                    .cause()
+                    .isInstanceOfSatisfying(
+                            UnavailableException.class,
+                            e -> assertThat(e.outcome()).isEqualTo(Outcome.UNKNOWN));
         }
     }
 

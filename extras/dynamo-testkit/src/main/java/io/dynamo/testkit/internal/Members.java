@@ -1,5 +1,6 @@
 package io.dynamo.testkit.internal;
 
+import io.dynamo.api.UnavailableException;
 import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.datadir.MetaKey;
@@ -61,7 +62,7 @@ public final class Members {
         enableChanges();
         NodeCore core = cluster.core(through);
         return core == null
-                ? CompletableFuture.failedFuture(new IllegalStateException("node " + through + " is down"))
+                ? CompletableFuture.failedFuture(new UnavailableException("node " + through + " is down"))
                 : core.membership().change(transition);
     }
 

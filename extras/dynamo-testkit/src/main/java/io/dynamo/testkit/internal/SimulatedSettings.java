@@ -163,6 +163,8 @@ public final class SimulatedSettings {
                 Optional.empty(), // expiresAfter
                 Optional.empty(), // reconciler
                 // The zeros: no minimum of responses from primary replicas (PR, PW), or of synced acknowledgements.
-                new NodeSettings.RequestDefaults(shape.r(), shape.w(), 0, 0, 0, Duration.ofSeconds(1), false));
+                new NodeSettings.RequestDefaults(shape.r(), shape.w(), 0, 0, 0, Duration.ofSeconds(1), false),
+                /* explicitR= */ Optional.empty(),
+                /* explicitW= */ Optional.empty());
     }
 }
