@@ -20,6 +20,7 @@ public final class Json {
 
         @Override
         protected Codec<?> computeValue(Class<?> type) {
+            Declarations.check(ANNOTATED, type);
             return Codec.<Object>of(value -> encode(type, value), bytes -> ANNOTATED.readValue(bytes, type));
         }
 
@@ -56,6 +57,8 @@ public final class Json {
      *
      * @param type a record, a sealed type, or any other class that Jackson can read and write
      * @return the same object for the same class
+     * @throws IllegalArgumentException if two subtypes have the same stored name, or if {@link StoredAs} or
+     *     {@link Whole} is on a field that is not a record component
      */
     @SuppressWarnings("unchecked") // it decodes this type
     public static <V> Codec<V> codec(Class<V> type) {

@@ -52,7 +52,7 @@ class KotlinRecordsTest {
 
     @Test
     void sum_onAFieldOfAnOrdinaryClass_isRefused() {
-        assertThatThrownBy(() -> Shapes.of(Owner.class)).hasMessageContainingAll("Owner.purse.coins", "@JvmRecord");
+        assertThatThrownBy(() -> Shapes.of(Owner.class)).hasMessageContainingAll("Purse.coins has @Sum", "@JvmRecord");
     }
 
     @Test

@@ -325,7 +325,7 @@ class ListMergeTest {
         }
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Writers.mapperOf(new Inherits(null)))
-                .withMessageStartingWith("Inherits.one.count has @Sum");
+                .withMessageStartingWith("Inherits cannot be stored: Counting.count has @Sum");
     }
 
     @Test
