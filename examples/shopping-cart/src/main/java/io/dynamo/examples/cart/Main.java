@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -29,6 +30,9 @@ public final class Main implements Callable<Integer> {
 
     @Option(names = "--host", description = "the address to listen on; default: 127.0.0.1")
     String host = "127.0.0.1";
+
+    @Option(names = "--allow-host", description = "another name to accept in the Host header, such as a proxy's")
+    String[] hostNames = {};
 
     @Option(names = "--help", usageHelp = true, description = "prints this text")
     boolean help;
@@ -58,7 +62,8 @@ public final class Main implements Callable<Integer> {
     private void start(DynamoConfig config) {
         System.out.println("Starting with the storage engine " + config.storageEngine());
         int http = port.orElse(8080 + seedNumber(config));
-        Shop shop = file.isPresent() ? Shop.member(config, host, http) : Shop.local(config, host, http);
+        String[] names = Stream.concat(Stream.of(host), Stream.of(hostNames)).toArray(String[]::new);
+        Shop shop = file.isPresent() ? Shop.member(config, host, http, names) : Shop.local(config, host, http, names);
         Runtime.getRuntime().addShutdownHook(new Thread(shop::close));
         Dashboard dashboard = Dashboard.of(shop.anyNode())
                 .showValues("carts", AddWinsCart.CODEC, AddWinsCart::items)

@@ -19,12 +19,12 @@ import java.util.function.Supplier;
 record Shop(Javalin server, Supplier<Dynamo> anyNode, Runnable closeNodes) implements AutoCloseable {
 
     /** Starts one member of a real cluster, as an application would. */
-    static Shop member(DynamoConfig config, String host, int port) {
+    static Shop member(DynamoConfig config, String host, int port, String... hostNames) {
         DynamoNode node = DynamoNode.open(config);
         Metrics metrics = new Metrics();
         metrics.register(node);
         Javalin server = Javalin.create(web -> {
-            new CartRoutes(ctx -> node).addTo(web);
+            new CartRoutes(ctx -> node, hostNames).addTo(web);
             metrics.addTo(web);
             addPage(web, List.of(node.id()));
             web.routes.get("/nodes", ctx -> ctx.json(ClusterView.of(node)));
@@ -33,13 +33,13 @@ record Shop(Javalin server, Supplier<Dynamo> anyNode, Runnable closeNodes) imple
     }
 
     /** Starts a whole cluster, with controls that make it fail. A request selects its node with {@code ?node=}. */
-    static Shop local(DynamoConfig config, String host, int port) {
+    static Shop local(DynamoConfig config, String host, int port, String... hostNames) {
         LocalCluster cluster = DynamoNode.local(Controls.IDS.size(), config);
         Metrics metrics = new Metrics();
         cluster.nodes().forEach(metrics::register);
         Controls controls = new Controls(cluster, metrics::register);
         Javalin server = Javalin.create(web -> {
-            new CartRoutes(ctx -> controls.node(selectedNode(ctx))).addTo(web);
+            new CartRoutes(ctx -> controls.node(selectedNode(ctx)), hostNames).addTo(web);
             metrics.addTo(web);
             addPage(web, Controls.IDS);
             controls.addTo(web);

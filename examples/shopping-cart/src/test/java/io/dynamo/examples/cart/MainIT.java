@@ -33,10 +33,11 @@ class MainIT {
     void curlCommands_ofTheReadme_createSiblings_thatSurviveARestart() throws Exception {
         List<String> settings = List.of("-Ddynamo.storage.engine=rocksdb", "-Ddynamo.transport.type=grpc");
         assertThat(Files.readString(README)).contains(String.join(" ", settings));
-        try (ServiceProcess first = ServiceProcess.start(directory, settings, "--port", "0")) {
+        try (ServiceProcess first =
+                ServiceProcess.start(directory, settings, "--port", "0", "--allow-host", "shop.example")) {
             for (String line : Files.readAllLines(README)) {
                 if (line.startsWith("curl ")) {
-                    String command = line.replace("8080", "" + first.port()) + " --fail";
+                    String command = line.replace("8080", "" + first.port()) + " --fail -H 'Host: shop.example'";
                     assertThat(new ProcessBuilder("sh", "-c", command).start().waitFor())
                             .as(line)
                             .isZero();

@@ -5,7 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.examples.cart.RestClient.Answer;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.http.HttpRequest.BodyPublishers;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -17,7 +21,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests the REST API of a healthy shop. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ShopTest {
-    private final Shop shop = Shop.local(DynamoConfig.empty().with("request.timeout", "10s"), "127.0.0.1", 0);
+    private final Shop shop =
+            Shop.local(DynamoConfig.empty().with("request.timeout", "10s"), "127.0.0.1", 0, "shop.example");
     private final RestClient client = new RestClient(shop.port());
 
     @AfterAll
@@ -128,6 +133,44 @@ class ShopTest {
                 .DELETE();
 
         assertThat(client.send(delete).status()).isEqualTo(200);
+    }
+
+    /** After DNS rebinding, a browser treats the shop as part of the attacker's site, and lets it set custom headers. */
+    @ParameterizedTest
+    @CsvSource({
+        "evil.example, 403",
+        "localhost.evil.example:80, 403",
+        "127.0.0.1.evil.example, 403",
+        "localhost:8080, 200",
+        "10.0.0.1, 200",
+        "[::1]:8080, 200",
+        "Shop.Example:443, 200"
+    })
+    void host_mustBeAnAddressOrAnAllowedName(String host, int status) throws IOException {
+        for (String request : List.of("GET /", "GET /nodes", "GET /carts/host", "DELETE /carts/host")) {
+            try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), shop.port())) {
+                socket.setSoTimeout(20_000);
+                String head = request + " HTTP/1.1\r\nHost: " + host
+                        + "\r\nX-Forwarded-Host: localhost\r\nConnection: close\r\n\r\n";
+                socket.getOutputStream().write(head.getBytes(StandardCharsets.UTF_8));
+
+                assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                        .as(request)
+                        .startsWith("HTTP/1.1 " + status);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"unknown, 415", "a b, 415", "'', 415", "ISO-8859-1, 200", "\"utf-8\", 200"})
+    void charset_mustBeKnown(String charset, int status) {
+        for (String query : List.of("", "?node=a")) {
+            Answer answer = client.send(client.request("/carts/charset/items" + query)
+                    .header("Content-Type", "application/json; charset=" + charset)
+                    .POST(BodyPublishers.ofString("{\"sku\":\"pen\",\"quantity\":1}")));
+
+            assertThat(answer.status()).as(answer.body()).isEqualTo(status);
+        }
     }
 
     @Test

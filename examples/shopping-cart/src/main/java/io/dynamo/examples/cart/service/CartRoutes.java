@@ -8,8 +8,11 @@ import io.javalin.config.JavalinConfig;
 import io.javalin.http.Context;
 import io.javalin.http.ForbiddenResponse;
 import io.javalin.http.HandlerType;
+import io.javalin.http.UnsupportedMediaTypeResponse;
 import io.javalin.json.JavalinJackson;
+import java.nio.charset.Charset;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -27,6 +30,7 @@ public final class CartRoutes {
     private static final String NAME_RULE =
             "must be a letter or digit, followed by at most 63 letters, digits, spaces, dots, hyphens or underscores";
     private static final String QUANTITY_RULE = "must be from 1 to 1000000";
+    private static final Pattern LOCALHOST_OR_ADDRESS = Pattern.compile("(?i)localhost|[0-9.]+|\\[[0-9a-f:.]+]");
 
     private record NewItem(String sku, int quantity) {}
 
@@ -35,18 +39,27 @@ public final class CartRoutes {
     private record Move(String from) {}
 
     private final Function<Context, Dynamo> dynamo;
+    private final List<String> hostNames;
 
-    /** Takes a function that returns the node or client for a request. Most applications have only one. */
-    public CartRoutes(Function<Context, Dynamo> dynamo) {
+    /**
+     * Creates the routes.
+     *
+     * @param dynamo returns the node or client for a request; most applications have only one
+     * @param hostNames the names that the {@code Host} header may contain, besides localhost and IP addresses
+     */
+    public CartRoutes(Function<Context, Dynamo> dynamo, String... hostNames) {
         this.dynamo = dynamo;
+        this.hostNames = List.of(hostNames);
     }
 
-    /** Adds the routes. The size limit, JSON mapper, origin check and error responses apply to the whole server. */
+    /** Adds the routes. The size limit, JSON mapper, header checks and error responses apply to the whole server. */
     public void addTo(JavalinConfig config) {
         config.http.maxRequestSize = 4_096;
         config.jsonMapper(new JavalinJackson().updateMapper(CartRoutes::parseStrictly));
         CartEvents events = new CartEvents(config);
+        config.routes.before(this::refuseUnknownHost);
         config.routes.before(CartRoutes::refuseCrossSiteWrite);
+        config.routes.before(CartRoutes::refuseUnknownCharset);
         config.routes.get("/carts/{id}", ctx -> ctx.json(carts(ctx).get(name(ctx, "id"))));
         config.routes.delete("/carts/{id}", ctx -> ctx.json(carts(ctx).delete(name(ctx, "id"))));
         config.routes.post("/carts/{id}/items", this::addItem);
@@ -113,6 +126,25 @@ public final class CartRoutes {
 
     private static void parseStrictly(ObjectMapper json) {
         json.disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT).enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+    }
+
+    private static void refuseUnknownCharset(Context ctx) {
+        String charset = Objects.requireNonNullElse(ctx.characterEncoding(), "UTF-8");
+        try {
+            var unused = Charset.forName(charset);
+        } catch (IllegalArgumentException e) {
+            throw new UnsupportedMediaTypeResponse("charset must be a known one such as UTF-8, not " + charset);
+        }
+    }
+
+    /** Prevents DNS rebinding. Such a page could set {@code X-Forwarded-Host}, so that header is not trusted. */
+    private void refuseUnknownHost(Context ctx) {
+        // Browsers always send the header, but the health checks of some proxies do not.
+        String name =
+                Objects.requireNonNullElse(ctx.header("Host"), "localhost").replaceFirst(":[0-9]*$", "");
+        if (!LOCALHOST_OR_ADDRESS.matcher(name).matches() && hostNames.stream().noneMatch(name::equalsIgnoreCase)) {
+            throw new ForbiddenResponse("Host must be localhost, an IP address or an allowed host name, not " + name);
+        }
     }
 
     /**

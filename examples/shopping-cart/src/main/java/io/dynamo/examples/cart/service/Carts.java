@@ -1,6 +1,7 @@
 package io.dynamo.examples.cart.service;
 
 import io.dynamo.api.Dynamo;
+import io.dynamo.api.DynamoException;
 import io.dynamo.api.Option;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.Store;
@@ -11,9 +12,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reads and changes shopping carts through an embedded node or a client. Thread-safe, and cheap to create. */
 public final class Carts {
+    private static final Logger LOG = LoggerFactory.getLogger(Carts.class);
     /** An update keeps the old expiry time unless it sets a new one, so every update passes this. */
     private static final Option KEEP = Option.expiresAfter(Duration.ofDays(30));
     /** Without a primary replica, a read would miss the cart. These calls then fail instead. */
@@ -43,7 +47,7 @@ public final class Carts {
     }
 
     public Cart remove(String id, String sku) {
-        return update(id, cart -> cart.remove(sku), KEEP);
+        return update(id, cart -> cart.remove(sku), KEEP, FROM_PRIMARY);
     }
 
     public Cart delete(String id) {
@@ -58,7 +62,12 @@ public final class Carts {
         }
         ReadResult<AddWinsCart> guest = store.get(guestId, FROM_PRIMARY);
         Cart combined = addAll(id, Cart.of(guestId, guest).items());
-        store.delete(guestId, guest.context());
+        try {
+            store.delete(guestId, guest.context());
+        } catch (DynamoException e) {
+            // The outcome describes only the delete. A caller that retried the move would add the items twice.
+            LOG.warn("Cart {} was moved into {}, but may remain until it expires", guestId, id, e);
+        }
         return combined;
     }
 

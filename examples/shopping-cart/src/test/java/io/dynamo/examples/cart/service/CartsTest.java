@@ -3,10 +3,16 @@ package io.dynamo.examples.cart.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.DynamoConfig;
+import io.dynamo.api.DynamoException;
+import io.dynamo.api.Outcome;
+import io.dynamo.api.QuorumException;
 import io.dynamo.testkit.SimulatedCluster;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
@@ -95,6 +101,52 @@ class CartsTest {
         assertThat(order.items()).isEqualTo(Map.of("laptop", 1));
         assertThat(on("b").get(CART).items()).isEqualTo(Map.of("book", 1));
         assertThat(on("d").addAll(CART, order.items()).items()).isEqualTo(Map.of("book", 1, "laptop", 1));
+    }
+
+    /** With five nodes, all three primary replicas of some carts are on the other side. */
+    @RepeatedTest(1)
+    void removal_withoutAPrimaryReplica_fails(RepetitionInfo run) {
+        cluster = SimulatedCluster.start(run.getCurrentRepetition(), 5, DynamoConfig.empty());
+        List<String> ids = IntStream.range(0, 30).mapToObj(i -> "cart-" + i).toList();
+        ids.forEach(id -> on("a").add(id, "lamp", 1));
+        split();
+        cluster.run(Duration.ofSeconds(5));
+        List<String> refused = new ArrayList<>();
+        for (String id : ids) {
+            try {
+                on("c").remove(id, "lamp");
+            } catch (QuorumException e) {
+                refused.add(id);
+            }
+        }
+
+        heal();
+
+        assertThat(ids)
+                .filteredOn(id -> on("a").checkOut(id).items().containsKey("lamp"))
+                .isEqualTo(refused);
+        assertThat(refused).isNotEmpty().hasSizeLessThan(ids.size());
+    }
+
+    @RepeatedTest(1)
+    void move_whileItsNodeStops_canBeRetriedIfNotApplied() {
+        for (int i = 0; i < 20; i++) {
+            Carts carts = on("a");
+            carts.add("guest-" + i, "tea", 1);
+            cluster.after(Duration.ofNanos(500_000L * i), () -> cluster.stop("a"));
+            boolean isMoved = true;
+            try {
+                carts.move("guest-" + i, "user-" + i);
+            } catch (DynamoException e) {
+                isMoved = e.outcome() == Outcome.NOT_APPLIED;
+                if (isMoved) {
+                    on("b").move("guest-" + i, "user-" + i);
+                }
+            }
+            cluster.run(Duration.ofSeconds(2));
+
+            assertThat(on("b").get("user-" + i).items().getOrDefault("tea", 0)).isBetween(isMoved ? 1 : 0, 1);
+        }
     }
 
     /** The README lists these limits. */
