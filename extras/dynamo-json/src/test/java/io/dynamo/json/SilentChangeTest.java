@@ -189,6 +189,7 @@ class SilentChangeTest {
                 arguments(new Upload(null), new Upload(Path.of("a.png"))),
                 arguments(new Report(null), new Report(new File("a.pdf"))),
                 arguments(new Filter(null), new Filter(Pattern.compile("spam", Pattern.CASE_INSENSITIVE))),
+                arguments(new Filter(null), new Filter(Pattern.compile("a(?i)b", Pattern.CASE_INSENSITIVE))),
                 arguments(new Language(null), new Language(new Locale("en_US"))),
                 arguments(new Texts(null), new Texts(Map.of(new Locale("en_US"), ""))),
                 arguments(new Zone(null), new Zone(shifted)),
