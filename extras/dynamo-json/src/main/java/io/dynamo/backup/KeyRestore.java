@@ -77,6 +77,7 @@ final class KeyRestore {
             @Nullable AsyncStore<byte[]> store,
             @Nullable Documents documents,
             @Nullable BatchWriter<byte[]> batches,
+            Option readQuorum,
             RestoreLimits limits) {}
 
     /**
@@ -113,7 +114,7 @@ final class KeyRestore {
         }
         return readContext != null
                 ? write(readContext)
-                : store().get(wanted.key(), RequestOptions.needingPrimary()).thenCompose(read -> {
+                : store().get(wanted.key(), target.readQuorum).thenCompose(read -> {
                     isAhead = target.documents != null
                             && DocumentRestore.merge(wanted.values())
                                     .filter(saved -> TypedStore.isAhead(saved, read))

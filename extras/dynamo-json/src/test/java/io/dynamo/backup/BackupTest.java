@@ -18,8 +18,11 @@ import io.dynamo.api.admin.MembershipChange;
 import io.dynamo.json.Counters;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -242,7 +245,8 @@ class BackupTest {
                 store(a, "files").put("key" + i, new byte[40_000], Context.none());
             }
             cluster.kill("d");
-            patiently("d is down").until(() -> !cluster.node("a").health().missing().isEmpty());
+            patiently("d is down")
+                    .until(() -> !cluster.node("a").health().missing().isEmpty());
             var unused = a.admin().change(MembershipChange.remove("d").forced());
             patiently("the removal").until(() -> !a.admin().members().moves().isEmpty());
 
@@ -264,7 +268,49 @@ class BackupTest {
                 assertThat(keysInFile()).contains(key);
             }
             Path loop = Files.createSymbolicLink(file.resolveSibling("loop"), Path.of("loop"));
-            assertThatThrownBy(() -> Backup.of(cluster.node("a")).writeTo(loop)).hasMessageContaining("allowed: a regular file");
+            assertThatThrownBy(() -> Backup.of(cluster.node("a")).writeTo(loop))
+                    .hasMessageContaining("allowed: a regular file");
+        }
+    }
+
+    @Test
+    void restore_readsAFileInsideAJar_andReportsAnInterrupt() throws IOException {
+        try (LocalCluster cluster = cluster(1);
+                FileSystem jar = FileSystems.newFileSystem(file.resolveSibling("a.jar"), Map.of("create", "true"))) {
+            Dynamo a = cluster.node("a");
+            store(a, "files").put("k", bytes("x"));
+            Backup.of(a).writeTo(file);
+
+            assertThat(Restore.from(Files.copy(file, jar.getPath("seed")))
+                            .into(a)
+                            .keys())
+                    .isEqualTo(Map.of(Restore.Effect.EQUAL, 1L));
+            Restore interrupted = Restore.from(file)
+                    .onProgress(progress -> Thread.currentThread().interrupt());
+            assertThatThrownBy(() -> interrupted.into(a)).isInstanceOf(InterruptedIOException.class);
+            assertThat(Thread.interrupted()).isTrue();
+        }
+    }
+
+    @Test
+    @Tag("deep")
+    void restore_exact_failsIfItCouldMissAnAcknowledgedWrite() throws IOException {
+        try (LocalCluster cluster = cluster(3, "quorum.r", "1", "quorum.w", "1")) {
+            Dynamo a = cluster.node("a");
+            store(a, "empty");
+            store(a, "files").put("k", bytes("saved"), Option.w(3));
+            Backup.of(a).writeTo(file);
+            cluster.isolate("c");
+            Map.of("empty", "while it listed the keys", "files", "at files/k").forEach((name, where) -> {
+                store(cluster.node("c"), name).put("k", bytes("later"));
+
+                assertThatThrownBy(() -> Restore.from(file)
+                                .store(name)
+                                .exact()
+                                .maxWait(Duration.ZERO)
+                                .into(a))
+                        .hasMessageContaining("stopped " + where);
+            });
         }
     }
 

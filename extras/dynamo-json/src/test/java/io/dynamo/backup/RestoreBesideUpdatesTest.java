@@ -16,6 +16,7 @@ import io.dynamo.api.DynamoNode;
 import io.dynamo.api.LocalCluster;
 import io.dynamo.api.Option;
 import io.dynamo.api.ReadResult;
+import io.dynamo.api.RequestOptions;
 import io.dynamo.api.Store;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.document.Document;
@@ -158,6 +159,7 @@ class RestoreBesideUpdatesTest {
                 raw.async(),
                 new KeyRestore.Documents(documents, 1),
                 null,
+                RequestOptions.needingPrimary(),
                 MembershipMapper.restoreLimits(new Pace(node, Duration.ZERO).status()));
 
         assertThat(new KeyRestore(target, saved, false, false).attempt().join()).isEqualTo(KEPT);

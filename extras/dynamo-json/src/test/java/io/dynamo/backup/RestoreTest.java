@@ -22,6 +22,7 @@ import io.dynamo.api.DynamoNode;
 import io.dynamo.api.LocalCluster;
 import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
+import io.dynamo.api.RequestOptions;
 import io.dynamo.api.Store;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteId;
@@ -354,7 +355,8 @@ class RestoreTest {
                 .map(value -> new SavedKey.Value(ByteBuffer.wrap(bytes(value)), null))
                 .toList();
         KeyRestore key = new KeyRestore(
-                new KeyRestore.Target(store, null, null, new RestoreLimits(9, 9, 9, 9)),
+                new KeyRestore.Target(
+                        store, null, null, RequestOptions.needingPrimary(), new RestoreLimits(9, 9, 9, 9)),
                 new SavedKey("carts", "deleted", values),
                 false,
                 false);
@@ -382,7 +384,8 @@ class RestoreTest {
         var handle = new StoreHandle<>(real.environment(), lossy, "carts", real.codec(), real.reconciler());
         var batches = new BatchWriter<>(
                 new StoreWriter<>(handle, new FailedUpdates()), Option.timeout(Duration.ofSeconds(10)));
-        var target = new KeyRestore.Target(carts.async(), null, batches, new RestoreLimits(9, 9, 9, 9));
+        var target = new KeyRestore.Target(
+                carts.async(), null, batches, RequestOptions.needingPrimary(), new RestoreLimits(9, 9, 9, 9));
         var saved = new SavedKey("carts", "fresh", List.of(new SavedKey.Value(ByteBuffer.wrap(bytes("1")), null)));
 
         assertThat(new KeyRestore(target, saved, false, false).attempt().join()).isEqualTo(CREATED);
