@@ -121,13 +121,16 @@ public final class StoreDefinitions {
     public void ensureDefined(String name, StoreMode expected) {
         StoreDefinition current = of(name);
         if (current.mode() == StoreMode.UNDECIDED || current.n() == StoreDefinition.UNDECIDED_N) {
-            if (!known.containsKey(name) && !deferred.containsKey(name) && known.size() + deferred.size() >= STORES_MAX) {
+            if (!known.containsKey(name)
+                    && !deferred.containsKey(name)
+                    && known.size() + deferred.size() >= STORES_MAX) {
                 throw new IllegalArgumentException("cannot create store " + name + ": the limit is " + STORES_MAX
                         + " stores, dropped ones included");
             }
             boolean isCallersChoice = settings.store(name).reconciler().isEmpty();
             StoreMode mode = expected == StoreMode.LWW && isCallersChoice ? expected : StoreMode.SIBLINGS;
-            StoreDefinition wanted = settings.store(name).definition().orElse(new StoreDefinition(mode, StoreDefinition.DEFAULT_N));
+            StoreDefinition wanted =
+                    settings.store(name).definition().orElse(new StoreDefinition(mode, StoreDefinition.DEFAULT_N));
             define(name, wanted);
             current = of(name);
             if (current.mode() == StoreMode.UNDECIDED) {

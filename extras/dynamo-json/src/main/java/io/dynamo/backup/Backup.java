@@ -130,7 +130,8 @@ public final class Backup {
         Path directory = target.getParent();
         if (directory == null
                 || !Files.isDirectory(directory)
-                || Files.isSymbolicLink(target) || (Files.exists(file) && !Files.isRegularFile(file))) {
+                || Files.isSymbolicLink(target)
+                || (Files.exists(file) && !Files.isRegularFile(file))) {
             throw new IOException(file + "; allowed: a regular file in a directory that exists");
         }
         Path part = Files.createTempFile(directory, "." + target.getFileName(), ".part");

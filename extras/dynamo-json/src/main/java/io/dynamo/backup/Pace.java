@@ -64,7 +64,8 @@ final class Pace {
         try {
             ClusterStatus status = status();
             boolean areAllUp = status.getUnresponsiveList().isEmpty();
-            if (status.getMembership().getMovesCount() > 0 || status.getNodesList().stream().anyMatch(node -> node.getRecoveringCount() > 0)) {
+            if (status.getMembership().getMovesCount() > 0
+                    || status.getNodesList().stream().anyMatch(node -> node.getRecoveringCount() > 0)) {
                 return (areAllUp ? "" : START_MEMBERS + ", unless they are being removed. ")
                         + "Wait until the membership change or recovery has finished (see dynamo status)";
             }

@@ -108,7 +108,10 @@ final class DynamoCommand extends ChangeCommands {
         boolean isNode = name.equals("serve");
         boolean isClient = !isNode && !name.equals("monitor-backups") && !name.equals("completion");
         if (seed != null && !isClient) {
-            throw new ParameterException(command, name + " does not use --connect" + (isNode ? ": to join a cluster, set -Ddynamo.cluster.seeds=" + seed : ""));
+            throw new ParameterException(
+                    command,
+                    name + " does not use --connect"
+                            + (isNode ? ": to join a cluster, set -Ddynamo.cluster.seeds=" + seed : ""));
         }
         for (String property : overrides.keySet()) {
             String setting = property.substring("dynamo.".length());

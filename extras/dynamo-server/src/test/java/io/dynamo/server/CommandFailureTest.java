@@ -44,7 +44,9 @@ class CommandFailureTest {
         };
         StringWriter err = new StringWriter();
 
-        int exitCode = Main.commandLine(InputStream.nullInputStream(), full).setErr(new PrintWriter(err)).execute(argument);
+        int exitCode = Main.commandLine(InputStream.nullInputStream(), full)
+                .setErr(new PrintWriter(err))
+                .execute(argument);
 
         assertThat(exitCode).isEqualTo(1);
         assertThat(err.toString().strip()).isEqualTo("No space left on device");
