@@ -237,7 +237,7 @@ public final class CallChecker {
     private boolean isExtendedBesidePut(CallEvent put, CallEvent read, long mark) {
         return isRecord
                 && put.isPut()
-                && updatesThatFound(mark, read.shown())
+                && Stream.concat(updatesThatFound(mark, read.shown()), unansweredUpdates(mark, read.shown()))
                         .filter(update -> update.beganNanos <= put.endedNanos || missesExpiry(update, put, mark))
                         .anyMatch(update -> !update.isAcknowledgedBefore(put) || !put.mustSee(update, update.adds))
                 && evidence.mayBeExtended(mark, put.endedNanos);
@@ -258,6 +258,13 @@ public final class CallChecker {
     private Stream<CallEvent> updatesThatFound(long mark, long added) {
         return calls.stream()
                 .filter(update -> (update.adds & added) != 0 && (update.shown() & ~update.adds & mark) != 0);
+    }
+
+    /** Returns the updates that began before a mark expired, and took effect without reporting what they had read. */
+    private Stream<CallEvent> unansweredUpdates(long mark, long added) {
+        return calls.stream()
+                .filter(update -> (update.adds & added) != 0 && !update.isPut() && update.outcome != Outcome.OK)
+                .filter(update -> !evidence.hadExpired(mark, update.beganNanos));
     }
 
     /** A removal is lost with the sibling that carries it, if that expires before a longer-lived one arrives. */
