@@ -54,6 +54,12 @@ final class NativeDatabase {
     private static final int BLOB_BYTES_MIN = 8 << 10;
     /** About the size of a blob file from a flush. Garbage collection counts files, so they should be of equal size. */
     private static final int BLOB_FILE_BYTES = 16 << 20;
+    /** RocksDB's default size of a table file. */
+    private static final long TABLE_FILE_BYTES = 64L << 20;
+    /** RocksDB's default limit on the input of a compaction. */
+    private static final long COMPACTION_BYTES_MAX = 25 * TABLE_FILE_BYTES;
+    /** A compaction keeps its input until its output is complete, so it may copy only this fraction of the disk. */
+    private static final int DISK_SHARE_DIVISOR = 16;
 
     private final Deque<AbstractNativeReference> owned = new ArrayDeque<>();
     private final Map<KeySpace, ColumnFamilyHandle> handles = new EnumMap<>(KeySpace.class);
@@ -64,6 +70,9 @@ final class NativeDatabase {
     /** Completes with the first damage that is found. */
     final CompletableFuture<StorageException> damage = new CompletableFuture<>();
 
+    /** The disk space that one compaction should take at most (ADR 0013). */
+    final long compactionSpaceBytes;
+
     final Cache cache;
     final Statistics statistics;
     final ReadOptions readOptions;
@@ -72,6 +81,8 @@ final class NativeDatabase {
 
     private NativeDatabase(RocksDbSettings settings, boolean create) throws RocksDBException {
         path = settings.path();
+        long diskBytes = path.toFile().getTotalSpace(); // 0 if unknown
+        compactionSpaceBytes = diskBytes > 0 ? diskBytes / DISK_SHARE_DIVISOR : Long.MAX_VALUE;
         try {
             cache = closeOnRelease(new LRUCache(
                     settings.blockCacheBytes(), /* numShardBits= */ -1, /* strictCapacityLimit= */ false, INDEX_SHARE));
@@ -215,10 +226,15 @@ final class NativeDatabase {
             // The Reclaimer collects blob garbage. RocksDB's collector would copy the oldest blobs in every compaction.
             options.setEnableBlobFiles(true)
                     .setMinBlobSize(BLOB_BYTES_MIN)
-                    .setBlobFileSize(BLOB_FILE_BYTES)
+                    .setBlobFileSize(Math.min(BLOB_FILE_BYTES, compactionSpaceBytes / 16))
                     .setBlobCompressionType(CompressionType.LZ4_COMPRESSION);
         }
+        // A compaction takes whole files, and one from level 0 takes the whole base level, so both must fit too.
+        long fileBytes = Math.min(TABLE_FILE_BYTES, compactionSpaceBytes / 8);
         return options.setTableFormatConfig(table)
+                .setTargetFileSizeBase(fileBytes)
+                .setMaxBytesForLevelBase(4 * fileBytes)
+                .setMaxCompactionBytes(Math.min(COMPACTION_BYTES_MAX, compactionSpaceBytes))
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setMemtableMaxRangeDeletions(RANGE_DELETIONS_MAX)
                 .setWriteBufferSize(settings.writeBufferBytes() / (space == KeySpace.RECORDS ? 2 : 4));

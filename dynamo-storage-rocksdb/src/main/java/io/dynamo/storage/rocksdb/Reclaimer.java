@@ -186,7 +186,8 @@ final class Reclaimer {
         ColumnFamilyHandle records = database.handle(KeySpace.RECORDS);
         // Each step is a compaction that copies the oldest 1/steps of the blob files. It also rewrites all table files,
         // so a step copies about as many blob bytes as the tables have, if that is more than BLOB_STEP_BYTES.
-        long steps = 1 + database.blobBytes() / Math.max(BLOB_STEP_BYTES, tableBytes(KeySpace.RECORDS));
+        long stepBytes = Math.max(BLOB_STEP_BYTES, tableBytes(KeySpace.RECORDS));
+        long steps = 1 + database.blobBytes() / Math.min(stepBytes, database.compactionSpaceBytes);
         try {
             db.setOptions(
                     records,
