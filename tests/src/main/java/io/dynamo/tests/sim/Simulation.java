@@ -107,7 +107,9 @@ public final class Simulation {
 
     static Report run(Plan plan) {
         try {
-            return new Simulation(plan, cluster(plan)).run(plan.features().contains(Feature.WATCHES), clients -> {});
+            VirtualCluster cluster = cluster(plan);
+            SlowReads.start(cluster, plan);
+            return new Simulation(plan, cluster).run(plan.features().contains(Feature.WATCHES), clients -> {});
         } catch (RuntimeException | AssertionError e) {
             LOG.error(
                     "seed {}: the simulation failed with an exception; report it as a bug of the simulator",
