@@ -1,0 +1,150 @@
+package io.dynamo.core.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dynamo.api.DynamoConfig;
+import io.dynamo.core.config.SettingsReader;
+import io.dynamo.core.datadir.IncarnationStore;
+import io.dynamo.core.storage.MemoryStorageProvider;
+import io.dynamo.internal.runtime.SystemRuntime;
+import io.dynamo.spi.KeySpace;
+import io.dynamo.spi.PluginConfig;
+import io.dynamo.spi.StorageEngine;
+import io.dynamo.spi.StorageException;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+/** A thread that serves a connection does not keep waiting for the disk. The test's thread plays that part. */
+class SlowReadsTest {
+
+    private static final long MILLI = 1_000_000;
+    private static final byte[] KEY = {1};
+
+    private final FakeRuntime runtime = new FakeRuntime();
+    private Runnable onRead = () -> {};
+    private final NodeServices node = open();
+    private final Lane lane = new Lane(runtime, () -> {}, failure -> {}, node.readLatency()::isSlow);
+
+    @Test
+    void slowGetOrScan_ofAnyKeySpace_freesTheThread_untilReadsCease() {
+        onRead = () -> runtime.advance(10 * MILLI);
+        for (KeySpace space : KeySpace.values()) {
+            for (Runnable read : List.<Runnable>of(
+                    () -> node.engine().get(space, KEY),
+                    () -> node.engine().scan(space, KEY, null).close())) {
+                read.run();
+                assertThat(runsInline()).isFalse();
+                runtime.advance(1_000 * MILLI);
+                assertThat(runsInline()).isTrue();
+            }
+        }
+    }
+
+    @Test
+    void scanThatWaitsForOneEntryInAHundred_freesTheThread() {
+        long step = node.readLatency().start();
+        for (int i = 0; i < 1_000; i++) {
+            runtime.advance(i % 100 == 0 ? MILLI : 1_000);
+            step = node.readLatency().step(step);
+        }
+        assertThat(runsInline()).isFalse();
+    }
+
+    @Test
+    void failedReads_count_andDoNotLookHung() {
+        onRead = () -> {
+            runtime.advance(5 * MILLI);
+            throw new StorageException("timed out", null);
+        };
+        assertThatThrownBy(this::get).hasMessage("timed out");
+        assertThatThrownBy(() -> node.engine().scan(KeySpace.HINTS, KEY, null)).hasMessage("timed out");
+        assertThat(runsInline()).isFalse();
+        assertThat(node.readLatency().totalNanos()).isEqualTo(10 * MILLI);
+        runtime.advance(1_000 * MILLI);
+        assertThat(runsInline()).isTrue();
+    }
+
+    @Test
+    void hangingRead_freesOtherThreads_despiteFastReads() {
+        onRead = () -> {
+            runtime.advance(5_000 * MILLI);
+            onRead = () -> {};
+            get();
+            assertThat(runsInline()).isFalse();
+        };
+        get();
+    }
+
+    @Test
+    void inlineDrain_handsOverInOrder_onceReadsTurnSlow() {
+        List<Integer> done = new ArrayList<>();
+        lane.execute(() -> {
+            List.of(1, 2, 3).forEach(i -> lane.execute(() -> done.add(i)));
+            node.readLatency().end(runtime.nanoTime() - 10 * MILLI);
+        });
+        assertThat(done).isEmpty();
+        runtime.advance(0);
+        assertThat(done).containsExactly(1, 2, 3);
+    }
+
+    @Test
+    void readsNearTheThreshold_switchBothWays() {
+        for (long micros : new long[] {90, 110, 90}) {
+            onRead = () -> runtime.advance(micros * 1_000);
+            for (int i = 0; i < 300; i++) {
+                get();
+            }
+            assertThat(runsInline()).isEqualTo(micros < 100);
+        }
+    }
+
+    @Test
+    void timedEngine_forwardsEveryMethod() {
+        assertThat(TimedStorageEngine.class.getMethods()).noneMatch(method -> method.isDefault());
+    }
+
+    @Test
+    void close_endsTheDiskThreads() throws Exception {
+        CompletableFuture<Thread> started = new CompletableFuture<>();
+        try (SystemRuntime system = new SystemRuntime("a")) {
+            system.executeBlocking(() -> started.complete(Thread.currentThread()));
+        }
+        Thread thread = started.get(10, TimeUnit.SECONDS);
+        thread.join(5_000);
+        assertThat(thread.isAlive()).isFalse();
+    }
+
+    private void get() {
+        node.engine().get(KeySpace.RECORDS, KEY);
+    }
+
+    private boolean runsInline() {
+        boolean[] hasRun = {false};
+        lane.execute(() -> hasRun[0] = true);
+        return hasRun[0];
+    }
+
+    private NodeServices open() {
+        StorageEngine memory = new MemoryStorageProvider()
+                .configure(new PluginConfig("storage.memory", Map.of()))
+                .open();
+        StorageEngine disk = (StorageEngine) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {StorageEngine.class}, (proxy, method, arguments) -> {
+                    if (List.of("get", "scan").contains(method.getName())) {
+                        onRead.run();
+                    }
+                    return method.getName().equals("isInMemory") ? Boolean.FALSE : method.invoke(memory, arguments);
+                });
+        return NodeServices.of(
+                SettingsReader.read(DynamoConfig.empty()).require(List.of()),
+                runtime,
+                disk,
+                IncarnationStore.open(runtime, disk, "a", new byte[16]).join());
+    }
+}
