@@ -33,7 +33,7 @@ class SlowReadsTest {
 
     @Test
     void slowGetOrScan_ofAnyKeySpace_freesTheThread_untilReadsCease() {
-        onRead = () -> runtime.advance(10 * MILLI);
+        onRead = () -> runtime.advance(100 * MILLI);
         for (KeySpace space : KeySpace.values()) {
             for (Runnable read : List.<Runnable>of(
                     () -> node.engine().get(space, KEY),
@@ -59,13 +59,13 @@ class SlowReadsTest {
     @Test
     void failedReads_count_andDoNotLookHung() {
         onRead = () -> {
-            runtime.advance(5 * MILLI);
+            runtime.advance(100 * MILLI);
             throw new StorageException("timed out", null);
         };
         assertThatThrownBy(this::get).hasMessage("timed out");
         assertThatThrownBy(() -> node.engine().scan(KeySpace.HINTS, KEY, null)).hasMessage("timed out");
         assertThat(runsInline()).isFalse();
-        assertThat(node.readLatency().totalNanos()).isEqualTo(10 * MILLI);
+        assertThat(node.readLatency().totalNanos()).isEqualTo(200 * MILLI);
         runtime.advance(1_000 * MILLI);
         assertThat(runsInline()).isTrue();
     }
@@ -86,7 +86,7 @@ class SlowReadsTest {
         List<Integer> done = new ArrayList<>();
         lane.execute(() -> {
             List.of(1, 2, 3).forEach(i -> lane.execute(() -> done.add(i)));
-            node.readLatency().end(runtime.nanoTime() - 10 * MILLI);
+            node.readLatency().end(runtime.nanoTime() - 100 * MILLI);
         });
         assertThat(done).isEmpty();
         runtime.advance(0);
@@ -102,6 +102,13 @@ class SlowReadsTest {
             }
             assertThat(runsInline()).isEqualTo(micros < 100);
         }
+    }
+
+    @Test
+    void onePreemptedRead_leavesTheLanesInline() {
+        onRead = () -> runtime.advance(20 * MILLI);
+        get();
+        assertThat(runsInline()).isTrue();
     }
 
     @Test

@@ -25,7 +25,7 @@ final class SlowReads {
         for (SimulatedMachine machine : cluster.machines()) {
             EmbeddedNode node = machine.node();
             if (node != null && random.happens(0.3)) {
-                long nanos = Duration.ofMillis(random.between(7, 100)).toNanos();
+                long nanos = Duration.ofSeconds(1).toNanos();
                 node.core().services().readLatency().end(node.runtime().nanoTime() - nanos);
             }
         }
