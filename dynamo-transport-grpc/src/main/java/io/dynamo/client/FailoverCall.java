@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *   <li><b>Failover.</b> The next node is tried if the current one fails, or has answered no call of this client for
  *       the failover delay (at most 500 ms). Then the earlier attempt stays open (hedging), and the first answer wins.
  *   <li><b>Overload.</b> The request keeps waiting if its node still answers other calls, or if all remaining nodes are
- *       down. More attempts would only add to the load.
+ *       down. More attempts would only add to the load. A refusal is final if another node is overloaded too.
  *   <li><b>Pauses.</b> If the route offers several primary replicas, the request avoids one that has paused recently,
  *       for example for garbage collection ({@link SlowNodes}). If its node pauses now, a get asks a second replica
  *       early. A write does not: a retried write first reads all replicas, so it would wait for the paused one anyway.
@@ -285,7 +285,7 @@ final class FailoverCall<Q, A> {
             mayHaveArrived |= failure == null
                     ? attempt.wasSent && !ErrorMapper.wasRejected(thrown)
                     : ErrorMapper.outcome(failure) == Outcome.UNKNOWN;
-            isRefused |= failure != null && isFinal(failure.getKind());
+            isRefused |= failure != null && isFinal(attempt.node, failure.getKind());
             failedAttempts.add(describeFailure(attempt.node, thrown));
             // Keep the error that a node has reported, even if the next node is down.
             if (failure != null) {
@@ -322,9 +322,10 @@ final class FailoverCall<Q, A> {
     }
 
     /** Returns whether to stop here, because another node would answer the same or should not get extra load. */
-    private static boolean isFinal(Kind kind) {
+    private boolean isFinal(Address node, Kind kind) {
         return switch (kind) {
-            case KIND_ARGUMENT, KIND_CONTEXT, KIND_LIMIT, KIND_OVERLOADED, KIND_PERMISSION, KIND_ABORTED -> true;
+            case KIND_ARGUMENT, KIND_CONTEXT, KIND_LIMIT, KIND_PERMISSION, KIND_ABORTED -> true;
+            case KIND_OVERLOADED -> channels.slowNodes.recordOverload(node, System.nanoTime());
             default -> false;
         };
     }

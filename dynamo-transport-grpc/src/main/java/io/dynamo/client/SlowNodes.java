@@ -21,6 +21,7 @@ final class SlowNodes {
     private final LatencyEstimate reads = new LatencyEstimate();
     private final LatencyEstimate writes = new LatencyEstimate();
     private final ConcurrentHashMap<Address, Long> lastPauseNanos = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<Address, Long> lastOverloadNanos = new ConcurrentHashMap<>();
 
     void addLatency(boolean isWrite, long nanos) {
         (isWrite ? writes : reads).add(nanos);
@@ -42,6 +43,13 @@ final class SlowNodes {
 
     void markSlow(Address node, long nowNanos) {
         lastPauseNanos.put(node, nowNanos);
+    }
+
+    /** Records that a node has refused a call as overloaded, and returns whether another has recently done so too. */
+    boolean recordOverload(Address node, long nowNanos) {
+        lastOverloadNanos.put(node, nowNanos);
+        lastOverloadNanos.values().removeIf(nanos -> nowNanos - nanos >= SLOW_NANOS);
+        return lastOverloadNanos.size() > 1;
     }
 
     boolean isSlow(Address node, long nowNanos) {

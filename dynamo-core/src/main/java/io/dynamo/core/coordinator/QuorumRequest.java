@@ -53,6 +53,8 @@ abstract class QuorumRequest extends CoordinatedRequest {
 
     private final Peer[] replicaPlan;
     private final int targetCount;
+    // Postpones hedges and resends while requests queue for the disk, because they would only lengthen the queues.
+    final long backlogNanos;
     long resendNanos;
     // The index in replicaPlan of the next replica to ask.
     private int nextIndex;
@@ -73,11 +75,12 @@ abstract class QuorumRequest extends CoordinatedRequest {
         super(coordinator, store, timeoutNanos, recorder);
         this.quorum = quorum;
         this.calls = quorum.calls();
+        this.backlogNanos = Math.min(timeoutNanos / SENDS_MIN, coordinator.backlogNanos());
         this.resendNanos = Math.max(
                 retryBaseNanos / RESENDS,
                 Math.min(
                         timeoutNanos / SENDS_MIN,
-                        withMargin(coordinator.routing().distanceNanos())));
+                        backlogNanos + withMargin(coordinator.routing().distanceNanos())));
         PreferenceList list = quorum.firstList();
         ReplicaPlan ordered = replicaPlan(list);
         this.replicaPlan = ordered.peers();
