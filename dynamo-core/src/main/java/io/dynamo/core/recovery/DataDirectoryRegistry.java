@@ -46,6 +46,8 @@ public final class DataDirectoryRegistry {
     private @Nullable String beingReplaced;
     // When the last heartbeat arrived from each directory, whether its node is linked or not.
     private final Map<DirectoryId, Long> lastHeartbeatNanos = new TreeMap<>();
+    // Each member's directory for which the storage showed no rival.
+    private final Map<String, DirectoryId> undisputed = new TreeMap<>();
 
     /** Reads the stored directories. Throws {@link StorageException} if they cannot be read. */
     public DataDirectoryRegistry(NodeServices services, Set<String> members) {
@@ -95,12 +97,18 @@ public final class DataDirectoryRegistry {
                     Verdict.fatal("node " + member + " was started on a data directory that has been replaced:"
                             + " use its current directory, or an empty one"));
         }
-        NavigableSet<DirectoryId> rivals = rivals(member, directory);
+        boolean isSole = known.current().size() == 1 && known.current().contains(directory);
+        // A heartbeat must not wait for a slow disk. Otherwise it reads, so that unreadable storage ends the links.
+        boolean skipsRead = isSole
+                && directory.equals(undisputed.get(member))
+                && services.readLatency().isSlow();
+        NavigableSet<DirectoryId> rivals = skipsRead ? Collections.emptyNavigableSet() : rivals(member, directory);
         // A newcomer that has rivals is not recorded, so that its heartbeats cannot lock out the known directory.
         if (rivals.isEmpty() || known.current().contains(directory)) {
             lastHeartbeatNanos.put(directory, nowNanos);
         }
         if (rivals.isEmpty()) {
+            undisputed.put(member, directory);
             return Decision.of(known.retired().isEmpty() ? Verdict.ACCEPTED : Verdict.DATA_LOST);
         }
         lastHeartbeatNanos.values().removeIf(nanos -> nowNanos - nanos >= PeerLink.HEARTBEAT_TIMEOUT_NANOS);
@@ -157,6 +165,7 @@ public final class DataDirectoryRegistry {
             return;
         }
         beingReplaced = member;
+        undisputed.remove(member);
         DirectoryTable next = table.retire(member, old).with(member, directory);
         WriteBatch batch = MetaKey.LINKED_DIRECTORY.of(member).put(directory.bytes());
         MetaKey.DIRECTORIES.put(batch, DirectoryTableCodec.encode(next.merge(absent)));

@@ -5,17 +5,21 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.core.config.SettingsReader;
+import io.dynamo.core.datadir.DirectoryId;
 import io.dynamo.core.datadir.IncarnationStore;
+import io.dynamo.core.recovery.DataDirectoryRegistry;
 import io.dynamo.core.storage.MemoryStorageProvider;
 import io.dynamo.internal.runtime.SystemRuntime;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.PluginConfig;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
+import io.dynamo.spi.WriteBatch;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -109,6 +113,27 @@ class SlowReadsTest {
         onRead = () -> runtime.advance(20 * MILLI);
         get();
         assertThat(runsInline()).isTrue();
+    }
+
+    @Test
+    void heartbeatsOfALinkedMember_doNotKeepReadingASlowDisk() {
+        onRead = () -> runtime.advance(100 * MILLI);
+        DataDirectoryRegistry registry = new DataDirectoryRegistry(node, Set.of("a", "b"));
+        DirectoryId first = new DirectoryId(1, 1);
+        node.meta().sync(registry.recordLinked(new WriteBatch(), "b", first)).join();
+        long before = node.readLatency().count();
+        for (int i = 0; i < 10; i++) {
+            assertThat(registry.decide("b", first, i, () -> false).isOfKnownDirectory())
+                    .isTrue();
+        }
+        assertThat(node.readLatency().count() - before).isOne();
+
+        DirectoryId second = new DirectoryId(2, 2);
+        assertThat(registry.decide("b", second, 10, () -> false).isOfKnownDirectory())
+                .isFalse();
+        node.meta().sync(registry.recordLinked(new WriteBatch(), "b", second)).join();
+        assertThat(registry.decide("b", first, 11, () -> false).isOfKnownDirectory())
+                .isFalse();
     }
 
     @Test
