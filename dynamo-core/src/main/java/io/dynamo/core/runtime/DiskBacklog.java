@@ -18,10 +18,13 @@ public final class DiskBacklog {
     private final ReadLatency latency;
     private volatile long longestNanos;
     private volatile long recordedNanos;
+    private volatile long firstLongWaitNanos;
+    private volatile long lastLongWaitNanos;
 
     DiskBacklog(NodeRuntime runtime, ReadLatency latency) {
         this.runtime = runtime;
         this.latency = latency;
+        this.lastLongWaitNanos = runtime.nanoTime() - HOLD_NANOS;
     }
 
     /** Records the wait of a new request, and returns whether it has enough time left to begin. */
@@ -34,7 +37,18 @@ public final class DiskBacklog {
             longestNanos = waitedNanos;
         }
         // Most writes follow a read of their key, which a refusal would waste.
-        return waitedNanos <= (isWrite ? timeoutNanos : timeoutNanos / WAIT_DIVISOR);
+        long limitNanos = timeoutNanos / WAIT_DIVISOR;
+        return waitedNanos <= timeoutNanos && (isWrite || waitedNanos <= limitNanos || recordLongWait() <= limitNanos);
+    }
+
+    /** Returns for how long such waits have occurred. The queue behind a single pause or scan is gone at once. */
+    private long recordLongWait() {
+        long now = runtime.nanoTime();
+        if (now - lastLongWaitNanos >= HOLD_NANOS) {
+            firstLongWaitNanos = now;
+        }
+        lastLongWaitNanos = now;
+        return now - firstLongWaitNanos;
     }
 
     /** Returns the longest recent wait; 0 if the disk is fast. */

@@ -27,7 +27,8 @@ class DiskOverloadTest extends CoordinatorFixture {
         assertThat(backlog.admit(900 * MS, SECOND, false)).isTrue();
         assertThat(backlog.waitNanos()).isZero();
 
-        queueBehindSlowReads(100);
+        queueBehindSlowReads(150);
+        queueBehindSlowReads(150);
 
         assertThat(backlog.admit(100 * MS, SECOND, false)).isTrue();
         assertThat(backlog.admit(101 * MS, SECOND, false)).isFalse();
