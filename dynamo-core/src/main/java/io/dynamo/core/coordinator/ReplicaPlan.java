@@ -24,21 +24,14 @@ record ReplicaPlan(Peer[] peers, int targets) {
             return new ReplicaPlan(list, preferences.primaryCount());
         }
         List<Peer> ordered = new ArrayList<>(list.length);
+        List<Peer> suspected = new ArrayList<>(0);
+        List<Peer> disconnected = new ArrayList<>(0);
+        // One pass, because another thread may change the state of a peer at any time.
         for (Peer peer : list) {
-            if (peer.isUp()) {
-                ordered.add(peer);
-            }
+            (peer.isUp() ? ordered : peer.isLinked() ? suspected : disconnected).add(peer);
         }
-        for (Peer peer : list) {
-            if (!peer.isUp() && peer.isLinked()) {
-                ordered.add(peer);
-            }
-        }
-        for (Peer peer : list) {
-            if (!peer.isUp() && !peer.isLinked()) {
-                ordered.add(peer);
-            }
-        }
+        ordered.addAll(suspected);
+        ordered.addAll(disconnected);
         return new ReplicaPlan(ordered.toArray(Peer[]::new), preferences.primaryCount());
     }
 
