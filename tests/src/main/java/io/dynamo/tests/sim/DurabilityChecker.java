@@ -79,15 +79,16 @@ final class DurabilityChecker {
         }
     }
 
-    /** A coordinator syncs in place of an unresponsive replica, so its time begins again after a pause. */
+    /** A coordinator syncs in place of an unresponsive replica, so its time begins again if it or its disk stalls. */
     void expectOneSynced(WriteEvent write, CausalContext written, String coordinator) {
         long sinceNanos = cluster.scheduler().nowNanos();
         cluster.after(ONE_IS_SYNCED, () -> {
             if (history.isDestroyedSince(coordinator, write.beganNanos())) {
                 return;
             }
-            SimulatedMachine.Run run = cluster.machine(coordinator).run;
-            if (run != null && run.runtime.pausedUntilNanos() > sinceNanos && syncedCopies(write, written) == 0) {
+            SimulatedMachine machine = cluster.machine(coordinator);
+            boolean wasPaused = machine.run != null && machine.run.runtime.pausedUntilNanos() > sinceNanos;
+            if ((wasPaused || machine.disk.isHung()) && syncedCopies(write, written) == 0) {
                 expectOneSynced(write, written, coordinator);
             } else {
                 judgeSynced(write, written, 1, "promised after " + ONE_IS_SYNCED);

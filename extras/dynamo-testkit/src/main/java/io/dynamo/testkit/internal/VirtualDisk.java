@@ -89,6 +89,10 @@ public final class VirtualDisk {
         isFull = full;
     }
 
+    public boolean isHung() {
+        return isHung;
+    }
+
     /** Sets whether the disk hangs; then it completes no batch. Reads continue, as they do from a cache. */
     public void setHung(boolean hung) {
         isHung = hung;
