@@ -30,7 +30,7 @@ def library_of(checkout):
     """Returns the class path of Dynamo as that checkout has packaged it."""
     jars = checkout / "examples/benchmarks/target/lib"
     if not jars.is_dir():
-        raise SystemExit(f"{jars} is missing: run `mvn -DskipTests -pl examples/benchmarks -am package` in {checkout}")
+        raise SystemExit(f"{jars} is missing: run `mvn -Dmaven.test.skip=true -pl examples/benchmarks -am package` in {checkout}")
     return f"{jars}/*"
 
 

@@ -3,7 +3,7 @@
 // the end of each step, until the page has got there too. It only runs forwards: to go back, the page reloads and fast-forwards.
 (() => {
   const FASTER = 25; // times, for the page's timers while it fast-forwards
-  const COMMAND = "mvn -DskipTests -pl examples/dashboard -am package && java -jar examples/dashboard/target/dashboard.jar";
+  const COMMAND = "mvn -Dmaven.test.skip=true -pl examples/dashboard -am package && java -jar examples/dashboard/target/dashboard.jar";
   /** The controls that would need real nodes. */
   const LIVE = "#console, #tunables, #ring, #merge, #compare, #rumour, .setting, .recall, .segments:has(.token)";
 
