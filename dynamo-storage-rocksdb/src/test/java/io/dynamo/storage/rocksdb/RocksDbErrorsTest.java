@@ -6,9 +6,12 @@ import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.RocksDBException;
 
 class RocksDbErrorsTest {
@@ -31,6 +34,20 @@ class RocksDbErrorsTest {
     void directoryInUse_isReported() {
         assertThat(message(new RocksDBException("While lock file: data/a/db/LOCK: Resource temporarily unavailable")))
                 .contains("another engine or process has this directory open");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"checksum", "corruption", "LOCKERS", "Permission denied", "unsupported format_version 9"})
+    void nameOfTheDirectory_changesNoDiagnosis(String name) {
+        for (String error : List.of("LOCK: No locks available", "7.log: No space left", "7.sst: Input/output error")) {
+            assertThat(messageIn(name, error)).isEqualTo(messageIn("shop", error).replace("shop", name));
+        }
+    }
+
+    private static String messageIn(String directory, String error) {
+        Path path = Path.of("data", directory);
+        return RocksDbErrors.failed("opening", path, new RocksDBException(path.resolve("db") + "/" + error))
+                .getMessage();
     }
 
     @Test
