@@ -57,6 +57,19 @@ class IdentityTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"cluster.name, market", "cluster.partitions, 32", "quorum.n, 2"})
+    void refusedStart_leavesTheDirectoryToTheCorrectedOne(String name, String wrong) {
+        try (TestCluster cluster = TestCluster.of(3, "cluster.partitions", "8")) {
+            cluster.kill("a");
+            cluster.changeEngine("a", new TestEngine());
+            assertThatThrownBy(() -> cluster.start("a", name, wrong)).hasMessageContaining("was refused");
+
+            cluster.start("a");
+            cluster.awaitReady("a", Duration.ofMinutes(1));
+        }
+    }
+
     /** A larger N means other primaries: two new ones would outvote the one that has the data. */
     @Test
     void changedDefaultN_refusesTheStart_andThatOfAStoreOnlyItsOpening() {
