@@ -26,7 +26,7 @@ public final class EmbeddedSubscription implements EventSubscription {
         Stores.checkName(store);
         Objects.requireNonNull(key, "key");
         StoredKey placed = place(store, key);
-        queue.watch(placed.toString(), placed.bytes());
+        queue.watch(placed.name(), placed.bytes());
         var unused = core.read(placed.partition(), data -> {
             queue.emit((node, at) -> new RecordChanged(node, at, data.replica().localRecord(placed)));
             return placed;
@@ -37,7 +37,7 @@ public final class EmbeddedSubscription implements EventSubscription {
     public void unwatch(String store, String key) {
         Stores.checkName(store);
         Objects.requireNonNull(key, "key");
-        queue.unwatch(place(store, key).toString());
+        queue.unwatch(place(store, key).name());
     }
 
     private StoredKey place(String store, String key) {

@@ -2,7 +2,6 @@ package io.dynamo.core.change;
 
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.inspect.NodeEvent.ClusterChanged;
-import io.dynamo.core.codec.ForeignText;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.datadir.MetaKey;
 import io.dynamo.core.datadir.MetaStore;
@@ -24,6 +23,7 @@ import io.dynamo.core.wire.MembershipProtocol.ClusterStateMessage;
 import io.dynamo.core.wire.MembershipProtocol.Greeting;
 import io.dynamo.core.wire.MembershipProtocol.JoinRequest;
 import io.dynamo.core.wire.Message;
+import io.dynamo.internal.ForeignText;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.StorageException;
 import java.util.Arrays;

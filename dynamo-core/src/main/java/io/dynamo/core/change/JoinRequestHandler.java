@@ -1,6 +1,5 @@
 package io.dynamo.core.change;
 
-import io.dynamo.core.codec.ForeignText;
 import io.dynamo.core.codec.MessageFrame;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.link.Links;
@@ -17,6 +16,7 @@ import io.dynamo.core.wire.MembershipProtocol.Greeting;
 import io.dynamo.core.wire.MembershipProtocol.Heartbeat;
 import io.dynamo.core.wire.MembershipProtocol.JoinRequest;
 import io.dynamo.core.wire.Message;
+import io.dynamo.internal.ForeignText;
 import io.dynamo.spi.Address;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -1,6 +1,5 @@
 package io.dynamo.core.change;
 
-import io.dynamo.core.codec.ForeignText;
 import io.dynamo.core.datadir.MetaKey;
 import io.dynamo.core.link.PeerLink;
 import io.dynamo.core.ring.ClusterState;
@@ -9,6 +8,7 @@ import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.wire.MembershipProtocol.Ballot;
 import io.dynamo.core.wire.MembershipProtocol.BallotResponse;
 import io.dynamo.core.wire.Message;
+import io.dynamo.internal.ForeignText;
 import io.dynamo.spi.StorageException;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.dynamo.core.change;
 
-import io.dynamo.core.codec.ForeignText;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.link.SharedSettings;
 import io.dynamo.core.ring.ClusterState;
@@ -8,6 +7,7 @@ import io.dynamo.core.ring.ClusterState.Member;
 import io.dynamo.core.ring.Zones;
 import io.dynamo.core.wire.MembershipProtocol.Heartbeat;
 import io.dynamo.core.wire.MembershipProtocol.SeedProbe;
+import io.dynamo.internal.ForeignText;
 import io.dynamo.spi.Address;
 import java.util.Comparator;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.dynamo.core.codec;
 
 import static io.dynamo.core.codec.Fields.map;
 import static io.dynamo.core.codec.Fields.wrap;
-import static io.dynamo.core.codec.ForeignText.requireSafe;
+import static io.dynamo.internal.ForeignText.requireSafe;
 
 import com.google.protobuf.MessageLite;
 import io.dynamo.api.admin.StoreMode;
@@ -24,6 +24,7 @@ import io.dynamo.core.wire.MembershipProtocol.JoinRequest;
 import io.dynamo.core.wire.MembershipProtocol.ProbeRequest;
 import io.dynamo.core.wire.MembershipProtocol.ProbeResponse;
 import io.dynamo.core.wire.MembershipProtocol.SeedProbe;
+import io.dynamo.internal.ForeignText;
 import io.dynamo.internal.store.Stores;
 import io.dynamo.spi.Address;
 import java.util.List;

@@ -30,6 +30,7 @@ import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
 import io.dynamo.core.wire.ReplicaProtocol.ScanRequest;
 import io.dynamo.core.wire.ReplicaProtocol.ScanResponse;
+import io.dynamo.internal.ForeignText;
 import io.dynamo.spi.ByteStore.Attempt;
 import java.time.Duration;
 import java.util.List;

@@ -7,6 +7,7 @@ import io.dynamo.api.inspect.NodeEvent.HintRefused;
 import io.dynamo.api.inspect.NodeEvent.HintStored;
 import io.dynamo.api.inspect.NodeEvent.RequestDone;
 import io.dynamo.api.inspect.NodeEvent.TombstoneRemoved;
+import io.dynamo.internal.ForeignText;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -120,7 +121,11 @@ public final class EventQueue {
         try {
             listener.accept(event);
         } catch (RuntimeException | Error e) {
-            LOG.warn("node {}: a listener failed on {}; it still gets the next event", event.node(), event, e);
+            LOG.warn(
+                    "node {}: a listener failed on {}; it still gets the next event",
+                    event.node(),
+                    ForeignText.oneLine(event.toString()),
+                    ForeignText.loggable(e));
         }
     }
 

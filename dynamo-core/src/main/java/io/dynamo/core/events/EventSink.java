@@ -1,6 +1,7 @@
 package io.dynamo.core.events;
 
 import io.dynamo.api.inspect.NodeEvent;
+import io.dynamo.core.ring.StoredKey;
 import io.dynamo.internal.runtime.NodeRuntime;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -64,12 +65,12 @@ public final class EventSink {
         return !listenerQueues().isEmpty();
     }
 
-    /** Returns whether a listener wants to trace a key's requests. The key's {@code toString} is {@code store/key}. */
-    public boolean isTraced(Object key) {
+    /** Returns whether a listener wants to trace a key's requests. */
+    public boolean isTraced(StoredKey key) {
         List<EventQueue> current = listenerQueues();
         for (int i = 0; i < current.size(); i++) {
             EventQueue queue = current.get(i);
-            if (queue.isForAllKeys() || (queue.isWatching() && queue.watches(key.toString()))) {
+            if (queue.isForAllKeys() || (queue.isWatching() && queue.watches(key.name()))) {
                 return true;
             }
         }

@@ -3,7 +3,7 @@
  * ({@code metrics}), log lines ({@link io.dynamo.core.events.EventLog}) and the listeners of applications subscribe to
  * it.
  *
- * <p>May use only the api and the SPI. Thread-safe.
+ * <p>May use only the api, the SPI, {@code ring} and {@code io.dynamo.internal}. Thread-safe.
  */
 @NullMarked
 package io.dynamo.core.events;

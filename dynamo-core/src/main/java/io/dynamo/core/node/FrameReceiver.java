@@ -1,11 +1,11 @@
 package io.dynamo.core.node;
 
-import io.dynamo.core.codec.ForeignText;
 import io.dynamo.core.codec.MessageFrame;
 import io.dynamo.core.codec.UnknownMessageException;
 import io.dynamo.core.wire.Envelope;
 import io.dynamo.core.wire.MembershipProtocol.ClusterStateMessage;
 import io.dynamo.core.wire.MembershipProtocol.JoinRequest;
+import io.dynamo.internal.ForeignText;
 import io.dynamo.internal.Library;
 import io.dynamo.spi.Frame;
 import io.dynamo.spi.Transport;

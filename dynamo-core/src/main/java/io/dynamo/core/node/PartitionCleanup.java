@@ -124,7 +124,7 @@ final class PartitionCleanup implements Runnable {
     private void emitDeleted(StoredKey key) {
         services.events()
                 .emitToWatchers(
-                        key.toString(),
+                        key.name(),
                         (node, at) -> new RecordChanged(node, at, data.replica().localRecord(key)));
     }
 }

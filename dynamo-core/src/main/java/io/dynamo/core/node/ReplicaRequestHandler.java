@@ -224,7 +224,7 @@ final class ReplicaRequestHandler {
         long arrivedNanos = services.runtime().nanoTime();
         return () -> services.events()
                 .emitToWatchers(
-                        key.toString(),
+                        key.name(),
                         (node, at) -> new RequestServed(
                                 node,
                                 at,

@@ -36,7 +36,7 @@ public final class RecordEvents {
         if (sink.isWatching()) {
             for (StoredKey key : new LinkedHashSet<>(batch.keys)) {
                 sink.emitToWatchers(
-                        key.toString(), (node, at) -> new RecordChanged(node, at, replica.localRecord(key)));
+                        key.name(), (node, at) -> new RecordChanged(node, at, replica.localRecord(key)));
             }
         }
     }

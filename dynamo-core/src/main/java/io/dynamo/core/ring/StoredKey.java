@@ -3,6 +3,7 @@ package io.dynamo.core.ring;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,7 @@ public final class StoredKey {
     public static final int STORE_BYTES_MAX = 64;
 
     private static final int PARTITION_BYTES = 2;
+    private static final Pattern INVISIBLE = Pattern.compile("[\\p{C}\\p{Zl}\\p{Zp}]");
 
     private final String store;
     private final int partition;
@@ -209,8 +211,14 @@ public final class StoredKey {
         return hash;
     }
 
+    /** Returns {@code store/key} exactly. Use {@link #toString} in messages. */
+    public String name() {
+        return store + "/" + new String(key(), StandardCharsets.UTF_8);
+    }
+
+    /** Returns the name with a question mark for each invisible character, so that a key cannot forge a log line. */
     @Override
     public String toString() {
-        return store + "/" + new String(key(), StandardCharsets.UTF_8);
+        return INVISIBLE.matcher(name()).replaceAll("?");
     }
 }

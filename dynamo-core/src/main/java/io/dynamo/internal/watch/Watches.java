@@ -1,6 +1,7 @@
 package io.dynamo.internal.watch;
 
 import io.dynamo.api.LimitExceededException;
+import io.dynamo.internal.ForeignText;
 import io.dynamo.internal.operation.StoreHandle;
 import io.dynamo.internal.runtime.NodeRuntime;
 import java.util.ArrayDeque;
@@ -66,8 +67,8 @@ public final class Watches {
 
     public Watches(NodeRuntime runtime, BiConsumer<String, @Nullable Throwable> warn) {
         this.runtime = runtime;
-        this.warn = warn;
-        this.problems = new WatchProblems(line -> warn.accept(line, null));
+        this.warn = (line, e) -> warn.accept(ForeignText.oneLine(line), e == null ? null : ForeignText.loggable(e));
+        this.problems = new WatchProblems(line -> this.warn.accept(line, null));
     }
 
     /** Returns the number of open watches that have a problem. */

@@ -10,6 +10,7 @@ import io.dynamo.api.inspect.NodeEvent.EventsLost;
 import io.dynamo.api.inspect.NodeEvent.RecordChanged;
 import io.dynamo.api.inspect.NodeEvent.ReplicasCompared;
 import io.dynamo.api.inspect.NodeEvent.RequestDone;
+import io.dynamo.core.ring.StoredKey;
 import io.dynamo.internal.admin.EventMapper;
 import io.dynamo.internal.admin.Inspection;
 import io.dynamo.proto.AdminRequest;
@@ -88,7 +89,8 @@ class EventFeedTest {
         assertThat(all(fetch(1), RequestDone.class))
                 .extracting(RequestDone::key)
                 .containsExactly("k");
-        assertThat(cluster.core("b").events().isTraced("notes/other")).isFalse();
+        StoredKey other = cluster.core("b").storedKeyOf("notes", TestCluster.TEXT.encode("other"));
+        assertThat(cluster.core("b").events().isTraced(other)).isFalse();
     }
 
     @Test

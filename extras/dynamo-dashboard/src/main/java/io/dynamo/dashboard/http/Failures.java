@@ -7,6 +7,7 @@ import io.dynamo.api.Outcome;
 import io.dynamo.api.OverloadedException;
 import io.dynamo.api.QuorumException;
 import io.dynamo.api.ValueException;
+import io.dynamo.internal.ForeignText;
 import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,7 +57,7 @@ public final class Failures {
         if (e instanceof IllegalArgumentException) {
             return Problem.of(400, "Bad input", message);
         }
-        LOG.error("{} failed", request, e);
+        LOG.error("{} failed", ForeignText.oneLine(request), ForeignText.loggable(e));
         return Problem.failed(500, "Internal error", "see the log of the server", Outcome.UNKNOWN);
     }
 }
