@@ -12,7 +12,8 @@ import java.util.List;
  * @param live false only if a restart can help, as after a storage failure. A node stays live while its disk is slow
  *     or hangs, and while its in-memory storage is full
  * @param serving whether it can serve requests: enough nodes are reachable for the default R and W of every key. A node
- *     whose storage has failed does not count for W
+ *     whose storage has failed does not count for W. False while a thread of the node has been stuck for over 10 s,
+ *     for example in a blocked log
  * @param recovered whether it is serving, and has copied its partitions after joining or after losing data, as a node
  *     with in-memory storage does at every restart. For a member whose data is intact, and for a client, this equals
  *     {@code serving}
