@@ -56,8 +56,10 @@ public final class Main {
 
     /** Runs one command; {@code --help} lists them. */
     public static void main(String[] args) {
-        // System.out is avoided because it swallows write errors, such as a full disk.
-        CommandLine dynamo = commandLine(System.in, new FileOutputStream(FileDescriptor.out), args);
+        // The other commands avoid System.out because it swallows write errors, such as a full disk.
+        OutputStream output =
+                commandName(args).equals("serve") ? QueuedOutput.install() : new FileOutputStream(FileDescriptor.out);
+        CommandLine dynamo = commandLine(System.in, output, args);
         try {
             System.exit(dynamo.execute(recoverUtf8Arguments(args)));
         } catch (IOException e) {
@@ -114,11 +116,7 @@ public final class Main {
      * startup. If the arguments name none of {@link #COMMANDS}, it registers all subcommands.
      */
     private static CommandLine withCommands(CommandLine dynamo, String[] args) {
-        // Skips the options that may precede the subcommand, and their values (HOST:PORT or NAME=VALUE).
-        String name = Stream.of(args)
-                .filter(word -> !word.matches("--connect|-D|.*[=:].*"))
-                .findFirst()
-                .orElse("");
+        String name = commandName(args);
         for (Class<?> command : COMMANDS) {
             if (command.getAnnotation(Command.class).name().equals(name)) {
                 return dynamo.addSubcommand(command);
@@ -127,6 +125,14 @@ public final class Main {
         COMMANDS.forEach(dynamo::addSubcommand);
         dynamo.getCommandSpec().addMethodSubcommands();
         return dynamo;
+    }
+
+    private static String commandName(String[] args) {
+        // Skips the options that may precede the subcommand, and their values (HOST:PORT or NAME=VALUE).
+        return Stream.of(args)
+                .filter(word -> !word.matches("--connect|-D|.*[=:].*"))
+                .findFirst()
+                .orElse("");
     }
 
     /**
