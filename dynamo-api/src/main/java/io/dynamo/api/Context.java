@@ -25,7 +25,7 @@ public abstract class Context {
     private static final Context NONE = new Token(new byte[0]);
 
     // Caches the encoded token; null until it is first needed. If two threads race, both encode the same bytes.
-    private byte @Nullable [] bytes;
+    private volatile byte @Nullable [] bytes;
 
     /**
      * Creates a context. Only the library calls this constructor; applications obtain contexts from reads and writes.
