@@ -15,7 +15,7 @@ public final class BulkWriteException extends UnavailableException {
 
     private final long attempted;
     private final long stored;
-    private final transient Map<String, DynamoException> failures;
+    private final Map<String, DynamoException> failures;
 
     /**
      * Creates the exception.

@@ -7,7 +7,7 @@ public final class ConfigException extends DynamoException {
 
     private static final long serialVersionUID = 1L;
 
-    private final transient List<String> problems;
+    private final List<String> problems;
 
     /**
      * Creates the exception.

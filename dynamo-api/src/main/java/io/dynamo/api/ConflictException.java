@@ -1,6 +1,7 @@
 package io.dynamo.api;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown when a single value is requested for a key that has siblings (concurrent values), and the store uses
@@ -11,7 +12,7 @@ public final class ConflictException extends DynamoException {
 
     private static final long serialVersionUID = 1L;
 
-    private final transient List<?> siblings;
+    private final transient @Nullable List<?> siblings;
 
     /**
      * Creates the exception.
@@ -26,9 +27,9 @@ public final class ConflictException extends DynamoException {
     /**
      * Returns the concurrent values.
      *
-     * @return the siblings, at least two
+     * @return the siblings, at least two; none in a deserialized exception, because values need not be serializable
      */
     public List<?> siblings() {
-        return siblings;
+        return siblings == null ? List.of() : siblings;
     }
 }

@@ -25,7 +25,7 @@ public abstract sealed class DynamoException extends RuntimeException
     private static final long serialVersionUID = 1L;
 
     private final Outcome outcome;
-    private final transient @Nullable WriteId writeId;
+    private final @Nullable WriteId writeId;
 
     DynamoException(String message, Outcome outcome, @Nullable Throwable cause) {
         this(message, outcome, null, cause);

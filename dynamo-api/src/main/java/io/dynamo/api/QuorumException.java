@@ -15,7 +15,7 @@ public final class QuorumException extends DynamoException {
     private final String operation;
     private final int required;
     private final int acknowledged;
-    private final transient List<ReplicaAnswer> replicas;
+    private final List<ReplicaAnswer> replicas;
 
     /**
      * Creates the exception.

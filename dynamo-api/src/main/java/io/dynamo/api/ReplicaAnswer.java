@@ -1,5 +1,6 @@
 package io.dynamo.api;
 
+import java.io.Serializable;
 import java.time.Duration;
 
 /**
@@ -8,7 +9,7 @@ import java.time.Duration;
  * @param elapsed the time from the start of the request to the response, or to the end of waiting
  * @param detail the cause of a failure, as human-readable text; empty otherwise
  */
-public record ReplicaAnswer(String node, Status status, Duration elapsed, String detail) {
+public record ReplicaAnswer(String node, Status status, Duration elapsed, String detail) implements Serializable {
 
     /** The kinds of response. */
     public enum Status {

@@ -1,6 +1,7 @@
 package io.dynamo.api;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown when the application's codec or reconciler fails on a value that was read. The stored versions stay unchanged.
@@ -16,8 +17,9 @@ public final class ValueException extends DynamoException {
 
     private static final long serialVersionUID = 1L;
 
-    private final transient Context context;
-    private final transient List<byte[]> values;
+    private final transient @Nullable Context context; // null after deserialization
+    private final byte[] token;
+    private final List<byte[]> values;
 
     /**
      * Creates the exception.
@@ -29,12 +31,13 @@ public final class ValueException extends DynamoException {
     public ValueException(String message, Throwable cause, Context context, List<byte[]> values) {
         super(message, Outcome.NOT_APPLIED, cause);
         this.context = context;
+        this.token = context.toBytes();
         this.values = List.copyOf(values);
     }
 
     /** {@return the context of the read that failed} A put or delete with this context replaces the values. */
     public Context context() {
-        return context;
+        return context == null ? Context.ofBytes(token) : context;
     }
 
     /**

@@ -1,5 +1,7 @@
 package io.dynamo.api;
 
+import java.io.Serializable;
+
 /**
  * The idempotency key of a write, which prevents a retry from applying the write twice. Every write has an id. To retry
  * a write after {@link Outcome#UNKNOWN}, pass the id from the exception, or your own from {@link Option#writeId}, to
@@ -9,7 +11,7 @@ package io.dynamo.api;
  *     the configured {@code write-id.retention}
  * @param random 64 random bits
  */
-public record WriteId(long epochMillis, long random) implements Comparable<WriteId> {
+public record WriteId(long epochMillis, long random) implements Comparable<WriteId>, Serializable {
 
     /** Validates the arguments. */
     public WriteId {

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.nimbusds.oauth2.sdk.util.OrderedJSONObject;
+import io.dynamo.api.Outcome;
+import io.dynamo.api.QuorumException;
+import io.dynamo.api.ReplicaAnswer;
+import io.dynamo.api.WriteId;
 import java.io.Serializable;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -12,6 +16,7 @@ import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.sql.Timestamp;
 import java.time.DayOfWeek;
+import java.time.Duration;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -74,6 +79,16 @@ class AttributeCodecTest {
     @MethodSource("everydayValues")
     void everydayValue_isReadBack(Object value) {
         assertThat(codec.decode(codec.serializeAndVerify(value))).isEqualTo(value);
+    }
+
+    @Test
+    void dynamoException_whichAFailedLoginMayStore_isReadBack() {
+        var replicas = List.of(new ReplicaAnswer("a", ReplicaAnswer.Status.NO_ANSWER, Duration.ZERO, ""));
+        var failure = new QuorumException("put users/alice", Outcome.UNKNOWN, 2, 0, replicas, new WriteId(1, 2));
+
+        QuorumException read = (QuorumException) codec.decode(codec.serializeAndVerify(failure));
+
+        assertThat(read.replicas()).isEqualTo(replicas);
     }
 
     @Test
