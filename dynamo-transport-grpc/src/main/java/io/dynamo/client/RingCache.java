@@ -112,6 +112,9 @@ final class RingCache {
                 }
             }
         } while (asksAgain && sleepBeforeRetry(endNanos));
+        if (Thread.currentThread().isInterrupted()) {
+            throw new UnavailableException("the calling thread was interrupted while the client was connecting");
+        }
         if (ring == null) {
             String limit = asksAgain ? " within client.connect-timeout" : "";
             throw new UnavailableException("no seed has answered" + limit + ": " + tries);
