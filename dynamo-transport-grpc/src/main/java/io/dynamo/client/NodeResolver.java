@@ -100,8 +100,11 @@ final class NodeResolver extends NameResolver {
 
     @Override
     public void refresh() {
-        if (!isResolving) {
-            isResolving = true;
+        if (isResolving) {
+            return;
+        }
+        isResolving = true;
+        try {
             host.lookups.execute(() -> {
                 StatusOr<List<EquivalentAddressGroup>> addresses = host.lookUp();
                 args.getSynchronizationContext().execute(() -> {
@@ -109,6 +112,9 @@ final class NodeResolver extends NameResolver {
                     publish(addresses);
                 });
             });
+        } catch (OutOfMemoryError noThread) {
+            // An error would disable the channel for good. If it has no address yet, Channels.reconnect replaces it.
+            isResolving = false;
         }
     }
 

@@ -15,11 +15,13 @@ import java.util.concurrent.TimeUnit;
 public final class Threads {
     private Threads() {}
 
-    /** Returns a factory of daemon threads with the given name. */
+    /** Returns a factory of daemon threads with the given name, and the context class loader of this caller. */
     public static ThreadFactory daemons(String name) {
+        ClassLoader loader = Thread.currentThread().getContextClassLoader();
         return task -> {
             Thread thread = new Thread(null, task, name, 0, false);
             thread.setDaemon(true);
+            thread.setContextClassLoader(loader);
             return thread;
         };
     }

@@ -3,15 +3,20 @@ package io.dynamo.internal.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.security.Provider;
+import java.security.SecureRandomSpi;
+import java.security.Security;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.random.RandomGenerator;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 class SystemRuntimeTest {
@@ -139,6 +144,79 @@ class SystemRuntimeTest {
                             .isNull());
         } finally {
             TENANT.remove();
+        }
+    }
+
+    @Test
+    void threads_startedByAStranger_haveTheClassLoaderOfTheCreator() {
+        ClassLoader stranger = Thread.currentThread().getContextClassLoader();
+        ClassLoader application = new ClassLoader(stranger) {};
+        Thread.currentThread().setContextClassLoader(application);
+        ThreadFactory netty = Threads.withoutInheritance(Thread::new);
+        try (SystemRuntime runtime = new SystemRuntime("a")) {
+            Thread.currentThread().setContextClassLoader(stranger);
+            List<Executor> executors = List.of(
+                    runtime::execute,
+                    runtime::executeBlocking,
+                    runtime.answers(),
+                    runtime.callbacks(),
+                    runtime.listeners(),
+                    task -> netty.newThread(task).start());
+
+            for (Executor executor : executors) {
+                var loader = CompletableFuture.supplyAsync(
+                        () -> Thread.currentThread().getContextClassLoader(), executor);
+                assertThat(loader.join()).isSameAs(application);
+            }
+        }
+    }
+
+    @Test
+    void random_inTwoProcessesThatResumeFromOneSnapshot_differs() {
+        Security.insertProviderAt(new SnapshotProvider(), 1);
+        try (SystemRuntime runtime = new SystemRuntime("a")) {
+            RandomGenerator one = runtime.random("write-ids");
+            RandomGenerator clone = runtime.random("write-ids");
+            assertThat(one.nextLong()).isEqualTo(clone.nextLong());
+
+            long second = runtime.wallMillis() / 1_000;
+            Awaitility.await().until(() -> runtime.wallMillis() / 1_000 != second);
+
+            assertThat(one.nextLong()).isNotEqualTo(clone.nextLong());
+        } finally {
+            Security.removeProvider("Snapshot");
+        }
+    }
+
+    /** Provides sources whose first bytes, fetched before the snapshot, are all the same. */
+    private static final class SnapshotProvider extends Provider {
+        SnapshotProvider() {
+            super("Snapshot", "1", "");
+            putService(new Service(this, "SecureRandom", "Snapshot", "", null, null) {
+                @Override
+                public Object newInstance(Object parameter) {
+                    return new SnapshotSource();
+                }
+            });
+        }
+    }
+
+    private static final class SnapshotSource extends SecureRandomSpi {
+        private static final Random FRESH = new Random(1);
+        private Random source = new Random(0);
+
+        @Override
+        protected void engineNextBytes(byte[] bytes) {
+            source.nextBytes(bytes);
+            source = FRESH;
+        }
+
+        @Override
+        protected void engineSetSeed(byte[] seed) {}
+
+        @Override
+        protected byte[] engineGenerateSeed(int length) {
+            return new byte[length];
         }
     }
 }

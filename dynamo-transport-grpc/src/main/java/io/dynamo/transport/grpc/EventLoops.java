@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Owns the Netty event loops (threads) on which a node sends and receives. Cluster members and clients have separate
- * ones, so that member traffic never waits behind client traffic. A thread starts with its first connection.
+ * ones, so that member traffic never waits behind client traffic.
  */
 final class EventLoops {
 
@@ -56,6 +56,11 @@ final class EventLoops {
         // Netty's own factory, because its threads have faster access to their buffer caches.
         ThreadFactory factory = Threads.withoutInheritance(new DefaultThreadFactory(name, /* daemon= */ true));
         return epoll ? new EpollEventLoopGroup(threads, factory) : new NioEventLoopGroup(threads, factory);
+    }
+
+    /** Starts all threads, which Netty would otherwise do at their first connection. */
+    void start() {
+        all.forEach(loop -> loop.execute(() -> {}));
     }
 
     /** Makes a server listen on these threads. */

@@ -37,7 +37,7 @@ final class SeedNames {
         if (resolving.add(seed)) {
             try {
                 background.execute(() -> lookUp(seed));
-            } catch (RejectedExecutionException closed) {
+            } catch (RejectedExecutionException | OutOfMemoryError closedOrNoThread) {
                 resolving.remove(seed);
             }
         }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dynamo.spi.Address;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class SeedNamesTest {
@@ -26,5 +28,19 @@ class SeedNamesTest {
     @Test
     void nameOfOneMachineWithBothProtocols_isOneSeed() {
         assertThat(resolved("127.0.0.1", "::1")).containsExactly(SEED);
+    }
+
+    @Test
+    void lookupWithoutAThread_isTriedAgain() {
+        AtomicInteger attempts = new AtomicInteger();
+        Executor atTheLimit = task -> {
+            attempts.incrementAndGet();
+            throw new OutOfMemoryError("unable to create native thread");
+        };
+        SeedNames names = new SeedNames(atTheLimit, InetAddress::getAllByName);
+
+        assertThat(names.resolve(SEED)).containsExactly(SEED);
+        assertThat(names.resolve(SEED)).containsExactly(SEED);
+        assertThat(attempts).hasValue(2);
     }
 }
