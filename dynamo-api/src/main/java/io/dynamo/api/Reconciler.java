@@ -26,7 +26,7 @@ package io.dynamo.api;
 public interface Reconciler<V> {
 
     /**
-     * Merges two concurrent values.
+     * Merges two concurrent values, without changing them.
      *
      * @return a value that contains the changes of both
      * @throws RuntimeException if the values cannot be merged; the stored siblings remain unchanged, and the caller of

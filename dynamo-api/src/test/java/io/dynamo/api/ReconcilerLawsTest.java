@@ -9,7 +9,9 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -103,6 +105,31 @@ final class ReconcilerLawsTest {
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining("merge changed its argument")
                 .hasMessageContaining("before = ");
+    }
+
+    @Test
+    void check_mapChangedInPlace_isFoundWithoutACodec() {
+        Reconciler<Map<Integer, Integer>> putAll = (a, b) -> {
+            a.putAll(b);
+            return a;
+        };
+
+        assertThatThrownBy(() -> ReconcilerLaws.check(
+                        putAll, random -> new TreeMap<>(Map.of(random.nextInt(3), random.nextInt(100)))))
+                .isInstanceOf(AssertionError.class)
+                .hasMessageStartingWith("merge changed its argument");
+    }
+
+    @Test
+    void check_secondArrayChangedInPlace_isFoundWithoutACodec() {
+        Reconciler<int[]> overwrite = (a, b) -> {
+            b[0] = a[0];
+            return b;
+        };
+
+        assertThatThrownBy(() -> ReconcilerLaws.check(overwrite, random -> new int[] {random.nextInt()}))
+                .isInstanceOf(AssertionError.class)
+                .hasMessageStartingWith("merge changed its argument");
     }
 
     @Test
