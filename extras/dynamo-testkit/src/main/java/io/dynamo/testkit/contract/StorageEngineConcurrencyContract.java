@@ -29,17 +29,19 @@ public abstract class StorageEngineConcurrencyContract extends StorageEngineFixt
     void batch_underConcurrentScans_isSeenWholeOrNotAtAll() throws Exception {
         int writers = 4;
         AtomicBoolean stop = new AtomicBoolean();
+        CountDownLatch batches = new CountDownLatch(200);
         List<Callable<Integer>> tasks = new ArrayList<>();
         for (int w = 0; w < writers; w++) {
             byte writer = (byte) w;
             tasks.add(() -> {
                 int round = 0;
-                while (!stop.get()) {
+                while (!stop.get() || round == 0) {
                     WriteBatch batch = new WriteBatch();
                     for (byte key = 0; key < 5; key++) {
                         batch.put(KeySpace.RECORDS, new byte[] {writer, key}, number(round));
                     }
                     write(batch);
+                    batches.countDown();
                     round++;
                 }
                 return round;
@@ -48,7 +50,8 @@ public abstract class StorageEngineConcurrencyContract extends StorageEngineFixt
         ExecutorService pool = Executors.newFixedThreadPool(writers);
         try {
             List<Future<Integer>> running = tasks.stream().map(pool::submit).toList();
-            for (int i = 0; i < 300; i++) {
+            // Fast scans must not finish before the writers have started.
+            for (int i = 0; i < 300 || (batches.getCount() > 0 && !running.get(0).isDone()); i++) {
                 for (byte writer = 0; writer < writers; writer++) {
                     List<Map.Entry<byte[], byte[]>> seen =
                             entries(KeySpace.RECORDS, new byte[] {writer}, new byte[] {(byte) (writer + 1)});

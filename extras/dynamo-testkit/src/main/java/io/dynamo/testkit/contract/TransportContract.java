@@ -145,14 +145,7 @@ public abstract class TransportContract {
         Node a = start("a");
         Node gone = start("gone");
         gone.transport.close();
-        long start = System.nanoTime();
-        assertThatCode(() -> {
-                    for (int i = 0; i < 1_000; i++) {
-                        send(a, gone.address, Frame.of(numberedFrame(i, 64)));
-                    }
-                })
-                .doesNotThrowAnyException();
-        assertThat(System.nanoTime() - start).as("nanoseconds for 1,000 sends").isLessThan(SECONDS.toNanos(10));
+        assertSendsDoNotBlock(a, gone.address);
     }
 
     @Test
@@ -264,6 +257,7 @@ public abstract class TransportContract {
             accepted++;
         }
         assertThat(accepted).as("frames accepted for a stalled receiver").isLessThan(framesUntilFull());
+        assertSendsDoNotBlock(a, slow.address);
         stalled.countDown();
         Node resumed = new Node(slow.transport, slow.address, received);
         deliver(a, resumed, numberedFrame(2, 1_024));
@@ -337,6 +331,14 @@ public abstract class TransportContract {
         }
     }
 
+    private void assertSendsDoNotBlock(Node from, Address to) {
+        long deadline = System.nanoTime() + SECONDS.toNanos(10);
+        for (int i = 0; i < 1_000; i++) {
+            send(from, to, Frame.of(numberedFrame(1, 1_024)));
+            assertThat(deadline - System.nanoTime()).as("send must not block").isPositive();
+        }
+    }
+
     private void deliver(Node from, Node to, byte[] bytes) throws InterruptedException {
         deliverAll(from, to, List.of(bytes));
     }
@@ -344,6 +346,7 @@ public abstract class TransportContract {
     /** Sends until everything has arrived, and checks that every frame received is as {@link #numberedFrame} made it. */
     private void deliverAll(Node from, Node to, List<byte[]> frames) throws InterruptedException {
         sendUntilReceived(from, to, frames);
+        assertThat(to.inbox.missing(frames)).as("frames changed after delivery").isEmpty();
         assertThat(to.inbox.all())
                 .allSatisfy(frame -> assertThat(frame).isEqualTo(numberedFrame(frameNumber(frame), frame.length)));
     }
