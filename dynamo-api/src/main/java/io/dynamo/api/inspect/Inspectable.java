@@ -26,6 +26,9 @@ public interface Inspectable {
                 "cannot inspect a " + node.getClass().getName() + "; pass the node that DynamoNode.open returned");
     }
 
+    /** {@return whether the node runs in virtual time} */
+    boolean isSimulated();
+
     /** Implements {@link NodeInspector#of}. */
     NodeInspector inspect();
 

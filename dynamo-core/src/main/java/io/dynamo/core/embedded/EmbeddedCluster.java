@@ -10,7 +10,6 @@ import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.config.NodeSettings.Member;
 import io.dynamo.core.config.SettingsReader;
-import io.dynamo.core.link.PeerLink;
 import io.dynamo.core.node.BoundTransport;
 import io.dynamo.core.node.InitialMembers;
 import io.dynamo.core.ring.ClusterState;
@@ -126,24 +125,11 @@ final class EmbeddedCluster implements LocalCluster {
         isolatedGroups.clear();
         for (EmbeddedNode node : running.values()) {
             try {
-                Readiness.poll(node, node.runtime(), READY_TIMEOUT, any -> isReconnected(node));
+                Readiness.poll(node, node.runtime(), READY_TIMEOUT, any -> node.isConnectedTo(running.values()));
             } catch (InterruptedException e) {
                 throw new IllegalStateException("interrupted while node " + node.id() + " was reconnecting", e);
             }
         }
-    }
-
-    /**
-     * Returns whether a node has a recent answer from the current run (incarnation) of each other live node. Being
-     * connected is not enough: a connection whose last answer predates the healing may still time out.
-     */
-    private boolean isReconnected(EmbeddedNode node) {
-        return running.values().stream()
-                .filter(other -> other != node && other.health().live())
-                .allMatch(other -> !(node.core().membership().peer(other.id()) instanceof PeerLink link)
-                        || (link.incarnationId() == other.core().membership().incarnationId()
-                                && node.runtime().nanoTime() - link.lastAnswerNanos()
-                                        < PeerLink.HEARTBEAT_TIMEOUT_NANOS / 2));
     }
 
     private static Member member(NodeOpener opener, BoundTransport endpoint) {

@@ -14,6 +14,7 @@ import io.dynamo.api.inspect.NodeInspector;
 import io.dynamo.core.admin.EmbeddedAdmin;
 import io.dynamo.core.admin.EmbeddedSubscription;
 import io.dynamo.core.handoff.HintQuota;
+import io.dynamo.core.link.PeerLink;
 import io.dynamo.core.metrics.NodeStats;
 import io.dynamo.core.node.NodeCore;
 import io.dynamo.core.versioning.ContextTokens;
@@ -24,6 +25,7 @@ import io.dynamo.internal.store.Stores;
 import io.dynamo.proto.NodeStatus;
 import io.dynamo.spi.ByteStore;
 import io.dynamo.spi.ClientService;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -137,6 +139,11 @@ public final class EmbeddedNode implements DynamoNode, Inspectable {
     }
 
     @Override
+    public boolean isSimulated() {
+        return core.host().isVirtual();
+    }
+
+    @Override
     public NodeInspector inspect() {
         return admin.inspector();
     }
@@ -176,6 +183,19 @@ public final class EmbeddedNode implements DynamoNode, Inspectable {
         return core.membership().state().currentIds().stream()
                 .filter(member -> !member.equals(id()))
                 .toList();
+    }
+
+    /**
+     * Returns whether this node has a recent answer from the current incarnation of each of the live nodes. An open
+     * connection is not enough: if its last answer predates the end of a network partition, it may still time out.
+     */
+    public boolean isConnectedTo(Collection<EmbeddedNode> nodes) {
+        return nodes.stream()
+                .filter(other -> other != this && other.health().live())
+                .allMatch(other -> !(core.membership().peer(other.id()) instanceof PeerLink link)
+                        || (link.incarnationId() == other.core.membership().incarnationId()
+                                && runtime().nanoTime() - link.lastAnswerNanos()
+                                        < PeerLink.HEARTBEAT_TIMEOUT_NANOS / 2));
     }
 
     public NodeRuntime runtime() {

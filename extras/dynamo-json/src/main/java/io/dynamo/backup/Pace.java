@@ -5,6 +5,7 @@ import io.dynamo.api.DynamoException;
 import io.dynamo.api.OverloadedException;
 import io.dynamo.api.QuorumException;
 import io.dynamo.api.UnavailableException;
+import io.dynamo.api.inspect.Inspectable;
 import io.dynamo.proto.ClusterStatus;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -27,6 +28,9 @@ final class Pace {
     private boolean isFailing;
 
     Pace(Dynamo dynamo, Duration maxWait) {
+        if (dynamo instanceof Inspectable node && node.isSimulated()) {
+            throw new IllegalArgumentException("backups and restores cannot run in virtual time: use DynamoNode.local");
+        }
         this.dynamo = dynamo;
         this.maxWait = maxWait;
     }

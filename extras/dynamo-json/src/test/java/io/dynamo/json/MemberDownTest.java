@@ -43,7 +43,7 @@ class MemberDownTest {
         cluster.crash("e");
 
         write(Duration.ofHours(Tier.size(1, 7 * 24)));
-        cluster.restart("e");
+        cluster.boot("e");
         write(Duration.ofMinutes(5));
 
         System.out.println("bytes with all members: " + quiet + "; at most: " + largest);

@@ -37,7 +37,7 @@ class WrongClocksTest {
         }
         if (restarts) {
             fallbacks.forEach(cluster::crash);
-            fallbacks.forEach(cluster::restart);
+            fallbacks.forEach(cluster::boot);
             cluster.run(Duration.ofSeconds(40));
         }
 

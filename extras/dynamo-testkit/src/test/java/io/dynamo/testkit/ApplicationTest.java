@@ -11,6 +11,7 @@ import io.dynamo.api.DynamoException;
 import io.dynamo.api.Option;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
+import io.dynamo.api.admin.MembershipChange;
 import io.dynamo.testkit.internal.VirtualCluster;
 import java.time.Duration;
 import java.util.Map;
@@ -19,6 +20,8 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An application's configuration and blocking calls work on a simulated cluster. */
 class ApplicationTest {
@@ -86,7 +89,7 @@ class ApplicationTest {
         SimulatedCluster cluster = SimulatedCluster.start(1, 3, config);
         notes(cluster.open("a")).put("k", "v");
         cluster.ids().forEach(cluster::crash);
-        cluster.heal();
+        cluster.endFaults();
         assertThat(cluster.settle()).isTrue();
         return notes(cluster.open("a")).get("k").value();
     }
@@ -124,7 +127,63 @@ class ApplicationTest {
 
         notes(successor).put("k", "v");
         successor.close();
-        assertThat(cluster.node("a")).isNull();
+        assertThat(cluster.isRunning("a")).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"open", "restart", "boot"})
+    void stoppingNode_thatIsStartedAtOnce_runsAgain(String method) {
+        SimulatedCluster cluster = SimulatedCluster.start(1, 3, ON_DISK);
+        notes(cluster.open("a")).put("k", "v");
+        cluster.stop("a");
+        switch (method) {
+            case "open" -> cluster.open("a");
+            case "restart" -> cluster.restart("a");
+            default -> cluster.boot("a");
+        }
+
+        assertThat(cluster.settle()).isTrue();
+        assertThat(notes(cluster.node("a")).get("k").value()).contains("v");
+        cluster.stop("a");
+        assertThat(cluster.runUntil(() -> cluster.isRunning("a"), Duration.ofSeconds(5)))
+                .isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void cluster_afterALeaveOrRemoval_settles(boolean isDead) {
+        SimulatedCluster cluster = SimulatedCluster.start(1, 4, ON_DISK);
+        if (isDead) {
+            cluster.crash("d");
+            cluster.run(Duration.ofSeconds(10));
+        }
+        var change = isDead ? MembershipChange.remove("d") : MembershipChange.leave("d");
+        cluster.await(cluster.open("a").admin().change(change), Duration.ofMinutes(1));
+
+        assertThat(cluster.settle()).isTrue();
+        assertThat(cluster.ids()).containsExactly("a", "b", "c");
+    }
+
+    @Test
+    void memoryEngine_refusesWhatARealNodeRefuses() {
+        SimulatedCluster cluster = SimulatedCluster.start(1, 1, IN_MEMORY);
+
+        assertThatThrownBy(() -> notes(cluster.open("a")).put("k", "v", Option.durable(1)))
+                .hasMessageContaining("keeps its data in memory");
+        assertThatThrownBy(cluster::join).hasMessageContaining("single in-memory node");
+    }
+
+    @Test
+    void heal_inAScheduledTask_letsNoTimePass() {
+        SimulatedCluster cluster = SimulatedCluster.start(1, 2, ON_DISK);
+        Duration length = Duration.ofSeconds(10);
+        Duration end = cluster.now().plus(length);
+        cluster.isolate("b");
+        cluster.after(length, cluster::heal);
+        cluster.run(length);
+
+        assertThat(cluster.now()).isEqualTo(end);
+        assertThat(cluster.settle()).isTrue();
     }
 
     @Test

@@ -69,7 +69,8 @@ final class SequentialCalls {
             long leftNanos = end.minus(cluster.now()).toNanos();
             cluster.run(Duration.ofNanos(Math.min(leftNanos, random.nextLong(2_000_000_000L / callsPerSecond))));
             List<String> ids = cluster.ids();
-            DynamoNode node = cluster.node(random.nextBoolean() ? faulty : ids.get(random.nextInt(ids.size())));
+            String id = random.nextBoolean() ? faulty : ids.get(random.nextInt(ids.size()));
+            DynamoNode node = cluster.isRunning(id) ? cluster.node(id) : null;
             // The simulator returns a restarted node earlier than DynamoNode.open would.
             if (node != null
                     && !idle.isEmpty()

@@ -76,7 +76,7 @@ class SickNodeTest {
                 .allMatch(read -> read.value().isPresent());
         keys.subList(20, 40).forEach(notes::delete);
 
-        cluster.heal();
+        cluster.endFaults();
         for (int round = 0; round < 30; round++) {
             assertThat(keys.stream().filter(key -> notes.get(key).value().isPresent()))
                     .containsExactlyElementsOf(keys.subList(0, 20));
@@ -94,7 +94,7 @@ class SickNodeTest {
         slow.run(Duration.ofSeconds(10));
         keys.forEach(key -> notes.put(key, "note".repeat(500)));
 
-        slow.heal();
+        slow.endFaults();
         slow.run(Duration.ofSeconds(15));
 
         assertThat(keys.stream().filter(key -> notes.get(key).value().isEmpty()))

@@ -61,7 +61,7 @@ enum SingleFault {
             case WRONG_CLOCK -> cluster.jumpClock(node, Duration.ofHours(random.nextBoolean() ? 1 : -1));
         }
         if (this != LINKS_RETURN_IN_TURN) {
-            cluster.after(length, cluster::heal);
+            cluster.after(length, cluster::endFaults);
             return;
         }
         for (String other : others) {

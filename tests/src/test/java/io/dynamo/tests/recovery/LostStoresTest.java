@@ -38,7 +38,7 @@ class LostStoresTest {
 
         List.of(wiped.split(" ")).forEach(cluster::wipe);
         cluster.run(Duration.ofSeconds(5));
-        cluster.heal();
+        cluster.endFaults();
         cluster.settle();
         cluster.run(Duration.ofSeconds(10));
 

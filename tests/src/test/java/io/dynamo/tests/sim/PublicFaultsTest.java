@@ -67,7 +67,7 @@ class PublicFaultsTest {
 
         cluster.stop("a");
         cluster.run(Duration.ofSeconds(5));
-        assertThat(cluster.node("a")).isNull();
+        assertThat(cluster.isRunning("a")).isFalse();
         restart();
         assertThat(store().get("early").value().orElseThrow()).isEqualTo(VALUE);
 
@@ -77,7 +77,7 @@ class PublicFaultsTest {
     }
 
     private void restart() {
-        cluster.heal();
+        cluster.endFaults();
         cluster.run(Duration.ofSeconds(30));
     }
 

@@ -84,7 +84,7 @@ class ClockSkewTest {
         List<List<String>> states = new ArrayList<>();
         notes("b").watch("k", read -> states.add(read.siblings()), Option.r(1));
 
-        cluster.heal();
+        cluster.endFaults();
         cluster.run(Duration.ofSeconds(10));
 
         assertThat(states).containsExactly(List.of(), List.of("old"));
@@ -150,7 +150,7 @@ class ClockSkewTest {
         cluster.crash("b");
         cluster.crash("c");
         cluster.jumpClock("b", HOUR);
-        cluster.restart("b");
+        cluster.boot("b");
         assertKeepsTheValue("b");
     }
 

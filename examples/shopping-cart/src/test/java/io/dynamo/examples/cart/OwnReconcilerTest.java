@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dynamo.api.AsyncStore;
 import io.dynamo.api.Codec;
 import io.dynamo.api.DynamoConfig;
-import io.dynamo.api.DynamoNode;
 import io.dynamo.api.Option;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.ReconcilerLaws;
@@ -128,9 +127,7 @@ class OwnReconcilerTest {
 
     private static AsyncStore<TreeSet<String>> wishes(
             SimulatedCluster cluster, String id, Reconciler<TreeSet<String>> merge) {
-        DynamoNode node = cluster.node(id);
-        assertThat(node).isNotNull();
-        return node.store("wishes", CODEC, merge).async();
+        return cluster.node(id).store("wishes", CODEC, merge).async();
     }
 
     private static TreeSet<String> someWishes(RandomGenerator random) {

@@ -36,6 +36,8 @@ public final class SimulatedMachine {
     boolean isAwaitingAcceptance;
     // Whether the node starts with storage.accept-snapshot, which lets it serve from an outdated copy of its disk.
     public boolean acceptsSnapshot;
+    // Whether the node starts again when its current clean shutdown ends.
+    boolean restartsAfterStop;
     // Null while the node is down.
     public @Nullable Run run;
 

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -28,6 +29,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,9 +37,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs real nodes on {@link SimulatedMachine}s, which share one {@link VirtualScheduler} and {@link VirtualNetwork}.
  *
- * <p>This is the implementation of the public {@code SimulatedCluster}; see that class for the methods of the same
- * name. The additional methods let this project's own tests inject more faults and inspect the machines. Virtual time
- * passes only while a method such as {@link #run} executes the scheduled events, on the calling thread.
+ * <p>This is the implementation of the public {@code SimulatedCluster}; see that class for the methods without a
+ * comment. The additional methods let this project's own tests inject more faults and inspect the machines. Virtual
+ * time passes only while a method such as {@link #run} executes the scheduled events, on the calling thread.
  */
 public final class VirtualCluster {
 
@@ -154,7 +156,8 @@ public final class VirtualCluster {
             LoadedConfig loaded = SettingsReader.read(effective.with("node.id", machine.member.id()));
             settings = loaded.require(List.of());
             machine.disk.queueCapacity = VirtualStorageEngine.QUEUE_CAPACITY;
-            if (loaded.storage().name().equals("memory")) {
+            machine.disk.isInMemory = loaded.storage().name().equals("memory");
+            if (machine.disk.isInMemory) {
                 machine.disk.wipe();
             }
         }
@@ -163,9 +166,12 @@ public final class VirtualCluster {
 
     /** Returns a node. If it is down or still starting, first starts it and advances time until it is open. */
     public DynamoNode open(String id) {
-        if (node(id) == null) {
-            restart(id);
-            if (!runUntil(() -> node(id) != null, SETTLE_LIMIT)) {
+        if (!isRunning(id)) {
+            if (membership.isRemoved(machine(id).member.id())) {
+                throw new IllegalStateException("node " + id + " was removed; join() starts a new one");
+            }
+            boot(id);
+            if (!runUntil(() -> isRunning(id), SETTLE_LIMIT)) {
                 throw new IllegalStateException(
                         "node " + id + " is not open after " + SETTLE_LIMIT + " of virtual time");
             }
@@ -225,6 +231,11 @@ public final class VirtualCluster {
         return machines.values();
     }
 
+    public boolean isRunning(String id) {
+        return node(id) != null && !machine(id).isStopping();
+    }
+
+    /** Returns a node, even while it is stopping; null while it is down or still starting. */
     public @Nullable DynamoNode node(String id) {
         return machine(id).open(ids().size() - 1);
     }
@@ -243,6 +254,9 @@ public final class VirtualCluster {
     }
 
     public String join(String zone) {
+        if (machines.size() == 1 && machine("a").disk.isInMemory) {
+            throw new IllegalStateException("no node can join a single in-memory node: start with at least two");
+        }
         NodeSettings.Member member = SimulatedSettings.member(machines.size() + 1, zone);
         // Fail here if the zone is not allowed: the seeds would refuse the node, and it would restart endlessly.
         Zones.joinRefusal(member.id(), zone, zones()).ifPresent(reason -> {
@@ -307,14 +321,26 @@ public final class VirtualCluster {
     public void stop(String id) {
         SimulatedMachine machine = machine(id);
         SimulatedMachine.Run run = machine.run;
+        machine.restartsAfterStop = false;
         if (run != null && run.core != null && !run.isStopping) {
             run.isStopping = true;
-            var unused = run.core.drain(STOP_LIMIT.toNanos()).whenComplete((done, failure) -> machine.stopCleanly(run));
+            var unused = run.core.drain(STOP_LIMIT.toNanos()).whenComplete((done, failure) -> {
+                machine.stopCleanly(run);
+                if (machine.restartsAfterStop) {
+                    restart(id);
+                }
+            });
         }
     }
 
+    public void boot(String id) {
+        machine(id).restartsAfterStop = true;
+        restart(id);
+    }
+
+    /** Starts a process, unless the node still has one or was removed. Does not advance time. */
     public void restart(String id) {
-        if (machine(id).run == null && !membership.isRemoved(id)) {
+        if (machine(id).run == null && !membership.isRemoved(machine(id).member.id())) {
             start(machine(id));
         }
     }
@@ -366,7 +392,7 @@ public final class VirtualCluster {
     }
 
     public void isolate(String... ids) {
-        List<String> group = List.of(ids);
+        List<String> group = Stream.of(ids).map(id -> machine(id).member.id()).toList();
         for (String other : machines.keySet()) {
             if (!group.contains(other)) {
                 group.forEach(id -> disconnect(id, other));
@@ -377,6 +403,19 @@ public final class VirtualCluster {
 
     public void reconnectAll() {
         network.heal();
+    }
+
+    /** Advances time until the running nodes are connected to each other. A scheduled task does not wait. */
+    public void awaitConnections(Duration limit) {
+        if (!scheduler.isInEvent()) {
+            runUntil(() -> nodes().stream().allMatch(node -> node.isConnectedTo(nodes())), limit);
+        }
+    }
+
+    private List<EmbeddedNode> nodes() {
+        return machines().stream()
+                .flatMap(machine -> Stream.ofNullable(machine.node()))
+                .toList();
     }
 
     /** Ends all network and disk faults, and restarts the nodes that are down or stopping. */
@@ -490,7 +529,7 @@ public final class VirtualCluster {
     }
 
     public SimulatedMachine machine(String id) {
-        SimulatedMachine machine = machines.get(id);
+        SimulatedMachine machine = machines.get(id.toLowerCase(Locale.ROOT));
         if (machine == null) {
             throw new IllegalArgumentException("no node '" + id + "'; known nodes: " + machines.keySet());
         }

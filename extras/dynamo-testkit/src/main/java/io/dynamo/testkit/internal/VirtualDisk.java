@@ -29,6 +29,8 @@ public final class VirtualDisk {
 
     /** The maximum number of queued writes. It is low by default, so that simulations exercise their rejection. */
     int queueCapacity = 12;
+    // Whether the disk stands for the memory engine, and so is erased at each start.
+    boolean isInMemory;
 
     private final SeededRandom random;
     private DiskImage durable = new DiskImage();

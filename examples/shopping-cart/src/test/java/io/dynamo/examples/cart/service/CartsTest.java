@@ -187,7 +187,7 @@ class CartsTest {
 
     /** Reconnects and restarts the nodes, and gives them simulated time to synchronize. */
     private void heal() {
-        cluster.heal();
+        cluster.endFaults();
         cluster.run(Duration.ofSeconds(30));
     }
 }
