@@ -125,7 +125,9 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection {
      * catching up (copying data or delivering hints). While one is down, the others cannot finish, so they are omitted.
      */
     private List<String> waitsFor(ClusterState state) {
-        List<Peer> peers = state.phase() == ClusterState.Phase.STABLE
+        // A node that has left keeps its last state and loses its links, so all members would seem to be down.
+        boolean hasLeft = core.services().stopReason().isRemoved();
+        List<Peer> peers = hasLeft || state.phase() == ClusterState.Phase.STABLE
                 ? List.of()
                 : core.membership().peers();
         Predicate<Peer> isDown = peer -> !peer.isLinked() || core.hasFailedStorage(peer);

@@ -51,6 +51,8 @@ public final class StaleDiskDetector {
                     + " its data is kept. Either start the node on an empty directory, but only if the other replicas are"
                     + " intact; or set storage.accept-snapshot = true, which merges its data and may bring deleted keys back";
 
+    private static final String MEMBER_LACKS_PURGES = " is new, or a snapshot from before a purge";
+
     private static final Logger LOG = LoggerFactory.getLogger(StaleDiskDetector.class);
 
     private final NodeServices services;
@@ -159,11 +161,15 @@ public final class StaleDiskDetector {
         }
         // The reverse check: the member lacks a round. It checks that itself, but one may have committed here since.
         if (!heartbeat.state().isLinked() && purges.hasCommitMissingFrom(theirs)) {
-            return Verdict.refused(
-                    "the data directory of node " + member + " is new, or a snapshot from before a purge");
+            return Verdict.refused("the data directory of node " + member + MEMBER_LACKS_PURGES);
         }
         member.markPurgeProgressCompared(heartbeat.incarnationId());
         return Verdict.ACCEPTED;
+    }
+
+    /** Returns whether a reason for not linking is part of an ordinary join. A snapshot reports {@link #REFUSAL}. */
+    public static boolean isRoutine(String reason) {
+        return reason.endsWith(LACKS_PURGES.reason()) || reason.endsWith(MEMBER_LACKS_PURGES);
     }
 
     private boolean mayAdopt() {

@@ -9,12 +9,17 @@ import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.LocalCluster;
 import io.dynamo.api.Reconciler;
+import io.dynamo.api.admin.ClusterAdmin;
+import io.dynamo.api.admin.MembershipChange;
+import io.dynamo.testkit.SimulatedCluster;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The log warns of whatever blocks a membership change, and of nothing else. */
 class ChangeLogIT {
+
+    private static final DynamoConfig SMALL = DynamoConfig.empty().with("cluster.partitions", 8);
 
     @Test
     @Tag("nightly")
@@ -61,6 +66,35 @@ class ChangeLogIT {
             assertThat(log.warnings())
                     .anyMatch(line -> line.contains("ignores node.weight = 1 and node.zone = \"west\""));
         }
+    }
+
+    @Test
+    @Tag("deep")
+    void join_afterAPurge_logsNoWarning() {
+        SimulatedCluster cluster = SimulatedCluster.start(1, 3, SMALL);
+        var notes = cluster.open("a").store("notes", Codec.utf8(), Reconciler.siblings());
+        notes.put("k", "v", Context.none());
+        notes.delete("k", notes.get("k").context());
+        cluster.run(Duration.ofMinutes(5));
+
+        try (CapturedLog log = new CapturedLog("io.dynamo.core")) {
+            cluster.join();
+
+            assertThat(cluster.settle()).isTrue();
+            assertThat(log.warnings()).isEmpty();
+        }
+    }
+
+    @Test
+    @Tag("deep")
+    void nodeThatHasLeft_doesNotClaimToWaitForTheMembers() {
+        SimulatedCluster cluster = SimulatedCluster.start(1, 4, SMALL);
+        ClusterAdmin admin = cluster.open("d").admin();
+
+        cluster.await(admin.change(MembershipChange.leave("d")), Duration.ofMinutes(5));
+        cluster.run(Duration.ofSeconds(10));
+
+        assertThat(admin.members().waitsFor()).isEmpty();
     }
 
     private static void putLongValue(DynamoNode node) {
