@@ -89,7 +89,7 @@ const record = (story) => withDashboard(story === "regions" ? ["--regions"] : []
     writeFileSync(join(site, "recordings", `${story}.json`), JSON.stringify(await page.evaluate("playback.finish()")));
     if (story === "start") {
       await api("DELETE", "workload");
-      await page.until("/^([\\d,]+) accepted, \\1 found, 0 lost$/.test(document.getElementById('counts').textContent)");
+      await page.until("/^[\\d,]+ accepted, all checked, 0 lost$/.test(document.getElementById('counts').textContent)");
     }
     return captions;
   } finally {

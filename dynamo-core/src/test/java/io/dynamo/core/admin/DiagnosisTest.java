@@ -117,7 +117,7 @@ class DiagnosisTest {
 
         assertThat(problemsWithBAndCIn("us", cutOff)).singleElement().satisfies(problem -> {
             assertThat(problem.getDescription()).isEqualTo("Zone us is unreachable: b and c are down or unreachable.");
-            assertThat(problem.getAdvice()).endsWith("dynamo remove b c. a reports: no route");
+            assertThat(problem.getAdvice()).contains("(a reports: no route)").endsWith("dynamo remove b c.");
         });
         assertThat(problemsWithBAndCIn(
                         "us", cutOff.toBuilder().removeDisconnected("b").build(), b))

@@ -70,7 +70,7 @@ final class DynamoCommand extends ChangeCommands {
             names = "--connect",
             scope = ScopeType.INHERIT,
             paramLabel = "HOST:PORT",
-            description = "The address of any member. Default: client.seeds, or else 127.0.0.1:7101.")
+            description = "Any member; not for serve. Default: client.seeds, or else 127.0.0.1:7101.")
     private @Nullable String seed;
 
     @Option(

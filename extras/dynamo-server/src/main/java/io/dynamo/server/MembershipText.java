@@ -19,6 +19,14 @@ final class MembershipText {
     private MembershipText() {}
 
     static void print(Membership membership, PrintWriter out) {
+        print(membership, "A change is in progress: " + membership.phase() + waitsForText(membership), out);
+    }
+
+    static void printPlan(Membership plan, PrintWriter out) {
+        print(plan, byRoute(plan.moves()).isEmpty() ? "No data would be copied." : "The change would copy:", out);
+    }
+
+    private static void print(Membership membership, String changeHeading, PrintWriter out) {
         for (Member member : membership.members()) {
             out.println(member.id() + "  " + (member.address().isEmpty() ? "not started yet" : member.address())
                     + (member.zone().isEmpty() ? "" : "  " + member.zone())
@@ -27,7 +35,7 @@ final class MembershipText {
                     + (member.copying() == 0 ? "" : "  has " + member.copying() + " partitions to copy"));
         }
         if (membership.phase() != Phase.STABLE) {
-            out.println(membership.phase() + ":" + waitsForText(membership));
+            out.println(changeHeading);
             byRoute(membership.moves()).forEach((route, moves) -> out.println("  " + route + ": " + sizeText(moves)));
         }
         membership.zoneWarnings().forEach(warning -> out.println("Warning: " + warning));

@@ -20,7 +20,7 @@ final class PlanCommand extends ChangeCommands {
     @Override
     void run(ClusterChange change) throws ExecutionException, InterruptedException {
         try (DynamoClient client = dynamo.connect()) {
-            MembershipText.print(
+            MembershipText.printPlan(
                     client.admin().plan(change).toCompletableFuture().get(), dynamo.out());
         }
     }

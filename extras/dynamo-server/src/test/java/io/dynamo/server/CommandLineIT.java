@@ -115,7 +115,8 @@ class CommandLineIT {
     @Test
     void leave_isPlannedAndExecuted_andMayBeRepeated() {
         try (CommandLineCluster four = openFilled(4)) {
-            assertThat(succeeded(four.run("plan leave d"))).contains("d  ", "COPYING:", "d -> ", " partitions, about ");
+            assertThat(succeeded(four.run("plan leave d")))
+                    .contains("d  ", "would copy:", "d -> ", " partitions, about ");
             assertThat(succeeded(four.run("plan add e"))).contains("e  not started yet", " -> e: ");
             assertThat(succeeded(four.run("members"))).contains("d  127").doesNotContain("leaving");
 

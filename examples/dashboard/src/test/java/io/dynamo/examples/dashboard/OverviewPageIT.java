@@ -91,6 +91,9 @@ class OverviewPageIT extends PageFixture {
                 page.click("#closer a");
                 assertThat(page.locator(".disc")).hasText("s0");
                 assertThat(page.evaluate(OVERFLOWING, "html, .disc")).isEqualTo(List.of());
+                page.click("#tab-quorum");
+                assertThat(page.locator("#panel")).containsText("R + W");
+                assertThat(page.locator("#panel")).not().containsText("background writes");
                 page.click("#place a");
                 assertThat(page.locator("#answering .figure")).hasText("1 of 1");
                 context.unrouteAll();

@@ -53,7 +53,10 @@ public final class Main implements Callable<Integer> {
         try {
             start(file.map(DynamoConfig::load).orElse(DynamoConfig.empty()).withSystemProperties());
             return ExitCode.OK;
-        } catch (DynamoException | JavalinBindException | UncheckedIOException e) {
+        } catch (JavalinBindException e) {
+            System.err.println(e.getMessage() + " To listen elsewhere, use --port or --host.");
+            return ExitCode.SOFTWARE;
+        } catch (DynamoException | UncheckedIOException e) {
             System.err.println(e.getMessage());
             return ExitCode.SOFTWARE;
         }

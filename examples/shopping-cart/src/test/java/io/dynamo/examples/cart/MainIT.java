@@ -88,7 +88,7 @@ class MainIT {
             String port = "" + first.port();
             try (ServiceProcess second = ServiceProcess.start(directory, List.of(), "--port", port)) {
                 assertThat(second.exitCode()).isEqualTo(1);
-                assertThat(second.output()).contains("port").doesNotContain("\tat ");
+                assertThat(second.output()).contains("--port").doesNotContain("\tat ");
             }
         }
     }

@@ -52,7 +52,8 @@ public final class Failures {
         }
         if (e instanceof DynamoException failed) {
             int status = e instanceof LimitExceededException ? 409 : e instanceof ValueException ? 500 : 503;
-            return Problem.failed(status, "The operation failed", message, failed.outcome());
+            String title = failed.outcome() == Outcome.UNKNOWN ? "Not confirmed" : "The operation failed";
+            return Problem.failed(status, title, message, failed.outcome());
         }
         if (e instanceof IllegalArgumentException) {
             return Problem.of(400, "Bad input", message);

@@ -10,9 +10,10 @@ const missed = ({ stale, reads }) => `${stale.toLocaleString("en")} of ${reads.t
 /**
  * Describes a choice of N, R and W: `label` for the table, `short` and `also` for the header, `long` for the tab.
  * @param {boolean} isSure whether a read is guaranteed to see the last write in the cluster's current state
+ * @param {boolean} canMeasure whether the page offers background writes
  * @returns {{label: string, short: string, also: string, long: (string | Node)[]}}
  */
-export function consequence({ n, r, w }, workload, isSure) {
+export function consequence({ n, r, w }, workload, isSure, canMeasure = false) {
   const measured = workload.measured.find((one) => one.n === n && one.r === r && one.w === w && one.reads);
   return {
     // Do not claim "always" if stale reads were measured during an earlier fault.
@@ -22,8 +23,8 @@ export function consequence({ n, r, w }, workload, isSure) {
     long: [
       r + w > n ? `R + W = ${r + w} is greater than N = ${n}${isSure ? ", so every read quorum includes a replica that has the last write." : ", but reads may be stale until all replicas are reachable and up to date."}`
         : `R + W = ${r + w} is not greater than N = ${n}, so the quorums need not overlap, and reads may be stale.`,
-      measured ? `Measured right after a write, ${missed(measured)} reads were stale. Read latency: ${takes(measured.readMicros)}. Write latency: ${takes(measured.writeMicros)}.`
-        : lesson("To measure a setting, choose it and turn on background writes."),
+      ...(measured ? [`Measured right after a write, ${missed(measured)} reads were stale. Read latency: ${takes(measured.readMicros)}. Write latency: ${takes(measured.writeMicros)}.`]
+        : canMeasure ? [lesson("To measure a setting, choose it and turn on background writes.")] : []),
     ],
   };
 }
@@ -32,7 +33,7 @@ export function consequence({ n, r, w }, workload, isSure) {
 export function drawQuorum(root, { cluster, configure, isSure }) {
   const { n, r, w } = cluster.config;
   const words = h("div", { class: "finding" });
-  const about = (config) => consequence(config, cluster.workload, isSure(config));
+  const about = (config) => consequence(config, cluster.workload, isSure(config), cluster.isDemo);
   const say = (config) => words.replaceChildren(...about(config).long.map((text) => h("p", {}, text)));
   const sizes = Array.from({ length: n }, (_, i) => i + 1);
   const cell = (cr, cw) => {
