@@ -52,6 +52,7 @@ async function withDashboard(options, task) {
     for await (const line of createInterface(java.stdout)) if ((url = /http:\S+/.exec(line)?.[0].replace("localhost", "127.0.0.1"))) break;
     java.stdout.resume();
     const api = async (method, path, body) => (await fetch(`${url}api/${path}`, { method, body: body && JSON.stringify(body) })).json();
+    equal((await api("GET", "cluster")).storage, "rocksdb");
     for (let round = 0; round < 20; round++) {
       const { context, siblings } = await api("GET", "data/cart_102");
       await api("PUT", "data/cart_102", { value: siblings[0].value, context });

@@ -12,6 +12,7 @@ import io.dynamo.examples.dashboard.control.ClusterFaults;
 import io.dynamo.examples.dashboard.control.DemoCluster;
 import io.dynamo.examples.dashboard.control.DemoNode;
 import io.dynamo.examples.dashboard.control.Regions;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,7 +26,7 @@ import java.util.function.Consumer;
 /** A cluster of nodes in this process, whose links and disks can fail. */
 final class InProcessCluster implements DemoCluster {
 
-    private static final String DATA = "data/dashboard";
+    private static final String PATH = "storage.rocksdb.path";
 
     /** Short enough for a user to wait for it. */
     static final String ANTI_ENTROPY_INTERVAL = "10s";
@@ -34,6 +35,7 @@ final class InProcessCluster implements DemoCluster {
     private final ClusterFaults faults;
     private final String storage;
     private final Regions regions;
+    private final Optional<Path> temporary;
     private final Set<String> ids = new ConcurrentSkipListSet<>();
     private final AtomicInteger started = new AtomicInteger();
     private final List<Consumer<NodeEvent>> listeners = new CopyOnWriteArrayList<>();
@@ -41,27 +43,32 @@ final class InProcessCluster implements DemoCluster {
     private final WatchedKeys watched = new WatchedKeys();
     private final Set<String> leaving = ConcurrentHashMap.newKeySet();
 
-    private InProcessCluster(LocalCluster cluster, ClusterFaults faults, String storage, Regions regions) {
+    private InProcessCluster(
+            LocalCluster cluster, ClusterFaults faults, String storage, Regions regions, Optional<Path> temporary) {
         this.cluster = cluster;
         this.faults = faults;
         this.storage = storage;
         this.regions = regions;
+        this.temporary = temporary;
         cluster.nodes().forEach(this::begin);
     }
 
     /**
-     * Opens a cluster.
+     * Opens a cluster. RocksDB uses a temporary directory, unless the configuration names a path.
      *
      * @param storage the storage engine, unless the configuration names one
      */
     static InProcessCluster open(int nodes, String storage, DynamoConfig config) {
         ClusterFaults faults = new ClusterFaults();
         try {
-            String engine =
-                    config.get("storage.engine").orElse(storage.equals("memory") ? config.storageEngine() : storage);
+            String engine = config.get("storage.engine").orElse(storage);
+            boolean isTemporary = engine.equals("rocksdb") && config.get(PATH).isEmpty();
+            Optional<Path> temporary = isTemporary ? Optional.of(Directories.createTemporary()) : Optional.empty();
+            DynamoConfig placed = temporary.map(path -> config.with(PATH, path)).orElse(config);
             Regions regions = Regions.of(config);
-            DynamoConfig shared = withFaults(withStorage(nodes, config, engine), faults);
-            return new InProcessCluster(DynamoNode.local(nodes, shared, regions::zoneOf), faults, engine, regions);
+            DynamoConfig shared = withFaults(withStorage(nodes, placed, engine), faults);
+            LocalCluster cluster = DynamoNode.local(nodes, shared, regions::zoneOf);
+            return new InProcessCluster(cluster, faults, engine, regions, temporary);
         } catch (RuntimeException e) {
             faults.close();
             throw e;
@@ -69,13 +76,10 @@ final class InProcessCluster implements DemoCluster {
     }
 
     private static DynamoConfig withStorage(int nodes, DynamoConfig config, String engine) {
-        boolean isInMemory = engine.equals("memory");
-        String name = "storage." + engine + (isInMemory ? ".max-bytes" : ".path");
+        String limit = "storage.memory.max-bytes";
         DynamoConfig chosen = config.with("storage.engine", engine);
-        // A node keeps the zone with which it has joined, so the two layouts cannot share their data.
-        String data = Regions.of(config).equals(Regions.NONE) ? DATA : DATA + "-regions";
-        Object value = isInMemory ? MemoryStorageProvider.defaultBytesMaxPerNode(nodes) : data;
-        return config.get(name).isPresent() ? chosen : chosen.with(name, value);
+        boolean needsLimit = engine.equals("memory") && config.get(limit).isEmpty();
+        return needsLimit ? chosen.with(limit, MemoryStorageProvider.defaultBytesMaxPerNode(nodes)) : chosen;
     }
 
     private static DynamoConfig withFaults(DynamoConfig config, ClusterFaults faults) {
@@ -170,6 +174,7 @@ final class InProcessCluster implements DemoCluster {
         cluster.nodes().stream().filter(node -> node.id().equals(id)).forEach(DynamoNode::close);
         kill(id);
         faults.forget(id);
+        temporary.ifPresent(directory -> Directories.delete(directory.resolve(id)));
     }
 
     @Override
@@ -199,6 +204,7 @@ final class InProcessCluster implements DemoCluster {
     @Override
     public void close() {
         cluster.close();
+        temporary.ifPresent(Directories::delete);
         faults.close();
     }
 }

@@ -9,7 +9,7 @@ import io.dynamo.examples.dashboard.control.Regions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.logging.LogManager;
 import picocli.CommandLine;
@@ -38,7 +38,7 @@ public final class Main implements Runnable {
     private int port = 8001;
     private int nodes = 5;
     private boolean isInProcess = true;
-    private Optional<String> storage = Optional.empty();
+    private String storage = "rocksdb";
 
     @Option(
             names = "--regions",
@@ -81,10 +81,11 @@ public final class Main implements Runnable {
             names = "--storage",
             order = 4,
             paramLabel = "NAME",
-            description = "memory (default), or rocksdb, which keeps its data below data/")
+            description = "rocksdb (default), in a temporary directory that is removed on exit; or memory, which"
+                    + " simulates a disk: a killed node keeps its data, unlike a real in-memory node")
     void storage(String value) {
         require(value.matches("memory|rocksdb"), "--storage", value, "memory, rocksdb");
-        storage = Optional.of(value);
+        storage = value;
     }
 
     private int number(String option, String value, int min, int max) {
@@ -117,6 +118,9 @@ public final class Main implements Runnable {
                 || e instanceof UncheckedIOException
                 || e instanceof ProblemException) {
             command.getErr().println(e.getMessage());
+            if (e instanceof StorageFailedException) {
+                command.getErr().println("To run without RocksDB, add --storage memory");
+            }
             return CommandLine.ExitCode.SOFTWARE;
         }
         throw e;
@@ -133,11 +137,7 @@ public final class Main implements Runnable {
 
     @Override
     public void run() {
-        require(
-                isInProcess || !storage.equals(Optional.of("memory")),
-                "--storage",
-                "memory",
-                "rocksdb, with --mode processes");
+        require(isInProcess || storage.equals("rocksdb"), "--storage", storage, "rocksdb, with --mode processes");
         DynamoConfig config = DynamoConfig.empty().withSystemProperties();
         if (regions) {
             boolean hasNodes = spec.commandLine().getParseResult().hasMatchedOption("--nodes");
@@ -147,9 +147,19 @@ public final class Main implements Runnable {
             nodes = Regions.NODES;
             config = Regions.configure(config);
         }
-        DemoCluster cluster = isInProcess
-                ? InProcessCluster.open(nodes, storage.orElse("memory"), config)
-                : ProcessCluster.open(nodes, config);
+        // The hook comes first, because Ctrl-C during startup must remove the data too.
+        CompletableFuture<Runnable> closer = new CompletableFuture<>();
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> close(closer), "close"));
+        try {
+            closer.complete(start(config)::close);
+        } finally {
+            closer.complete(() -> {}); // a failed start has closed its nodes
+        }
+    }
+
+    private DashboardServer start(DynamoConfig config) {
+        DemoCluster cluster =
+                isInProcess ? InProcessCluster.open(nodes, storage, config) : ProcessCluster.open(nodes, config);
         DashboardServer server;
         try {
             SampleKeys.write(cluster.anyNode());
@@ -158,7 +168,6 @@ public final class Main implements Runnable {
             cluster.close();
             throw e;
         }
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> close(server), "close"));
         String address = "http://localhost:" + server.port() + "/";
         System.out.println("Dashboard: " + nodes + (regions ? " nodes of two regions in " : " nodes in ")
                 + (isInProcess ? "this process" : "processes of their own") + ", storage "
@@ -167,15 +176,17 @@ public final class Main implements Runnable {
         if (open) {
             Browser.open(address);
         }
+        return server;
     }
 
-    /** Waits at most ten seconds, so that the process always ends. */
-    private static void close(DashboardServer server) {
-        Thread closing = new Thread(server::close, "closing");
+    /** Closes the server once it has started. Waits at most ten seconds, so that the process always ends. */
+    private static void close(CompletableFuture<Runnable> closer) {
+        Thread closing = new Thread(() -> closer.join().run(), "closing");
         closing.setDaemon(true);
         closing.start();
         try {
             closing.join(CLOSE_MILLIS_MAX);
+            Directories.deleteRemaining();
             System.out.println(closing.isAlive() ? "Stopped; not everything could be closed in time" : "Stopped");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

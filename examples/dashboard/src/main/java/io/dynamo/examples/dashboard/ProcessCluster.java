@@ -10,10 +10,8 @@ import io.dynamo.examples.dashboard.control.DemoCluster;
 import io.dynamo.examples.dashboard.control.DemoNode;
 import io.dynamo.examples.dashboard.control.Regions;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -65,7 +63,7 @@ final class ProcessCluster implements DemoCluster {
         List<String> ids = IntStream.range(0, nodes)
                 .mapToObj(number -> NodeIds.ofNumber(number).orElseThrow())
                 .toList();
-        ProcessCluster cluster = new ProcessCluster(shared(config), temporaryDirectory(), ids);
+        ProcessCluster cluster = new ProcessCluster(shared(config), Directories.createTemporary(), ids);
         try {
             ids.forEach(id -> cluster.start(id, cluster.config));
             ids.forEach(cluster::awaitOpen);
@@ -73,14 +71,6 @@ final class ProcessCluster implements DemoCluster {
         } catch (RuntimeException e) {
             cluster.close();
             throw e;
-        }
-    }
-
-    private static Path temporaryDirectory() {
-        try {
-            return Files.createTempDirectory("dynamo-dashboard-");
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot create a temporary directory", e);
         }
     }
 

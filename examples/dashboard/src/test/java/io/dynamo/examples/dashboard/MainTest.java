@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -16,12 +15,12 @@ class MainTest {
     void arguments_inBothForms_areRead() {
         String[] fields = {"port", "nodes", "isInProcess", "storage", "open"};
         Main given = CommandLine.populateCommand(
-                new Main(), "--port", "0", "--nodes=7", "--mode=processes", "--storage", "rocksdb", "--open");
+                new Main(), "--port", "0", "--nodes=7", "--mode=processes", "--storage", "memory", "--open");
 
         assertThat(CommandLine.populateCommand(new Main()))
                 .extracting(fields)
-                .containsExactly(8001, 5, true, Optional.empty(), false);
-        assertThat(given).extracting(fields).containsExactly(0, 7, false, Optional.of("rocksdb"), true);
+                .containsExactly(8001, 5, true, "rocksdb", false);
+        assertThat(given).extracting(fields).containsExactly(0, 7, false, "memory", true);
     }
 
     @ParameterizedTest

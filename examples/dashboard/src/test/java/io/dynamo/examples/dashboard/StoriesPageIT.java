@@ -222,7 +222,9 @@ class StoriesPageIT extends PageFixture {
         try (BrowserContext context = browser.context(1280, 720, ColorScheme.LIGHT, ReducedMotion.NO_PREFERENCE)) {
             Page page = TestBrowser.open(context, server.port(), faults);
             assertThat(page.locator("#caption h2")).containsText("Five real Dynamo nodes are running");
+            assertThat(page.locator("#caption p")).containsText("memory simulates their disks");
             assertThat(page.locator("#score")).hasText(Pattern.compile("[1-9][\\d,]* writes accepted 0 lost"));
+            assertThat(page.locator("#counts")).hasText(Pattern.compile("(still to check|all checked), 0 lost"));
             assertThat(page.locator(".whisper.write").first()).isAttached();
             assertThat(page.locator(".whisper:not(.write)").first()).isAttached();
             page.emulateMedia(new Page.EmulateMediaOptions().setReducedMotion(ReducedMotion.REDUCE));

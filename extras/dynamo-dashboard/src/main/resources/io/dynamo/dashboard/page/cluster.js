@@ -195,6 +195,7 @@ export class Cluster {
     this.lateSince = new Map(targets.map((id) => [id, this.lateSince?.get(id) ?? performance.now()]));
     this.partitions = state.partitions;
     this.mode = state.mode;
+    this.storage = state.storage;
     this.showsValues = state.showsValues;
     this.members = state.members;
     if (this.owners.length && this.loadedRingNumber !== this.members.number) this.reloadRing().then(() => this.emit({ type: "change" }), () => { this.loadedRingNumber = -1; });
