@@ -90,7 +90,7 @@ const record = (story) => withDashboard(story === "regions" ? ["--regions"] : []
     writeFileSync(join(site, "recordings", `${story}.json`), JSON.stringify(await page.evaluate("playback.finish()")));
     if (story === "start") {
       await api("DELETE", "workload");
-      await page.until("/^[\\d,]+ accepted, all checked, 0 lost$/.test(document.getElementById('counts').textContent)");
+      await page.until("/^[\\d,]+ accepted, 0 unchecked, 0 lost$/.test(document.getElementById('counts').textContent)");
     }
     return captions;
   } finally {

@@ -224,7 +224,7 @@ class StoriesPageIT extends PageFixture {
             assertThat(page.locator("#caption h2")).containsText("Five real Dynamo nodes are running");
             assertThat(page.locator("#caption p")).containsText("memory simulates their disks");
             assertThat(page.locator("#score")).hasText(Pattern.compile("[1-9][\\d,]* writes accepted 0 lost"));
-            assertThat(page.locator("#counts")).hasText(Pattern.compile("(still to check|all checked), 0 lost"));
+            assertThat(page.locator("#counts")).hasText(Pattern.compile("\\d unchecked, 0 lost"));
             assertThat(page.locator(".whisper.write").first()).isAttached();
             assertThat(page.locator(".whisper:not(.write)").first()).isAttached();
             page.emulateMedia(new Page.EmulateMediaOptions().setReducedMotion(ReducedMotion.REDUCE));

@@ -123,7 +123,7 @@
     "{n} writes accepted": (s, n) => s.workload.running && n <= s.workload.acknowledged,
     "{n} lost": (s, n) => n === s.workload.lost,
     "lost: not checked yet": (s) => !isWhole(s) || s.nodes.some(({ diskDelayMillis }) => diskDelayMillis),
-    "{n} accepted(?:, {n} rejected)?, (?:(?:{n} still to check|all checked), {n} lost|checked after healing)": (s, n, _refused, _unchecked, lost) =>
+    "{n} accepted(?:, {n} rejected)?, (?:{n} unchecked, {n} lost|checked after healing)": (s, n, _refused, _unchecked, lost) =>
       (s.workload.running ? n <= s.workload.acknowledged : n === s.workload.acknowledged) && (!lost || user.mayHaveLost()),
     "Setting {n} {n} {n}": (s, n, r, w) => n === s.n && r === s.r && w === s.w,
     "Node {node}, (?:up|down)(?:, holds (?:{versions}|\\d+ versions|.+ for .+))?": (s, id, names) => !names || same(names, s.holding(id).versions),

@@ -391,9 +391,9 @@ function renderWorkload() {
   const count = (value) => value.toLocaleString("en");
   $("writing").checked = running;
   $("chaos").checked = chaos;
-  const unchecked = acknowledged - found - lost;
+  const unchecked = Math.max(0, acknowledged - found - lost);
   // The server cannot check for lost writes while a fault is active.
-  const checked = found || lost ? `${unchecked > 0 ? `${count(unchecked)} still to check` : "all checked"}, ${count(lost)} lost` : "checked after healing";
+  const checked = found || lost ? `${count(unchecked)} unchecked, ${count(lost)} lost` : "checked after healing";
   $("counts").replaceChildren(acknowledged || refused ? `${count(acknowledged)} accepted${refused ? `, ${count(refused)} rejected` : ""}, ${checked}` : lesson("Write in the background"));
   $("score").hidden = !running;
   if (!running) return;

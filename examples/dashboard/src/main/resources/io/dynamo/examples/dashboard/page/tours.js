@@ -46,7 +46,7 @@ function welcome({ cluster, work }) {
         : `${count()} real Dynamo nodes are running on your computer. Try to make them lose a write.`;
     },
     text: "Dynamo is the key-value store that Amazon designed to keep its shopping cart *available* when servers fail. This Java implementation stores each key on several equal servers, called *nodes*. "
-      + (cluster.storage === "memory" ? "Here, memory simulates their disks, so a killed node keeps its data. " : "Each has its own RocksDB database on disk. ")
+      + (cluster.storage === "memory" ? "Here, memory simulates their disks and survives a kill. " : "Each has its own RocksDB database on disk. ")
       + (window.playback ? "The tour shows how it works, one idea at a time." : "Kill a node, click a line to cut a network link, or take the tour."),
     begin: () => work(true, false),
     steps: [],
