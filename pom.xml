@@ -898,9 +898,58 @@
               <doclint>all,-missing</doclint>
               <failOnWarnings>true</failOnWarnings>
               <quiet>true</quiet>
-              <!-- Hidden types would get pages of their uses. -->
               <use>false</use>
-              <excludePackageNames>io.dynamo.internal:io.dynamo.internal.*:io.dynamo.core.*:io.dynamo.dashboard.*:*.internal:*.proto</excludePackageNames>
+              <!-- These two lists define the API (ADR 0054), instead of the module descriptors. .ci/javadoc reads them too. -->
+              <legacyMode>true</legacyMode>
+              <sourceFileIncludes>
+                <sourceFileInclude>io/dynamo/api/**/*.java</sourceFileInclude>
+                <sourceFileInclude>io/dynamo/backup/*.java</sourceFileInclude>
+                <sourceFileInclude>io/dynamo/client/*.java</sourceFileInclude>
+                <sourceFileInclude>io/dynamo/dashboard/*.java</sourceFileInclude>
+                <sourceFileInclude>io/dynamo/json/*.java</sourceFileInclude>
+                <sourceFileInclude>io/dynamo/metrics/*.java</sourceFileInclude>
+                <sourceFileInclude>io/dynamo/server/*.java</sourceFileInclude>
+                <sourceFileInclude>io/dynamo/spi/*.java</sourceFileInclude>
+                <sourceFileInclude>io/dynamo/spring/*.java</sourceFileInclude>
+                <sourceFileInclude>io/dynamo/storage/rocksdb/*.java</sourceFileInclude>
+                <sourceFileInclude>io/dynamo/testkit/*.java</sourceFileInclude>
+                <sourceFileInclude>io/dynamo/testkit/contract/*.java</sourceFileInclude>
+                <!-- NodeStatus, ClusterStatus and their parts -->
+                <sourceFileInclude>io/dynamo/proto/*Status*.java</sourceFileInclude>
+                <sourceFileInclude>io/dynamo/proto/BackgroundWork*.java</sourceFileInclude>
+                <sourceFileInclude>io/dynamo/proto/Finding*.java</sourceFileInclude>
+                <sourceFileInclude>io/dynamo/proto/Membership*.java</sourceFileInclude>
+                <sourceFileInclude>io/dynamo/proto/Mode.java</sourceFileInclude>
+                <sourceFileInclude>io/dynamo/proto/PartitionMove*.java</sourceFileInclude>
+                <sourceFileInclude>io/dynamo/proto/RecoveryProgress*.java</sourceFileInclude>
+                <sourceFileInclude>io/dynamo/proto/RestoreLimits*.java</sourceFileInclude>
+                <sourceFileInclude>io/dynamo/proto/Shortfall*.java</sourceFileInclude>
+                <sourceFileInclude>io/dynamo/proto/Store*.java</sourceFileInclude>
+              </sourceFileIncludes>
+              <!-- The types with the tag @hidden, which does not hide their nested types. -->
+              <sourceFileExcludes>
+                <sourceFileExclude>io/dynamo/api/Expiry.java</sourceFileExclude>
+                <sourceFileExclude>io/dynamo/api/NodeProvider.java</sourceFileExclude>
+                <sourceFileExclude>io/dynamo/api/Plugins.java</sourceFileExclude>
+                <sourceFileExclude>io/dynamo/api/RequestOptions.java</sourceFileExclude>
+                <sourceFileExclude>io/dynamo/api/admin/RestoreLimits.java</sourceFileExclude>
+                <sourceFileExclude>io/dynamo/api/inspect/Inspectable.java</sourceFileExclude>
+                <sourceFileExclude>io/dynamo/client/GrpcProviders.java</sourceFileExclude>
+                <sourceFileExclude>io/dynamo/spi/ByteStore.java</sourceFileExclude>
+                <sourceFileExclude>io/dynamo/spi/ClientService.java</sourceFileExclude>
+                <sourceFileExclude>io/dynamo/spi/ConfigUnits.java</sourceFileExclude>
+                <sourceFileExclude>io/dynamo/spi/Hashes.java</sourceFileExclude>
+                <sourceFileExclude>io/dynamo/spi/KeyGroups.java</sourceFileExclude>
+                <sourceFileExclude>io/dynamo/spi/SettingDeclaration.java</sourceFileExclude>
+              </sourceFileExcludes>
+              <!-- The module's own jar supplies the types whose sources are left out. -->
+              <additionalDependencies>
+                <additionalDependency>
+                  <groupId>${project.groupId}</groupId>
+                  <artifactId>${project.artifactId}</artifactId>
+                  <version>${project.version}</version>
+                </additionalDependency>
+              </additionalDependencies>
             </configuration>
             <executions>
               <execution>

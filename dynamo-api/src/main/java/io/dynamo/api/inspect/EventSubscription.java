@@ -16,7 +16,7 @@ public interface EventSubscription extends AutoCloseable {
      * dropped, and a {@link NodeEvent.EventsLost} event reports how many. An exception that it throws is logged.
      *
      * @return the subscription, which selects the keys to watch; close it to unsubscribe
-     * @throws IllegalArgumentException if the node is a wrapper that is not {@link Inspectable}
+     * @throws IllegalArgumentException if the node is a wrapper or a proxy
      */
     static EventSubscription open(DynamoNode node, Consumer<NodeEvent> listener) {
         return Inspectable.of(node).listen(listener);

@@ -14,7 +14,7 @@ public interface NodeInspector {
     /**
      * {@return the inspector of a node}
      *
-     * @throws IllegalArgumentException if the node is a wrapper that is not {@link Inspectable}
+     * @throws IllegalArgumentException if the node is a wrapper or a proxy
      */
     static NodeInspector of(DynamoNode node) {
         return Inspectable.of(node).inspect();
