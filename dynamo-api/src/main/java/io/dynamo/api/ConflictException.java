@@ -4,7 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown when a single value is requested for a key that has siblings (concurrent values), and the store uses
+ * Thrown when a single value is requested for a key that has {@linkplain io.dynamo.api siblings}, and the store uses
  * {@link Reconciler#siblings()}. To resolve the conflict, choose or compute a value from {@link ReadResult#siblings()}
  * and put it with the context of that read.
  */

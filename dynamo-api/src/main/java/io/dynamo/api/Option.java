@@ -41,8 +41,8 @@ public final class Option {
     }
 
     /**
-     * Sets how many of the R responses must come from primary replicas (the first N nodes of the key's preference list)
-     * rather than from fallback nodes, which stand in for unreachable ones. Some operations, such as
+     * Sets how many of the R responses must come from {@linkplain io.dynamo.api primary replicas} rather than from
+     * fallback nodes, which stand in for unreachable ones. Some operations, such as
      * {@link Store#delete(String, Option...)}, require at least one regardless of this option.
      *
      * @param replicas the number, 0 to N

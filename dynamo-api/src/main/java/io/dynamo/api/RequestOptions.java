@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param pw how many of them must come from primary replicas
  * @param durable how many of them must be synced to disk
  * @param expiry when a written value expires
- * @param id the write id (idempotency key) that the caller has given to a write
+ * @param id the {@link WriteId} that the caller has given to a write
  * @param timeoutAtMost an upper limit for both the requested and the configured timeout
  * @param restored whether the write restores a backup, so that higher limits apply
  * @param trace whether to record the messages of the request

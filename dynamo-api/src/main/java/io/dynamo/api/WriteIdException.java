@@ -1,9 +1,9 @@
 package io.dynamo.api;
 
 /**
- * Thrown when a write id (the idempotency key of a write) cannot be used. The id is too old or too far in the future,
- * belongs to another key, or refers to an update that the node or client does not remember. A write of a CRDT document
- * is also rejected if its timestamp is so old that the metadata needed to merge it may already have been dropped.
+ * Thrown when a {@link WriteId} cannot be used. The id is too old or too far in the future, belongs to another key, or
+ * refers to an update that the node or client does not remember. A write of a CRDT document is also rejected if its
+ * timestamp is so old that the metadata needed to merge it may already have been dropped.
  *
  * <p>This attempt has changed nothing. If it was a retry, the outcome of the first attempt remains
  * {@link Outcome#UNKNOWN}, and further retries cannot resolve it. Read the key to find out its state.

@@ -35,7 +35,7 @@ public interface ClientService {
     /** Counts a call that the transport has rejected because the node is overloaded. */
     void countShed();
 
-    /** Creates a write id (an idempotency key) for a client that sent none. */
+    /** Creates a {@link WriteId} for a client that sent none. */
     WriteId newWriteId();
 
     /**

@@ -3,8 +3,9 @@ package io.dynamo.spi;
 import java.util.List;
 
 /**
- * Carries frames (messages) between nodes, without acknowledgement. A frame may be lost, duplicated or reordered. It is
- * never changed, split, or delivered to another address. Requests, timeouts and retries are handled by the node.
+ * Carries {@linkplain Frame frames} between nodes, without acknowledgement. A frame may be lost, duplicated or
+ * reordered. It is never changed, split, or delivered to another address. Requests, timeouts and retries are handled by
+ * the node.
  *
  * <p>A frame must never reach a node of a cluster with a different name, even if it is sent to that node's address. A
  * frame may be empty, and a node may send one to itself. The transport reconnects by itself to a peer that restarts.

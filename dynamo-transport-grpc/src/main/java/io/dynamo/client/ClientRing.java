@@ -64,7 +64,7 @@ record ClientRing(
 
     private int partition(String key) {
         byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
-        // A key with a group (a prefix in braces) is placed by its group, so that these keys share a partition.
+        // A key with a group is placed by its group, so that these keys share a partition.
         byte[] hash = Hashes.md5().digest(Objects.requireNonNullElse(KeyGroups.of(bytes), bytes));
         long position = 0;
         for (int i = 0; i < Long.BYTES; i++) {

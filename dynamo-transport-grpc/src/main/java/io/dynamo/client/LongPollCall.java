@@ -13,8 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends one long poll (a request that a node holds until data changes) to one node. It tries no other node, and a
- * failure does not mark the node as down. Failover is left to the read that follows the poll. Thread-safe.
+ * Sends one long poll to one node. It tries no other node, and a failure does not mark the node as down. Failover is
+ * left to the read that follows the poll. Thread-safe.
  */
 record LongPollCall(Address node, CompletableFuture<LongPollResponse> result)
         implements Calls.Listener<LongPollResponse> {

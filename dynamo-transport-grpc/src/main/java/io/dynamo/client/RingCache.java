@@ -323,7 +323,7 @@ final class RingCache {
     }
 
     /**
-     * Returns the nodes to ask for a key: its primaries (the first N of its preference list), then the other nodes, and
+     * Returns the nodes to ask for a key: its {@linkplain io.dynamo.api primaries}, then the other nodes, and
      * unreachable ones last. Within each of these parts, the client's zone comes first.
      *
      * @param takesTurns whether the nearest primaries take turns at coming first, as for a get. During a turn, all keys

@@ -150,7 +150,7 @@ public interface ClusterAdmin {
      *
      * @param stores the stores that this move applies to, which all have the same N; the empty name stands for all
      *     stores that have no N of their own
-     * @param from its current primary replicas: the first N nodes of the preference list
+     * @param from its current {@linkplain io.dynamo.api primary replicas}
      * @param to its next primary replicas
      * @param keys the number of keys that each new replica copies, including tombstones that are not purged yet
      * @param bytes the uncompressed size of that data

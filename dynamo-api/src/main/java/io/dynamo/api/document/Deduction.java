@@ -4,8 +4,7 @@ import io.dynamo.api.document.Document.Dot;
 import java.util.Comparator;
 
 /**
- * Records that an update has removed another actor's share of a sum. A sum is a CRDT counter with one <em>share</em>
- * per <em>actor</em> (writer). Compaction folds the shares of inactive actors into the sum's <em>base</em>.
+ * Records that an update has removed another actor's share of a {@linkplain Slot sum}.
  *
  * <p>Dropping the share is not enough. A share is a running total, so a concurrent add would bring all of it back. For
  * example, an update removes a share of 5 while its actor adds 2. The merge keeps the new share of 7, and the deduction

@@ -11,8 +11,7 @@ import java.util.Optional;
 /**
  * An event that occurred on one node, from that node's point of view.
  *
- * <p>A key is <em>watched</em> after {@link EventSubscription#watch}. A <em>primary replica</em> of a key is one of the
- * first N nodes of its preference list.
+ * <p>A key is <em>watched</em> after {@link EventSubscription#watch}.
  *
  * <p>Any release may add event types, so a listener should ignore those that it does not know.
  */
@@ -176,7 +175,7 @@ public sealed interface NodeEvent {
      */
     record RecoveryChanged(String node, Instant at, int partitionsLeft) implements NodeEvent {}
 
-    /** This node has removed a tombstone (a delete marker), because no replica still has an older version. */
+    /** This node has removed a {@linkplain io.dynamo.api tombstone}, because no replica still has an older version. */
     record TombstoneRemoved(String node, Instant at, String store, String key) implements NodeEvent {}
 
     /**

@@ -44,7 +44,7 @@ final class AdminHandlers {
     private final BiFunction<String, Executor, ByteStore> stores;
     private final Executor answers;
 
-    // Accessed only on the node's first lane (a serial executor), so it needs no lock.
+    // Accessed only on the node's first lane, so it needs no lock.
     private final Map<FeedId, EventFeed> feeds = new LinkedHashMap<>();
 
     AdminHandlers(

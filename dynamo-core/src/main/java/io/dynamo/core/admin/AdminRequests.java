@@ -6,6 +6,7 @@ import io.dynamo.core.peer.Caller;
 import io.dynamo.core.peer.LaneServices;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.PeerRequest;
+import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.wire.AdminProtocol.AskRequest;
 import io.dynamo.core.wire.AdminProtocol.AskResponse;
 import io.dynamo.internal.operation.Failures;
@@ -23,8 +24,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Sends admin requests to members, this node included, and serves theirs. Thread-safe: messages are sent from a lane
- * (one of the node's serial executors). A member is <em>linked</em> while it answers heartbeats.
+ * Sends admin requests to members, this node included, and serves theirs. Thread-safe: messages are sent from a
+ * {@link Lane}.
  */
 final class AdminRequests {
 
@@ -89,7 +90,8 @@ final class AdminRequests {
 
     /**
      * Sends a request to all members, and returns the answers that arrive within the limit, by member. A failed request
-     * is retried while the member is linked, as the member may be busy, or on a newer or older cluster state.
+     * is retried while the member is {@linkplain io.dynamo.core.link.PeerLink linked}, as the member may be busy, or on
+     * a newer or older cluster state.
      */
     CompletableFuture<Map<String, AdminResponse>> askAll(AdminRequest request, Duration limit) {
         Peer[] members = core.routing().members();

@@ -52,8 +52,8 @@ import java.util.function.UnaryOperator;
  * Plans and runs an operator's changes (of members, quorums and stores) through one node. Thread-safe.
  *
  * <p>The members agree on a numbered sequence of cluster states. A change that moves data passes through the phases
- * COPYING (the next primaries copy their partitions) and SWITCHING (reads go to them) back to STABLE. A member is
- * <em>linked</em> while it is connected and answers heartbeats. Here, a change has up to three steps:
+ * COPYING (the next primaries copy their partitions) and SWITCHING (reads go to them) back to STABLE. Here, a change
+ * has up to three steps:
  *
  * <ol>
  *   <li>If it could cause harm, a preview computes the next cluster state, and asks the members for their free space

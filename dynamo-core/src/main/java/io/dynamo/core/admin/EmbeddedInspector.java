@@ -15,6 +15,7 @@ import io.dynamo.core.replica.RecordEvents;
 import io.dynamo.core.ring.Placement;
 import io.dynamo.core.ring.Ring;
 import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.wire.MerkleProtocol.TreeNode;
 import io.dynamo.internal.store.Stores;
 import java.nio.charset.StandardCharsets;
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Exposes the ring, records and Merkle trees of one node to tools. Thread-safe: the data of a partition is read on its
- * lane, the serial executor that owns it.
+ * {@link Lane}.
  */
 public final class EmbeddedInspector implements StagingInspector {
 

@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Computes the data that moves from one placement (assignment of partitions to members) to the next. Stores are grouped
- * by their N before and after the change, because the stores of such a group have the same primaries.
+ * Computes the data that moves from one {@link Placement} to the next. Stores are grouped by their N before and after
+ * the change, because the stores of such a group have the same primaries.
  */
 final class Moves {
 

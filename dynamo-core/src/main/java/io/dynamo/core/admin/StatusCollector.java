@@ -31,10 +31,7 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/**
- * Collects what the members report: their status, their free space, and the sizes of partitions. A member is
- * <em>linked</em> while it is connected and answers heartbeats. Thread-safe.
- */
+/** Collects what the members report: their status, their free space, and the sizes of partitions. Thread-safe. */
 final class StatusCollector {
 
     /** Limits concurrent status calls (surveys): any client may make one, and each costs a request to every member. */

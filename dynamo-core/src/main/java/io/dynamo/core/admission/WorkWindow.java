@@ -12,8 +12,8 @@ import java.util.function.Consumer;
  * heartbeats never queue behind more than {@code capacity} of it.
  *
  * <p>A step has a weight, such as its number of records. It is admitted while the running steps weigh less than the
- * capacity, so it may be of any size. It then runs on the lane (serial executor) that its caller has given, and
- * receives a callback that it must call exactly once, when it has ended. Thread-safe.
+ * capacity, so it may be of any size. It then runs on the {@link Lane} that its caller has given, and receives a
+ * callback that it must call exactly once, when it has ended. Thread-safe.
  */
 public final class WorkWindow {
 

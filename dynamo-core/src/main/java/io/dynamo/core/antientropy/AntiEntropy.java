@@ -21,9 +21,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * Runs anti-entropy (Dynamo §4.7) for one lane (a serial executor that owns some partitions). It starts
- * <em>exchanges</em> and answers those of other nodes. In an exchange, two <em>primaries</em> (the first N nodes of a
- * preference list) compare their Merkle trees of a partition. The classes that do the work use this class's fields.
+ * Runs anti-entropy (Dynamo §4.7) for one {@link Lane}. It starts {@linkplain Exchange exchanges} and answers those of
+ * other nodes. The classes that do the work use this class's fields.
  */
 public final class AntiEntropy implements PartitionListener {
 

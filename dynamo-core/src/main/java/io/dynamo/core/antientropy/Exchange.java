@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares a partition with another primary replica, the peer, and repairs both replicas (Dynamo §4.7). A partition has
- * one Merkle tree per store (table), and the two nodes' trees may differ in depth. The steps are:
+ * one Merkle tree per store, and the two nodes' trees may differ in depth. The steps are:
  *
  * <ol>
  *   <li>Send the root digest of each tree. The peer returns the roots that differ, with their children.
@@ -117,8 +117,8 @@ final class Exchange {
 
     void start(Mode mode) {
         Map<String, MerkleTree> own = antiEntropy.treeScheduler.getOrStartBuild(partition);
-        // Retry later if the trees are not built yet, or while a store is being dropped (deleted): a record of that
-        // store could otherwise arrive after the drop, and reappear.
+        // Retry later if the trees are not built yet, or while a store is being dropped: a record of that store could
+        // otherwise arrive after the drop, and reappear.
         if (own == null || !antiEntropy.services.node().stores().dropping().isEmpty()) {
             end(State.BUSY, /* repaired= */ 0);
             return;

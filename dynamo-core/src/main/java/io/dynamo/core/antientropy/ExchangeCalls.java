@@ -11,8 +11,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the requests of one exchange (a Merkle tree comparison) to its peer, and retries them. Gives up after three
- * timeouts in a row. It also tracks the memory that the exchange has reserved, so that {@link #stop} can release it.
+ * Sends the requests of one {@link Exchange} to its peer, and retries them. Gives up after three timeouts in a row. It
+ * also tracks the memory that the exchange has reserved, so that {@link #stop} can release it.
  */
 final class ExchangeCalls {
 

@@ -4,7 +4,7 @@ import io.dynamo.core.merkle.PartitionSummary;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of an exchange: one Merkle tree comparison of a partition with another primary replica, the peer.
+ * The result of an {@link Exchange} with another primary replica, the peer.
  *
  * @param hashes the number of digests sent
  * @param repaired the number of records repaired on one replica or both

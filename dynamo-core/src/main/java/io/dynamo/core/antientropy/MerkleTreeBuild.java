@@ -3,6 +3,7 @@ package io.dynamo.core.antientropy;
 import io.dynamo.core.merkle.Digest;
 import io.dynamo.core.merkle.MerkleTree;
 import io.dynamo.core.merkle.StoredDigest;
+import io.dynamo.core.replica.Replica;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageEngine;
@@ -14,12 +15,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the Merkle trees of a partition, one per store (table), from the record digests on disk. It works in small
- * slices while writes continue. The first pass counts the records of each store, to choose the depth of its tree. The
- * second pass adds their digests. After the build, {@link #applyChange} keeps the trees up to date.
+ * Builds the Merkle trees of a partition, one per store, from the record digests on disk. It works in small slices
+ * while writes continue. The first pass counts the records of each store, to choose the depth of its tree. The second
+ * pass adds their digests. After the build, {@link #applyChange} keeps the trees up to date.
  *
- * <p>A record is <em>staged</em> while a write to it is not yet committed. The storage engine may then show its old
- * digest, its new one, or none. So the second pass skips such a record, and {@link #applyChange} adds it after the commit.
+ * <p>While a record is {@linkplain Replica staged}, the storage engine may show its old digest, its new one, or none.
+ * So the second pass skips such a record, and {@link #applyChange} adds it after the commit.
  */
 final class MerkleTreeBuild {
 

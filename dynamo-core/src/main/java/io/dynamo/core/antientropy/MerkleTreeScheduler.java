@@ -12,9 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Schedules the Merkle tree builds of one lane (a serial executor that owns some partitions). A small tree is built
- * immediately; a larger one in rate-limited slices between the lane's other tasks. A membership change needs many trees
- * at once, so the partitions are built one after the other, in the order in which they were requested.
+ * Schedules the Merkle tree builds of one {@link Lane}. A small tree is built immediately; a larger one in rate-limited
+ * slices between the lane's other tasks. A membership change needs many trees at once, so the partitions are built one
+ * after the other, in the order in which they were requested.
  */
 final class MerkleTreeScheduler {
 

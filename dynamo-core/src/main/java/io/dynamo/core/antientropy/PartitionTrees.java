@@ -8,6 +8,7 @@ import io.dynamo.core.replica.CommitBatch;
 import io.dynamo.core.replica.CommitParticipant;
 import io.dynamo.core.replica.StoredRecord;
 import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.runtime.PerPartition;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.spi.Durability;
@@ -28,10 +29,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the Merkle trees (Dynamo §4.7) of one lane (a serial executor that owns some partitions), one tree per
- * partition and store (table). Each record's digest is stored in the same commit as the record, and the trees in memory
- * are updated when that commit has finished. After a failed commit, the trees of its partitions are rebuilt from the
- * stored digests before the next comparison. Confined to the lane.
+ * Keeps the Merkle trees (Dynamo §4.7) of one {@link Lane}, one tree per partition and store. Each record's digest is
+ * stored in the same commit as the record, and the trees in memory are updated when that commit has finished. After a
+ * failed commit, the trees of its partitions are rebuilt from the stored digests before the next comparison. Confined
+ * to the lane.
  *
  * <p>The digests are stored in the order of their keys' <em>tree positions</em>. These are 64-bit hashes whose leading
  * bits are the path from the root, so the records below a tree node are one range on disk.

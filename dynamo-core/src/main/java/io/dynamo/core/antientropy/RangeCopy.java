@@ -12,7 +12,7 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Copies a partition's records in the given stores (tables) from another primary replica, in consecutive key ranges
+ * Copies a partition's records in the given stores from another primary replica, in consecutive key ranges
  * (Dynamo §4.9, §6.2). Each range is merged into the local records in one commit before the next one is requested.
  *
  * <p>The copy may be incomplete, because the source may be stale or the copy may be interrupted. So the caller compares

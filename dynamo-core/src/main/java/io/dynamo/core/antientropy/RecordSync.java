@@ -21,13 +21,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Repairs the records whose digests differ between this node and a peer, a few at a time. This is the last step of an
- * exchange (a Merkle tree comparison), and each record is tried once. For each record, it:
+ * {@link Exchange}, and each record is tried once. For each record, it:
  *
  * <ol>
  *   <li>reads the record, and stops if its digest now equals the peer's;
  *   <li>sends the version metadata without values, from which the peer determines what each side lacks;
  *   <li>repeats a <em>removal</em> that all members have agreed on but one side has missed, and which a merge would
- *       undo: a <em>purge</em> deletes a tombstone, and a <em>prune</em> deletes obsolete entries of a version vector;
+ *       undo: a {@linkplain Tombstones purge or a prune};
  *   <li>otherwise merges the versions that the peer has returned, and sends the record if the peer wants it.
  * </ol>
  */

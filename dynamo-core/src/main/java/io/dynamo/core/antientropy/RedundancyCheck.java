@@ -3,6 +3,7 @@ package io.dynamo.core.antientropy;
 import io.dynamo.core.datadir.RecoveryState;
 import io.dynamo.core.peer.LaneServices;
 import io.dynamo.core.peer.PeerRequest;
+import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.wire.MerkleProtocol.ComparePrimariesRequest;
 import io.dynamo.core.wire.MerkleProtocol.ComparePrimariesResponse;
 import io.dynamo.core.wire.Message;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * primary of each partition to compare it with all the others. Partitions for which that fails are retried every
  * second.
  *
- * <p>Confined to a lane (a serial executor), except {@link #begin} and {@link #close}.
+ * <p>Confined to a {@link Lane}, except {@link #begin} and {@link #close}.
  */
 public final class RedundancyCheck {
 

@@ -16,6 +16,7 @@ import io.dynamo.core.ring.ClusterState.Member;
 import io.dynamo.core.ring.ClusterState.Phase;
 import io.dynamo.core.ring.ClusterStateCodec;
 import io.dynamo.core.ring.Zones;
+import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.wire.MembershipProtocol.Ballot;
 import io.dynamo.core.wire.MembershipProtocol.BallotResponse;
@@ -41,21 +42,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Installs each new cluster state (the numbered list of members, with their partitions) on this node, and drives
- * membership changes through their phases: COPYING (the new primaries copy their data), SWITCHING (reads move to them),
- * and STABLE again. A state is installed in asynchronous steps, one state at a time:
+ * Installs each new {@link ClusterState} on this node, and drives membership changes through their phases: COPYING (the
+ * new primaries copy their data), SWITCHING (reads move to them), and STABLE again. A state is installed in
+ * asynchronous steps, one state at a time:
  *
  * <ol>
  *   <li>Record the partitions that this node gains, and delete the stores that the state drops.
  *   <li>Store the state durably.
- *   <li>Switch the lanes (the serial executors that handle keys) to its routing table, then make it the current state.
+ *   <li>Switch the {@linkplain Lane lanes} to its routing table, then make it the current state.
  *   <li>Start copying the gained partitions. After a change has ended, delete the lost ones.
  * </ol>
  *
  * <p>The members that own partitions <em>vote</em> on each state. The <em>leader</em> is the voter with the lowest id
- * that is linked (connected and answering heartbeats). It proposes the next phase when all members have finished the
- * current one. Confined to the control lane (the serial executor for node-wide state), except {@link #current} and
- * {@link #proposer}.
+ * that is {@linkplain PeerLink linked}. It proposes the next phase when all members have finished the current one.
+ * Confined to the control lane, except {@link #current} and {@link #proposer}.
  */
 public final class ClusterStateService {
 

@@ -8,6 +8,7 @@ import io.dynamo.core.link.SharedSettings;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.ClusterState.Member;
 import io.dynamo.core.ring.ClusterState.Standing;
+import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.storage.CloseShieldStorageEngine;
 import io.dynamo.core.wire.Envelope;
@@ -29,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * <p>The handler first checks the node's secret and settings. Then it asks every linked (connected) member to send the
  * node a {@link Greeting}, which proves that the member can reach it; otherwise writes would wait for an unreachable
  * node. The node lists the senders in its next request. Once all linked members are listed, the handler proposes the
- * join. Confined to the control lane (the serial executor for node-wide state).
+ * join. Confined to the control {@link Lane}.
  */
 final class JoinRequestHandler {
 

@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  *   <li>Otherwise the seed that {@link SeedElection} chooses bootstraps the cluster, after a few rounds of waiting.
  * </ul>
  *
- * <p>Thread-safe; its state is confined to a lane (a serial executor).
+ * <p>Thread-safe; its state is confined to a {@link Lane}.
  */
 public final class Joining implements Transport.Receiver {
 
@@ -64,7 +64,7 @@ public final class Joining implements Transport.Receiver {
     private static final int GREETINGS_MAX = 1_000;
 
     private static final int QUEUED_FRAMES_MAX = 256;
-    /** Limits the queued frames (encoded messages) to roughly this many bytes; see {@link #offer}. */
+    /** Limits the queued {@linkplain Frame frames} to roughly this many bytes; see {@link #offer}. */
     private static final int BYTES_MAX = 4 << 20;
 
     private final NodeRuntime runtime;

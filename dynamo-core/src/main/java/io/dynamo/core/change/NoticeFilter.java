@@ -4,7 +4,9 @@ import io.dynamo.core.link.Links;
 import io.dynamo.core.link.PeerLink;
 import io.dynamo.core.ring.ClusterState.Member;
 import io.dynamo.core.ring.ClusterStateCodec;
+import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.runtime.NodeServices;
+import io.dynamo.core.versioning.Incarnation;
 import io.dynamo.core.wire.Envelope;
 import io.dynamo.core.wire.MembershipProtocol.ClusterStateMessage;
 import io.dynamo.core.wire.MembershipProtocol.Heartbeat;
@@ -14,10 +16,10 @@ import io.dynamo.core.wire.Message;
 
 /**
  * Decides which notices (one-way messages) from other nodes are handled. Votes and gossip are accepted only from a
- * linked (connected) member, and only if they are addressed to this incarnation (this run of the node). A removed
- * member may only send a heartbeat, to learn of its removal, or a message with which it joins again as a new node.
+ * {@linkplain PeerLink linked} member, and only if they are addressed to this {@link Incarnation}. A removed member may
+ * only send a heartbeat, to learn of its removal, or a message with which it joins again as a new node.
  *
- * <p>Confined to the control lane (the serial executor for node-wide state).
+ * <p>Confined to the control {@link Lane}.
  */
 public final class NoticeFilter {
 

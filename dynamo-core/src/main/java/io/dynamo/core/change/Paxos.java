@@ -4,6 +4,7 @@ import io.dynamo.core.datadir.MetaKey;
 import io.dynamo.core.link.PeerLink;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.ClusterStateCodec;
+import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.wire.MembershipProtocol.Ballot;
 import io.dynamo.core.wire.MembershipProtocol.BallotResponse;
@@ -33,7 +34,7 @@ import org.slf4j.LoggerFactory;
  *   majority: it is chosen, whatever happens later
  * </pre>
  *
- * <p>Confined to the control lane (the serial executor for node-wide state).
+ * <p>Confined to the control {@link Lane}.
  */
 final class Paxos {
 

@@ -4,6 +4,7 @@ import io.dynamo.api.Outcome;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.ClusterStateCodec;
+import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.runtime.NodeServices;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Assigning the partitions of a large ring takes seconds, so successors are computed one at a time on a callback
  * thread.
  *
- * <p>Confined to the control lane (the serial executor for node-wide state), except the methods that start a change.
+ * <p>Confined to the control {@link Lane}, except the methods that start a change.
  */
 public final class Proposer {
 

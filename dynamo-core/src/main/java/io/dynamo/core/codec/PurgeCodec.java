@@ -11,7 +11,7 @@ import io.dynamo.core.wire.PurgeProtocol.PurgeRequest;
 import io.dynamo.core.wire.PurgeProtocol.PurgeResponse;
 import java.util.List;
 
-/** Encodes the messages with which nodes agree to purge (permanently remove) tombstones. */
+/** Encodes the messages with which nodes agree to {@linkplain io.dynamo.core.tombstone.Tombstones purge} tombstones. */
 final class PurgeCodec {
 
     private static final List<PurgeRequest.Step> STEPS = List.of(PurgeRequest.Step.values());

@@ -326,7 +326,7 @@ final class ReplicaCodec {
         return List.copyOf(hintFor);
     }
 
-    /** Encodes a dot (the unique id of a version) as a causal context that contains only this dot. */
+    /** Encodes a {@link Dot} as a causal context that contains only this dot. */
     private static ByteString dot(Optional<Dot> dot) {
         return dot.map(one -> wrap(CausalContext.EMPTY.with(one))).orElse(ByteString.EMPTY);
     }

@@ -1,5 +1,6 @@
 package io.dynamo.core.config;
 
+import io.dynamo.api.WriteId;
 import io.dynamo.core.ring.Placement;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.Transport;
@@ -81,7 +82,8 @@ public record NodeSettings(
      * @param siblingsWarn the number of siblings above which a warning is logged
      * @param siblingsMax the maximum number of siblings; a write that would add another is refused
      * @param inFlightMax the maximum number of concurrent operations on a node
-     * @param laneQueueMax the queue length at which a lane (a serial executor) refuses requests from other nodes
+     * @param laneQueueMax the queue length at which a {@linkplain io.dynamo.core.runtime.Lane lane} refuses requests
+     *     from other nodes
      * @param cacheBytesMax the memory for cached records
      * @param backgroundLatencyMax the 99th percentile of request latency above which background work slows down
      * @param backgroundBytesMax the memory for records that wait in background work
@@ -111,7 +113,7 @@ public record NodeSettings(
     /**
      * The settings of requests.
      *
-     * @param idTtl how long a write id (the idempotency key of a write) is remembered; older ones are refused
+     * @param idTtl how long a {@link WriteId} is remembered; older ones are refused
      * @param sessionLifetime how long a session is guaranteed to read its own writes, from its newest write
      * @param clockSkewMax how far a timestamp may be ahead of the wall clock
      * @param hedgeMin the shortest wait for a slow replica before a read also asks another one
@@ -137,7 +139,7 @@ public record NodeSettings(
     public record Detector(Duration suspectAfter, Duration probeBackoffMax) {}
 
     /**
-     * The settings of anti-entropy (Dynamo §4.7) and of purging, the permanent removal of tombstones.
+     * The settings of anti-entropy (Dynamo §4.7) and of purging tombstones.
      *
      * @param every the pause between two comparisons of the same replicas; empty for never
      * @param objectsMax the maximum number of records that one comparison transfers at the same time
@@ -200,7 +202,7 @@ public record NodeSettings(
      *
      * @param r the answers that a read needs
      * @param w the acknowledgements that a write needs
-     * @param pr the answers that must come from primaries (the first N nodes of the preference list)
+     * @param pr the answers that must come from {@linkplain io.dynamo.api primaries}
      * @param pw the acknowledgements that must come from primaries
      * @param durable the acknowledgements that must be synced to disk
      * @param askAll whether reads contact all N replicas at once

@@ -7,8 +7,8 @@ import io.dynamo.api.admin.StoreMode;
  * undecided until a node that uses or configures the store fills it in (ADR 0044).
  *
  * @param n the store's own N, {@link #DEFAULT_N}, or {@link #UNDECIDED_N}
- * @param generation distinguishes the store from dropped (deleted) stores of the same name. It is 0 at first, and each
- *     drop raises it to the number of the cluster state that records the drop
+ * @param generation distinguishes the store from dropped stores of the same name. It is 0 at first, and each drop
+ *     raises it to the number of the cluster state that records the drop
  */
 public record StoreDefinition(StoreMode mode, int n, long generation) {
 

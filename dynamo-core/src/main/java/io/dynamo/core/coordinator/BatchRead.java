@@ -49,7 +49,7 @@ final class BatchRead extends BatchRequest<Optional<CoordinatedRead>> {
 
     void start(List<StoredKey> keys) {
         for (StoredKey key : keys) {
-            // Skips a staged (written but uncommitted) record: a client must not see a version that may be lost.
+            // Skips a staged record: a client must not see a version that may be lost.
             if (isBatchable(key) && !coordinator.replica().isStaged(key) && !coordinator.mayPrimariesLackWrites(key)) {
                 addIfEligible(key);
             }

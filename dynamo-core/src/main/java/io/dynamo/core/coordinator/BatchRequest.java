@@ -4,6 +4,7 @@ import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.RoutingTable;
 import io.dynamo.core.replica.StorePolicy;
 import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaRequest;
@@ -15,9 +16,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Collects a quorum for several keys, with one message per primary replica (ADR 0060). All keys belong to one lane (the
- * serial executor that owns their partitions). It asks no fallbacks and resends nothing: the caller retries a key
- * without a quorum as a single-key request.
+ * Collects a quorum for several keys, with one message per primary replica (ADR 0060). All keys belong to one
+ * {@link Lane}. It asks no fallbacks and resends nothing: the caller retries a key without a quorum as a single-key
+ * request.
  *
  * <p>For each key in turn, a subclass calls {@link #addToMessages} if the key can be batched, and then always {@link
  * #addResult}. So the index of the current key is {@code results.size()}. Finally it calls {@link #sendAll}.

@@ -19,8 +19,8 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Coordinates the first attempts of several puts: mints (creates) their versions, and waits until W primaries have
- * acknowledged each of them (Dynamo §4.5).
+ * Coordinates the first attempts of several puts: {@linkplain Replica#mint mints} their versions, and waits until W
+ * primaries have acknowledged each of them (Dynamo §4.5).
  */
 final class BatchWrite extends BatchRequest<Fate> {
     // A batch shares one sync per replica, so all replicas sync if any has to.

@@ -2,6 +2,7 @@ package io.dynamo.core.coordinator;
 
 import io.dynamo.core.peer.LaneServices;
 import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.wire.ReplicaProtocol.GroupChangesResponse;
 import io.dynamo.core.wire.ReplicaProtocol.GroupChangesResponse.Change;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * consecutively, and the <em>cursor</em> of a watch is the number of the last entry that it has seen. Any part of a log
  * may be discarded: a watch whose cursor is no longer in the log gets a reset, and scans the prefix again.
  *
- * <p>Confined to one lane (a serial executor that owns some partitions).
+ * <p>Confined to one {@link Lane}.
  */
 final class ChangeLogs {
     // The heap limits per node, for the logs themselves (LOG_BYTES each, plus the prefix) and for their entries.
@@ -61,7 +62,7 @@ final class ChangeLogs {
         final Map<Long, Object> waiting = new TreeMap<>();
 
         private final NavigableMap<Long, Entry> entries = new TreeMap<>();
-        // The store's generation (raised by each drop of the store) when the log was last opened; -1 for a new log.
+        // The store's generation when the log was last opened; -1 for a new log.
         private long generation = -1;
         long cursor; // the number of the newest entry
         boolean wasUsed; // since the last check for idleness

@@ -10,9 +10,9 @@ import java.util.stream.Stream;
 /**
  * Chooses the coordinators of a write that this node forwards: primaries first, then fallbacks (Dynamo §4.5, §4.6).
  *
- * <p>Primaries (the first N nodes of the preference list) are preferred even to this node, to keep version vectors
- * small. A fallback deletes its copy of a key after handoff, and with it the counter that it used in the version
- * vector. So it has to add a new entry to the vector the next time that it coordinates a write of the key.
+ * <p>{@linkplain io.dynamo.api Primaries} are preferred even to this node, to keep version vectors small. A fallback
+ * deletes its copy of a key after handoff, and with it the counter that it used in the version vector. So it has to add
+ * a new entry to the vector the next time that it coordinates a write of the key.
  */
 final class CoordinatorSelection {
 

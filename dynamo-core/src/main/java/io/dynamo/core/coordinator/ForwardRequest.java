@@ -11,6 +11,7 @@ import io.dynamo.api.StorageFailedException;
 import io.dynamo.api.WriteIdException;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.replica.NoRoomException;
+import io.dynamo.core.replica.Replica;
 import io.dynamo.core.replica.StorePolicy;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.WriteCommand;
@@ -29,15 +30,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Forwards a write to a coordinator, because this node is not among the key's primaries (the first N nodes of its
- * preference list) or has no room for the write (Dynamo §4.5).
+ * Forwards a write to a coordinator, because this node is not among the key's {@linkplain io.dynamo.api primaries} or
+ * has no room for the write (Dynamo §4.5).
  *
  * <p>The candidates are tried in order. One that does not answer is sent the write once more, and then the next one is
  * tried. When it is this node's turn, it coordinates the write itself, as a fallback (§4.6).
  *
- * <p>After an unanswered send, the write may have been <em>minted</em> (stored as a new version) without this node
- * knowing. Later candidates must therefore look for that version before they mint, and any failure has the outcome
- * UNKNOWN.
+ * <p>After an unanswered send, the write may have been {@linkplain Replica#mint minted} without this node knowing.
+ * Later candidates must therefore look for that version before they mint, and any failure has the outcome UNKNOWN.
  */
 final class ForwardRequest extends CoordinatedRequest {
 

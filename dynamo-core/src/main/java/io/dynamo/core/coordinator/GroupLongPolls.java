@@ -6,10 +6,12 @@ import io.dynamo.core.peer.Caller;
 import io.dynamo.core.peer.LaneServices;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.wire.Message.Response;
 import io.dynamo.core.wire.ReplicaProtocol.GroupChangesResponse;
 import io.dynamo.core.wire.ReplicaProtocol.PollGroupRequest;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
+import io.dynamo.spi.KeyGroups;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -21,12 +23,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * Holds the long polls (requests that wait for a change) of watches on a key group, the keys with a common prefix. A
- * long poll carries a <em>cursor</em>, the number of the last entry that the watch has seen in one primary replica's
- * {@linkplain ChangeLogs change log}, and is answered when that log has later entries (ADR 0069). {@link KeyLongPolls}
- * counts them, limits them and times them out, together with the long polls on single keys.
+ * Holds the {@linkplain io.dynamo.internal.watch long polls} of watches on a {@linkplain KeyGroups key group}. A long
+ * poll carries a cursor into one primary replica's {@linkplain ChangeLogs change log}, and is answered when that log
+ * has later entries (ADR 0069). {@link KeyLongPolls} counts them, limits them and times them out, together with the
+ * long polls on single keys.
  *
- * <p>Confined to one lane (a serial executor that owns some partitions).
+ * <p>Confined to one {@link Lane}.
  */
 public final class GroupLongPolls {
     private final LaneServices services;

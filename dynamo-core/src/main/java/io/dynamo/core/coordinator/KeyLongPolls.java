@@ -5,6 +5,7 @@ import io.dynamo.core.peer.Caller;
 import io.dynamo.core.peer.LaneServices;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.wire.Message.KeyRequest;
@@ -27,13 +28,12 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Holds the long polls (requests that wait for a change) of key watches, until a primary replica of the key has a
+ * Holds the {@linkplain io.dynamo.internal.watch long polls} of key watches, until a primary replica of the key has a
  * version that the watch has not seen (ADR 0059). A long poll ends with the primary's causal context, or with an empty
  * context if nothing has changed. Its request is sent only once, and may be lost.
  *
  * <p>There are three kinds: a local watch polls this node's own record, a local watch polls another node
- * ({@link #forward}), or another node polls this node's record ({@link #serve}). Confined to one lane (a serial
- * executor that owns some partitions).
+ * ({@link #forward}), or another node polls this node's record ({@link #serve}). Confined to one {@link Lane}.
  */
 public final class KeyLongPolls {
     private static final int LONG_POLLS_MAX = 100_000;

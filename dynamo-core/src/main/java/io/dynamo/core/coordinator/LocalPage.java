@@ -3,6 +3,7 @@ package io.dynamo.core.coordinator;
 import io.dynamo.core.merkle.StoredDigest;
 import io.dynamo.core.peer.LaneServices;
 import io.dynamo.core.replica.RecordCodec;
+import io.dynamo.core.replica.Replica;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.wire.ReplicaProtocol.ScanRequest;
@@ -24,9 +25,9 @@ import org.jspecify.annotations.Nullable;
  * Reads one page of a scan from the records of this node. A page is bounded by the number of records that it visits,
  * tombstones included, and by their bytes.
  *
- * <p>It merges two sorted sources: the storage engine, and the <em>staged</em> records, which are written but not yet
- * committed. A staged record replaces the stored one. The page is returned only once its staged records are committed,
- * so that it shows nothing that may still be lost.
+ * <p>It merges two sorted sources: the storage engine, and the {@linkplain Replica staged} records. A staged record
+ * replaces the stored one. The page is returned only once its staged records are committed, so that it shows nothing
+ * that may still be lost.
  *
  * <p>A scan for values reads the records in key order. Other scans read the smaller entries of the Merkle tree, in tree
  * order, and load a record only if its versions are needed.

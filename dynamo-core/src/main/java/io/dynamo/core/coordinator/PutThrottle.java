@@ -9,7 +9,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * minute, and in that time a fast writer could fill an in-memory engine of any size.
  *
  * <p>Puts are spaced so that the free space would last for a third of a tombstone's lifetime. As the free space
- * shrinks, the gaps grow, so some space is still left when the first tombstones are purged (removed). Thread-safe.
+ * shrinks, the gaps grow, so some space is still left when the first tombstones are
+ * {@linkplain io.dynamo.core.tombstone.Tombstones purged}. Thread-safe.
  */
 public final class PutThrottle {
 

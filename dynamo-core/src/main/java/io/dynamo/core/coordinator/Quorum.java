@@ -17,14 +17,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the answers of replicas towards R or W (Dynamo §4.5, §4.6). The first N nodes of a preference list are its
- * <em>primaries</em>, and the others are <em>fallbacks</em>. This class sends nothing and reads no clock. A quorum that
- * is neither {@linkplain #isMet met} nor {@linkplain #isPending pending} can only be reached by asking more replicas.
+ * Counts the answers of replicas towards R or W (Dynamo §4.5, §4.6). This class sends nothing and reads no clock. A
+ * quorum that is neither {@linkplain #isMet met} nor {@linkplain #isPending pending} can only be reached by asking more
+ * replicas.
  *
- * <p>The quorum must be met in each of its preference lists. The <em>first list</em> is the one in force when the
- * request began, and usually the only one. There are <em>later lists</em> in two cases: a write to a partition that is
- * moving to other nodes also needs the list that applies after the move, and a change of the routing table during the
- * request adds the lists of the new table (traps T17). The <em>current lists</em> are those of the latest table.
+ * <p>The quorum must be met in each of its {@linkplain PreferenceList preference lists}. The <em>first list</em> is the
+ * one in force when the request began, and usually the only one. There are <em>later lists</em> in two cases: a write
+ * to a partition that is moving to other nodes also needs the list that applies after the move, and a change of the
+ * routing table during the request adds the lists of the new table (traps T17). The <em>current lists</em> are those of
+ * the latest table.
  */
 final class Quorum {
 

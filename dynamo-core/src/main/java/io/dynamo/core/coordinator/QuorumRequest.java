@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  * Asks the replicas of a partition until a quorum has answered (Dynamo §5), or the request times out. After the result
  * it waits a little longer for late answers (<em>stragglers</em>).
  *
- * <p>Replicas are asked in the order of a {@link ReplicaPlan}: normally the primaries (the first N nodes of the
- * preference list), then the fallbacks. The first N of the plan are its <em>targets</em>. Each node asked has a
- * {@link ReplicaCall}, which is <em>open</em> until the node answers. After every answer and timer, {@link #evaluate}
- * decides whether to succeed, wait, ask more replicas, or fail. More replicas are asked in these cases:
+ * <p>Replicas are asked in the order of a {@link ReplicaPlan}: normally the {@linkplain io.dynamo.api primaries}, then
+ * the fallbacks. The first N of the plan are its <em>targets</em>. Each node asked has a {@link ReplicaCall}, which is
+ * <em>open</em> until the node answers. After every answer and timer, {@link #evaluate} decides whether to succeed,
+ * wait, ask more replicas, or fail. More replicas are asked in these cases:
  *
  * <ul>
  *   <li>Hedging: a read that is slower than usual asks one more replica.

@@ -3,6 +3,7 @@ package io.dynamo.core.coordinator;
 import io.dynamo.core.versioning.Actor;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.EndedIncarnations;
+import io.dynamo.core.versioning.Incarnation;
 import io.dynamo.core.versioning.VersionSet;
 import java.util.function.Predicate;
 
@@ -10,13 +11,13 @@ import java.util.function.Predicate;
  * Describes the writes that the result of a read must include (Dynamo §6.4: read your writes). The coordinator checks
  * the merged answers, so that replicas need not know of sessions.
  *
- * <p>Version vectors are pruned of the entries of old incarnations (past runs of a node). An entry that the session has
- * seen may thus be gone from every replica, and the read must not wait for it.
+ * <p>Version vectors are pruned of the entries of old {@linkplain Incarnation incarnations}. An entry that the session
+ * has seen may thus be gone from every replica, and the read must not wait for it.
  *
  * @param seen the context of the key that the session has seen
  * @param isExpired whether the session is too old to be guaranteed: the writes that it has seen may have been purged
  * @param prunedBeforeMillis entries of incarnations that ended before this time may have been pruned
- * @param isRunning selects the actors (writer ids) of running incarnations, whose entries are never pruned
+ * @param isRunning selects the {@linkplain Actor actors} of running incarnations, whose entries are never pruned
  */
 public record SessionGuarantee(
         CausalContext seen, boolean isExpired, long prunedBeforeMillis, Predicate<Actor> isRunning) {

@@ -32,9 +32,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Coordinates a put or delete (Dynamo §4.5): <em>mints</em> (creates) a version with a new dot (a unique id), stores it
- * here, sends it to the other replicas, and succeeds after W acknowledgements. If a primary (one of the first N nodes
- * of the preference list) is down, slow or failing, a fallback stores a hint and counts in its place (§4.6).
+ * Coordinates a put or delete (Dynamo §4.5): {@linkplain Replica#mint mints} a version with a new {@link Dot}, stores
+ * it here, sends it to the other replicas, and succeeds after W acknowledgements. If a
+ * {@linkplain io.dynamo.api primary} is down, slow or failing, a fallback stores a hint and counts in its place (§4.6).
  *
  * <p>A membership change may move the partition to other nodes. Meanwhile the quorum is <em>joint</em>: the write needs
  * one quorum of the current primaries and one of the future primaries. A node that is in only one of these sets deletes

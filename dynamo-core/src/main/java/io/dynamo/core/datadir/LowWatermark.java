@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.LongAdder;
  *       {@link #completeMillis}.
  * </ol>
  *
- * <p>A watermark never decreases. Any thread may read it; only the node's serial control executor changes it.
+ * <p>A watermark never decreases. Any thread may read it; only the node's control lane changes it.
  */
 public final class LowWatermark {
     private static final long STEP_MILLIS = 30_000;
@@ -68,7 +68,7 @@ public final class LowWatermark {
         return millis + lagMillis / 2;
     }
 
-    /** Returns the time up to which a complete read (a read from every member) that starts now sees all changes. */
+    /** Returns the time up to which a complete read that starts now sees all changes. */
     public long completeMillis() {
         return completeMillis;
     }

@@ -31,7 +31,10 @@ public record MetaKey(String name) {
     /** Exists until a new directory in an existing cluster has adopted all members' {@link PurgeProgress}. */
     public static final MetaKey NEW_DIRECTORY = new MetaKey("new-directory");
 
-    /** Exists once the directory is known to predate a purge (removal) of tombstones, until an operator accepts it. */
+    /**
+     * Exists once the directory is known to predate a {@linkplain io.dynamo.core.tombstone.Tombstones purge} of
+     * tombstones, until an operator accepts it.
+     */
     public static final MetaKey REFUSED_SNAPSHOT = new MetaKey("refused-snapshot");
 
     /** This node's Paxos vote on the next cluster state. */

@@ -8,15 +8,16 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * Keeps the numbers of the latest purge rounds of all partitions. They reveal a data directory that has missed a purge
- * (the permanent removal of tombstones), and could therefore bring deleted values back.
+ * Keeps the numbers of the latest purge rounds of all partitions. They reveal a data directory that has missed a
+ * {@linkplain io.dynamo.core.tombstone.Tombstones purge}, and could therefore bring deleted values back.
  *
  * <p>Tombstones are purged in numbered rounds. A member <em>votes</em> for a round by syncing its number, and the round
  * <em>commits</em> only after every member has voted. So a directory whose last vote is below another member's last
  * commit is either new or a snapshot (ADR 0033).
  *
- * <p>Thread-safe. Two serial executors write the numbers: the partition's lane stores this node's own, and the control
- * lane stores those adopted from other members. They use different keys, so neither overwrites a higher number.
+ * <p>Thread-safe. Two {@linkplain io.dynamo.core.runtime.Lane lanes} write the numbers: the partition's lane stores
+ * this node's own, and the control lane stores those adopted from other members. They use different keys, so neither
+ * overwrites a higher number.
  */
 public final class PurgeHistory {
 

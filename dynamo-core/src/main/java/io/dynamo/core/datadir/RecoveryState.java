@@ -44,7 +44,8 @@ public final class RecoveryState {
         COMPLETE(3),
         /**
          * The directory is an old copy of itself. It lacks newer writes, and may contain records that the other
-         * replicas have deleted, and whose tombstones they have purged (removed).
+         * replicas have deleted, and whose tombstones they have
+         * {@linkplain io.dynamo.core.tombstone.Tombstones purged}.
          */
         ROLLED_BACK(4);
 

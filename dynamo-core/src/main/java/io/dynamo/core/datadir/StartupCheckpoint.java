@@ -8,8 +8,8 @@ import java.nio.ByteBuffer;
 
 /**
  * Records the position of the data directory when the process started. A <em>position</em> is the start time of the
- * last incarnation (run of the node) on the directory, and its number of synced commits. A member that has seen a later
- * position concludes that the directory was replaced by an old copy.
+ * last {@link Incarnation} on the directory, and its number of synced commits. A member that has seen a later position
+ * concludes that the directory was replaced by an old copy.
  *
  * <p>A second restart would hide this, because it gives the old copy a recent position. So the first checkpoint stays
  * on disk until every member has acknowledged it, and later processes report it as their <em>earlier</em> position.

@@ -30,8 +30,7 @@ import org.slf4j.LoggerFactory;
  * Definitions spread with heartbeats, and each node merges those that it receives. Thread-safe.
  *
  * <p>Dropping (deleting) a store raises its <em>generation</em>, which starts at 0, so that the name can be defined
- * anew. The <em>placement</em> is the cluster's agreed assignment of partitions; it also lists each store's N and
- * generation, and the quorums that an operator has changed.
+ * anew. The {@link Placement} lists each store's N and generation, and the quorums that an operator has changed.
  */
 public final class StoreDefinitions {
 

@@ -6,7 +6,7 @@ import io.dynamo.spi.StorageException;
 import io.dynamo.spi.WriteBatch;
 import java.nio.ByteBuffer;
 
-/** Reads and writes the cluster state (the numbered list of members and their partitions) in a data directory. */
+/** Reads and writes the {@link ClusterState} in a data directory. */
 public final class StoredClusterState {
 
     private StoredClusterState() {}

@@ -17,10 +17,10 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Assembles one page of a scan from the pages of partitions, called <em>parts</em> here. A scan within a key group
- * (keys that share a prefix in braces, and thus a partition) reads one part. Any other scan visits the partitions in
- * order, until its page is full or an eighth of the timeout has passed. To save round trips, it requests the next
- * partitions ahead, in parallel. A parallel scan divides the partitions into <em>slices</em>, each read separately.
+ * Assembles one page of a scan from the pages of partitions, called <em>parts</em> here. A scan within a
+ * {@linkplain KeyGroups key group} reads one part. Any other scan visits the partitions in order, until its page is
+ * full or an eighth of the timeout has passed. To save round trips, it requests the next partitions ahead, in parallel.
+ * A parallel scan divides the partitions into <em>slices</em>, each read separately.
  *
  * <p>A position between pages is a {@link ScanPosition}. Not thread-safe.
  */

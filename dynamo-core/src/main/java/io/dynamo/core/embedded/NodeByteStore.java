@@ -7,6 +7,7 @@ import io.dynamo.api.Expiry;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.ReplicaAnswer;
 import io.dynamo.api.RequestOptions;
+import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteIdException;
 import io.dynamo.api.WriteResult;
 import io.dynamo.api.admin.StoreMode;
@@ -18,6 +19,7 @@ import io.dynamo.core.coordinator.PartitionPage;
 import io.dynamo.core.coordinator.ReadPlan;
 import io.dynamo.core.coordinator.SessionGuarantee;
 import io.dynamo.core.coordinator.WritePlan;
+import io.dynamo.core.datadir.StoreDefinitions;
 import io.dynamo.core.node.NodeCore;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.CausalContext;
@@ -56,11 +58,10 @@ import java.util.stream.IntStream;
  * Implements one store on a node: translates keys, contexts and options into coordinator requests, and their results
  * back. Thread-safe.
  *
- * <p>A store's <em>generation</em> changes when the store is dropped. Each context is bound to a <em>scope</em>, the
- * store's name and generation, so that a value read before a drop cannot be written back after it. A <em>session</em>
- * is a context whose writes a read must wait for. A watch learns of new versions from a primary, which
- * <em>announces</em> them, and then reads them with such a session. A <em>low watermark</em> is a time before which no
- * more CRDT updates are made, so that older CRDT metadata can be dropped.
+ * <p>Each context is bound to a <em>scope</em>, the store's name and {@linkplain StoreDefinitions generation}, so that
+ * a value read before a drop cannot be written back after it. A <em>session</em> is a context whose writes a read must
+ * wait for. A watch learns of new versions from a primary, which <em>announces</em> them, and then reads them with such
+ * a session.
  */
 final class NodeByteStore implements ByteStore {
 
@@ -210,7 +211,7 @@ final class NodeByteStore implements ByteStore {
         return tokens.context(scope, key, announced.join(known.causal()), timestamp);
     }
 
-    /** Waits for changes in a group (keys that share a prefix in braces) since the position {@code cursor}. */
+    /** Waits for changes in a {@linkplain KeyGroups group} since the position {@code cursor}. */
     @Override
     public CompletableFuture<GroupChanges> awaitGroup(String prefix, int rank, long cursor, long nanos) {
         if (KeyGroups.of(encodeKey(prefix)) == null) {
@@ -301,7 +302,7 @@ final class NodeByteStore implements ByteStore {
         return node.batches().write(store, generation, commands, plan);
     }
 
-    /** Refuses a value that is too large, and a caller's write id (idempotency key) whose time is out of range. */
+    /** Refuses a value that is too large, and a caller's {@link WriteId} whose time is out of range. */
     private void checkWrite(String key, Write write) {
         int valueMax = settings.limits().valueBytesMax();
         if (write.value() != null && write.value().length > valueMax) {

@@ -5,6 +5,7 @@ import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.coordinator.SessionGuarantee;
 import io.dynamo.core.versioning.ContextTokens;
 import io.dynamo.core.versioning.HybridClock;
+import io.dynamo.core.versioning.Incarnation;
 import io.dynamo.core.versioning.KnownIncarnations;
 import io.dynamo.internal.update.OverwrittenContext;
 import java.util.function.LongSupplier;
@@ -29,8 +30,8 @@ final class SessionTokens {
      * Returns the guarantee that a read with this token must meet: to include the writes that the token has seen. The
      * age of a token is that of its newest write. A token older than {@code session.lifetime} is expired: its writes
      * may have been deleted without a trace, so a read could wait for them forever. Even for a younger token, replicas
-     * may have pruned the version vector entries of past incarnations (runs) of a node, so the guarantee also names
-     * the incarnations that are still running.
+     * may have pruned the version vector entries of past {@linkplain Incarnation incarnations} of a node, so the
+     * guarantee also names the incarnations that are still running.
      */
     SessionGuarantee guaranteeOf(Context token, String store, long generation, byte[] key) {
         checkSupported(store);

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes the log lines about events that an operator should know of.
  *
- * <p>Not thread-safe: all member events are emitted on one serial executor, the control lane.
+ * <p>Not thread-safe: all member events are emitted on the control {@linkplain io.dynamo.core.runtime.Lane lane}.
  */
 public final class EventLog {
 

@@ -11,6 +11,7 @@ import io.dynamo.core.peer.ReplicaLookup;
 import io.dynamo.core.peer.RoutingTable;
 import io.dynamo.core.replica.RecordEvents;
 import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.runtime.Lane;
 import io.dynamo.spi.StorageException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -28,9 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delivers hints and missed writes to their <em>targets</em>: primaries (the first N nodes of a key) that were
- * unreachable (Dynamo §4.6). A <em>missed write</em> is a key, kept in memory, whose write a primary has not
- * acknowledged and for which no node holds a hint.
+ * Delivers hints and {@linkplain MissedWrites missed writes} to their <em>targets</em>:
+ * {@linkplain io.dynamo.api primaries} that were unreachable (Dynamo §4.6).
  *
  * <p>While there is anything to deliver, a <em>round</em> starts every second, unless one is running. A round:
  *
@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  *   <li>removes each target that acknowledges the record, and backs off from those that do not.
  * </ol>
  *
- * <p>Each lane (a serial executor that owns some partitions) has one instance, which is confined to it.
+ * <p>Each {@link Lane} has one instance, which is confined to it.
  */
 public final class Handoff {
 
@@ -67,7 +67,7 @@ public final class Handoff {
     private @Nullable Page currentPage;
     private final Map<String, Long> backOffUntilNanos = new TreeMap<>();
     private HandoffScan scan;
-    // The digests of the placement (the assignment of partitions to nodes) in the last complete round and in this one.
+    // The digests of the placement in the last complete round and in this one.
     private long completedPlacement;
     private long roundPlacement;
     private boolean isIdle = true;

@@ -3,6 +3,7 @@ package io.dynamo.core.handoff;
 import io.dynamo.core.handoff.PendingHandoffs.HandoffItem;
 import io.dynamo.core.replica.Replica;
 import io.dynamo.core.replica.StoredRecord;
+import io.dynamo.core.runtime.Lane;
 import io.dynamo.spi.StorageException;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,9 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads, page by page, what one lane (a serial executor that owns some partitions) has to hand off: first its hints,
- * then its <em>missed writes</em>, the keys whose write a primary has not acknowledged and for which no hint exists.
- * Confined to the lane.
+ * Reads, page by page, what one {@link Lane} has to hand off: first its hints, then its
+ * {@linkplain MissedWrites missed writes}. Confined to the lane.
  */
 public final class HandoffScan {
 

@@ -4,8 +4,10 @@ import io.dynamo.core.replica.CommitBatch;
 import io.dynamo.core.replica.Hint;
 import io.dynamo.core.replica.HintCodec;
 import io.dynamo.core.replica.NoRoomException;
+import io.dynamo.core.replica.Replica;
 import io.dynamo.core.replica.StoredRecord;
 import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.runtime.Lane;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -14,10 +16,10 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the hints of one lane (a serial executor that owns some partitions), by partition and by <em>target</em>, the
- * node that a hint is for. It also charges their size to the node's {@link HintQuota}. A new hint counts as soon as it
- * is <em>staged</em>: written, but not yet committed. The space of a deleted hint becomes free only when the deletion
- * is durable, so the hints on disk never exceed the setting {@code hints.bytes}.
+ * Counts the hints of one {@link Lane}, by partition and by {@linkplain Handoff target}. It also charges their size to
+ * the node's {@link HintQuota}. A new hint counts as soon as it is {@linkplain Replica staged}. The space of a deleted
+ * hint becomes free only when the deletion is durable, so the hints on disk never exceed the setting
+ * {@code hints.bytes}.
  *
  * <p>It also tracks the time of each target's oldest hint, with 0 for none. Deleting a hint does not advance that time,
  * because the next oldest is unknown; each complete delivery scan corrects it.

@@ -1,5 +1,6 @@
 package io.dynamo.core.handoff;
 
+import io.dynamo.core.runtime.Lane;
 import io.dynamo.spi.StorageException;
 import java.util.List;
 import java.util.Map;
@@ -15,8 +16,7 @@ import org.slf4j.LoggerFactory;
  * Limits the total size of this node's hints, keys included, to the setting {@code hints.bytes}. When the limit is
  * reached, new hints are rejected; stored hints are never dropped. Thread-safe.
  *
- * <p>It also sums up the counts of all lanes (the serial executors that own the partitions). These include <em>missed
- * writes</em>: keys, kept in memory, whose write a primary has not acknowledged and for which no hint exists.
+ * <p>It also sums up the counts of all {@linkplain Lane lanes}. These include {@linkplain MissedWrites missed writes}.
  */
 public final class HintQuota {
 

@@ -3,6 +3,7 @@ package io.dynamo.core.handoff;
 import io.dynamo.core.replica.HintCodec;
 import io.dynamo.core.replica.StoredRecord;
 import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.runtime.Lane;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
@@ -13,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads and counts the stored hints (Dynamo §4.6) of one lane (a serial executor that owns some partitions).
- * {@link PendingHandoffs} changes and deletes them. Confined to the lane.
+ * Reads and counts the stored hints (Dynamo §4.6) of one {@link Lane}. {@link PendingHandoffs} changes and deletes
+ * them. Confined to the lane.
  */
 final class HintStore {
 

@@ -1,6 +1,7 @@
 package io.dynamo.core.handoff;
 
 import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.runtime.Lane;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -13,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers which primary replicas have not acknowledged a write for which no other node could store a hint. It keeps
- * only keys and node ids, in memory: the current record is read from disk when it is sent. Each lane (a serial executor
- * that owns some partitions) has one instance, which is confined to it.
+ * only keys and node ids, in memory: the current record is read from disk when it is sent. Each {@link Lane} has one
+ * instance, which is confined to it.
  */
 final class LaneMissedWrites {
 

@@ -9,6 +9,7 @@ import io.dynamo.core.replica.RecordEvents;
 import io.dynamo.core.replica.Replica;
 import io.dynamo.core.replica.StoredRecord;
 import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.spi.Durability;
@@ -19,14 +20,13 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Holds what one lane (a serial executor that owns some partitions) has to hand off (Dynamo §4.6). Each item has
- * <em>targets</em>, the primary replicas that still need it. There are two kinds:
+ * Holds what one {@link Lane} has to hand off (Dynamo §4.6). Each item has {@linkplain Handoff targets} that still need
+ * it. There are two kinds:
  *
  * <ul>
  *   <li><em>Hints</em> are records stored on behalf of other nodes. They are on disk, and are recounted after a
  *       restart.
- *   <li><em>Missed writes</em> are keys of this node's own records whose write another primary has not acknowledged,
- *       and for which no hint exists. They are kept only in memory.
+ *   <li>{@linkplain MissedWrites Missed writes} are keys of this node's own records. They are kept only in memory.
  * </ul>
  *
  * <p>Confined to the lane.

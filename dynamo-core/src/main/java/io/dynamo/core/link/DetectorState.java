@@ -5,9 +5,9 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The failure detector's state of one member (Dynamo §4.8.3): a pure state machine. The next state follows from this
- * one and the latest observations. A member without a link (a connection that answers heartbeats) is UNREACHABLE.
- * With a link it is UP, and becomes SUSPECTED if it answers neither requests nor probes (health checks). After a
- * backoff it is PROBING: any answer makes it UP again, and no answer makes it SUSPECTED for twice as long.
+ * one and the latest observations. A member without a {@linkplain PeerLink link} is UNREACHABLE. With a link it is UP,
+ * and becomes SUSPECTED if it answers neither requests nor probes (health checks). After a backoff it is PROBING: any
+ * answer makes it UP again, and no answer makes it SUSPECTED for twice as long.
  *
  * @param sinceNanos when the member entered this state
  * @param dueNanos when the next step is due: the end of a suspicion, or of the wait for an answer to a probe

@@ -1,10 +1,11 @@
 package io.dynamo.core.link;
 
+import io.dynamo.spi.Frame;
 import java.util.Arrays;
 
 /**
- * Bounds the age of a received frame (an encoded message) without comparing the clocks of two nodes. Each frame carries
- * the number of the last heartbeat that its sender had received from this node, so it is younger than that heartbeat.
+ * Bounds the age of a received {@link Frame} without comparing the clocks of two nodes. Each frame carries the number
+ * of the last heartbeat that its sender had received from this node, so it is younger than that heartbeat.
  *
  * <p>To save memory, only samples of (heartbeat number, time) are kept. A heartbeat gets the time of the latest sample
  * before it, so a frame never looks younger than it is. One thread writes, and any thread may read.

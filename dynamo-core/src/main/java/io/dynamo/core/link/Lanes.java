@@ -4,7 +4,7 @@ import io.dynamo.core.peer.RoutingTable;
 import java.util.BitSet;
 import java.util.Set;
 
-/** Lets the membership code reconfigure this node's lanes, the serial executors that handle keys. Thread-safe. */
+/** Lets the membership code reconfigure this node's {@linkplain io.dynamo.core.runtime.Lane lanes}. Thread-safe. */
 public interface Lanes {
 
     /**

@@ -6,6 +6,7 @@ import io.dynamo.core.link.PeerLink;
 import io.dynamo.core.recovery.DataDirectoryRegistry;
 import io.dynamo.core.recovery.DirectoryTable;
 import io.dynamo.core.recovery.DirectoryTableCodec;
+import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.wire.MembershipProtocol.DirectoryTableMessage;
 import io.dynamo.core.wire.MembershipProtocol.GossipMessage;
@@ -30,7 +31,7 @@ import org.slf4j.LoggerFactory;
  *   what the member lacks ──────────────► merges it
  * </pre>
  *
- * <p>Confined to the control lane (the serial executor for node-wide state).
+ * <p>Confined to the control {@link Lane}.
  */
 final class Gossip {
 

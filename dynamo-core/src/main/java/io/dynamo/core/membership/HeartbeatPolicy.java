@@ -9,6 +9,7 @@ import io.dynamo.core.recovery.DataDirectoryRegistry.Decision;
 import io.dynamo.core.recovery.DirectoryHighWaterMarks;
 import io.dynamo.core.recovery.StaleDiskDetector;
 import io.dynamo.core.ring.ClusterState;
+import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.wire.MembershipProtocol.Heartbeat;
 import io.dynamo.core.wire.MembershipProtocol.HeartbeatResponse.Verdict;
 import io.dynamo.spi.StorageException;
@@ -21,7 +22,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Decides whether this node accepts the heartbeat of a member. The member must not have been removed, must have the
  * same settings, and must not run twice. Its data directory must not have been replaced, and neither node may run on an
- * old copy of its directory. Confined to the control lane (the serial executor for node-wide state).
+ * old copy of its directory. Confined to the control {@link Lane}.
  */
 final class HeartbeatPolicy {
 

@@ -2,6 +2,7 @@ package io.dynamo.core.membership;
 
 import io.dynamo.core.change.ClusterStateService;
 import io.dynamo.core.config.StoreDefinition;
+import io.dynamo.core.datadir.LowWatermark;
 import io.dynamo.core.link.HeartbeatTimes;
 import io.dynamo.core.link.PeerLink;
 import io.dynamo.core.peer.RoutingTable;
@@ -23,9 +24,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.DoubleSupplier;
 
 /**
- * Creates and sends this node's numbered heartbeats and its answers, and measures round trips. A member is
- * <em>linked</em> once both nodes have accepted each other's heartbeat; heartbeats are shorter from then on.
- * Thread-safe.
+ * Creates and sends this node's numbered heartbeats and its answers, and measures round trips. Heartbeats are shorter
+ * once a member is {@linkplain PeerLink linked}. Thread-safe.
  */
 final class HeartbeatSender {
 
@@ -76,8 +76,8 @@ final class HeartbeatSender {
     }
 
     /**
-     * Advances the low watermark, the time below which this node coordinates no CRDT update, from the members' latest
-     * heartbeats. It may rise only while every member can read from all others. Call it on the node's control lane.
+     * Advances the {@linkplain LowWatermark low watermark} from the members' latest heartbeats. It may rise only while
+     * every member can read from all others. Call it on the node's control lane.
      */
     void advanceLowWatermark(RoutingTable routing, Collection<PeerLink> links) {
         canReadAll = routing.completeReadObstacle().isEmpty()

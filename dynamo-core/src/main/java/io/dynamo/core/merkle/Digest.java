@@ -1,5 +1,6 @@
 package io.dynamo.core.merkle;
 
+import io.dynamo.core.versioning.Dot;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.versioning.VersionSetCodec;
 import io.dynamo.spi.Hashes;
@@ -7,7 +8,7 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 
 /**
- * A 128-bit hash of the version metadata of one record (a key with its versions), or of many records (Dynamo §4.7). The
+ * A 128-bit hash of the version metadata of one {@linkplain VersionSet record}, or of many records (Dynamo §4.7). The
  * digest of many records is the XOR of theirs, so a record can be added or removed without reading the others.
  */
 public record Digest(long high, long low) {
@@ -24,9 +25,9 @@ public record Digest(long high, long low) {
     public static final byte FORMAT = 1;
 
     /**
-     * Computes the digest of a record from its key, its version vector, and the <em>dots</em> (unique ids) of its
-     * current versions. The dots determine the values, timestamps and write ids, so those are left out. The version
-     * vector alone would not reveal that a replica has wrongly dropped a sibling.
+     * Computes the digest of a record from its key, its version vector, and the {@linkplain Dot dots} of its current
+     * versions. The dots determine the values, timestamps and write ids, so those are left out. The version vector
+     * alone would not reveal that a replica has wrongly dropped a sibling.
      *
      * @param key the storage engine's key, which includes the partition and the store
      * @return {@link #NONE} for an empty set

@@ -1,7 +1,7 @@
 package io.dynamo.core.merkle;
 
 /**
- * Merkle tree over the records of one store (table) in one partition (Dynamo §4.7). Each node has 16 children, and the
+ * Merkle tree over the records of one store in one partition (Dynamo §4.7). Each node has 16 children, and the
  * <em>level</em> is the depth of the leaves. Only the digests of the 16^level leaves, the <em>buckets</em>, and of the
  * root are kept. A key's bucket is given by the upper 4 × level bits of its <em>tree position</em>, a 64-bit hash.
  *

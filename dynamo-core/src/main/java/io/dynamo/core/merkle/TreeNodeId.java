@@ -1,8 +1,8 @@
 package io.dynamo.core.merkle;
 
 /**
- * Identifies a node of a Merkle tree by its path from the root. Each key has a <em>tree position</em>, a 64-bit hash of
- * which every 4 bits select one child. A node contains the keys whose positions begin with its path.
+ * Identifies a node of a Merkle tree by its path from the root. Each key has a {@linkplain MerkleTree tree position},
+ * of which every 4 bits select one child. A node contains the keys whose positions begin with its path.
  *
  * @param depth the number of 4-bit steps from the root, 0 to {@value #DEPTH_MAX}
  * @param bits the path, right-aligned

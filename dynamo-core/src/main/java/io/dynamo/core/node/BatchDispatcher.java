@@ -7,6 +7,7 @@ import io.dynamo.core.coordinator.ReadPlan;
 import io.dynamo.core.coordinator.WritePlan;
 import io.dynamo.core.peer.Caller;
 import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.versioning.WriteCommand;
 import io.dynamo.core.wire.Envelope;
 import io.dynamo.core.wire.Message;
@@ -29,8 +30,8 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * Splits a batch of keys by lane (the serial executor that owns a key's partition), runs each part on its lane, and
- * combines the results (ADR 0060). It handles batches both as their coordinator and as a replica. Thread-safe.
+ * Splits a batch of keys by {@link Lane}, runs each part on its lane, and combines the results (ADR 0060). It handles
+ * batches both as their coordinator and as a replica. Thread-safe.
  */
 public final class BatchDispatcher {
     private final NodeCore node;
@@ -58,7 +59,7 @@ public final class BatchDispatcher {
 
     /**
      * Writes many keys, as {@link Coordinator#writeBatch} does. The writes are refused if the store has been dropped
-     * (deleted) since the caller saw {@code generation}, a number that every drop raises.
+     * since the caller saw {@code generation}.
      */
     public CompletableFuture<List<Fate>> write(
             String store, long generation, List<Map.Entry<StoredKey, WriteCommand>> puts, WritePlan plan) {

@@ -3,6 +3,7 @@ package io.dynamo.core.node;
 import io.dynamo.core.membership.MembershipService;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.ring.ClusterState;
+import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
@@ -20,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * to drop the damaged records, rebuilds the engine from what is readable, and then starts recovery, which copies the
  * rest from the other replicas. A failed rebuild is retried every minute.
  *
- * <p>Except for {@link #problem}, it runs on the control lane, the serial executor for membership and node-wide tasks.
+ * <p>Except for {@link #problem}, it runs on the control {@link Lane}.
  */
 final class DamageRepair {
 

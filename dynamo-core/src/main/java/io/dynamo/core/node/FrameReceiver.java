@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decodes incoming frames (encoded messages) and passes them on to the node. From a sender that is not a member, only
+ * Decodes incoming {@linkplain Frame frames} and passes them on to the node. From a sender that is not a member, only
  * join requests and cluster states are accepted.
  *
  * <p>Thread-safe. A message is passed on by the thread that received its frame.

@@ -4,13 +4,14 @@ import io.dynamo.core.antientropy.PartitionTrees;
 import io.dynamo.core.handoff.HintQuota;
 import io.dynamo.core.handoff.PendingHandoffs;
 import io.dynamo.core.replica.Replica;
+import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.tombstone.ExpiringValues;
 import io.dynamo.core.tombstone.PurgePolicy;
 import io.dynamo.core.tombstone.Tombstones;
 
 /**
- * The stored data of the partitions of one lane (a serial executor). Only that lane's tasks may use it.
+ * The stored data of the partitions of one {@link Lane}. Only that lane's tasks may use it.
  *
  * @param handoffs the hints, and the writes that other replicas have missed
  * @param tombstones the deleted records that wait for their removal

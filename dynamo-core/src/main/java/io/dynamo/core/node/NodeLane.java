@@ -12,14 +12,15 @@ import io.dynamo.core.peer.RequestHandlers;
 import io.dynamo.core.peer.RoutingTable;
 import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.tombstone.PurgeLane;
+import io.dynamo.spi.KeyGroups;
 
 /**
- * Groups a lane (a serial executor that owns some partitions) and the services that run only on it.
+ * Groups a {@link Lane} and the services that run only on it.
  *
  * @param data this node's data of these partitions
  * @param coordinator coordinates client requests
- * @param longPolls holds the long polls (requests that wait for a change) of single keys
- * @param groups holds the long polls of key groups, which are keys with a common prefix
+ * @param longPolls holds the {@linkplain io.dynamo.internal.watch long polls} of single keys
+ * @param groups holds the long polls of {@link KeyGroups}
  * @param handoff delivers hints, and writes that a primary replica has missed
  * @param handlers serve requests of other nodes
  * @param antiEntropy compares partitions with their other primaries

@@ -1,10 +1,11 @@
 package io.dynamo.core.node;
 
 import io.dynamo.core.peer.PartitionListener;
+import io.dynamo.core.runtime.Lane;
 import java.util.BitSet;
 import java.util.List;
 
-/** Tracks which partitions of one lane (serial executor) this node owns, and notifies listeners of each change. */
+/** Tracks which partitions of one {@link Lane} this node owns, and notifies listeners of each change. */
 final class OwnedPartitions {
 
     private final List<PartitionListener> listeners;

@@ -4,6 +4,7 @@ import io.dynamo.api.inspect.NodeEvent.RecordChanged;
 import io.dynamo.core.peer.LaneServices;
 import io.dynamo.core.replica.CommitBatch;
 import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.runtime.Lane;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
@@ -18,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * Deletes the records of which this node is no longer a primary replica. Each store has its own N, so this is decided
  * per partition and store: the cleanup reads the store's first key, deletes the store's whole range unless this node is
  * a primary of that key, and skips to the next store. If any commit has failed, it makes another pass over all
- * partitions. It runs only on the lane (serial executor) that owns the partitions.
+ * partitions. It runs only on the {@link Lane} that owns the partitions.
  */
 final class PartitionCleanup implements Runnable {
 

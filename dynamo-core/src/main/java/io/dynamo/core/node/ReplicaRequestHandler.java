@@ -29,6 +29,7 @@ import io.dynamo.core.replica.Replica;
 import io.dynamo.core.replica.ReplicaRole;
 import io.dynamo.core.replica.StorePolicy;
 import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.versioning.Dot;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.versioning.WriteCommand;
@@ -61,11 +62,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves the requests of other nodes for the partitions of one lane (a serial executor): gets, puts, scans, long polls
- * (requests that wait for a change), health probes, and writes forwarded for coordination (Dynamo §4.5).
+ * Serves the requests of other nodes for the partitions of one {@link Lane}: gets, puts, scans,
+ * {@linkplain io.dynamo.internal.watch long polls}, health probes, and writes forwarded for coordination (Dynamo §4.5).
  *
- * <p>This node stores a put either as a <em>primary</em>, one of the key's first N nodes, or as a <em>fallback</em>,
- * which keeps a hint for the primaries that the request names.
+ * <p>This node stores a put either as a {@linkplain io.dynamo.api primary} or as a fallback, which keeps a hint for the
+ * primaries that the request names.
  */
 final class ReplicaRequestHandler {
 

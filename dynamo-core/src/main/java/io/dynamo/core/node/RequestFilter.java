@@ -3,8 +3,10 @@ package io.dynamo.core.node;
 import io.dynamo.core.membership.MembershipService;
 import io.dynamo.core.metrics.NodeStats;
 import io.dynamo.core.peer.Caller;
+import io.dynamo.core.ring.Placement;
 import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.runtime.NodeServices;
+import io.dynamo.core.versioning.Incarnation;
 import io.dynamo.core.wire.Envelope;
 import io.dynamo.core.wire.MembershipProtocol.ProbeRequest;
 import io.dynamo.core.wire.Message;
@@ -16,9 +18,8 @@ import io.dynamo.internal.operation.OperationLimit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Rejects requests that were sent to an earlier incarnation (run) of this node, assume another placement (assignment of
- * partitions), come from a removed member, or are too old. It also limits the queues of the lanes, the serial executors
- * that run requests. Thread-safe.
+ * Rejects requests that were sent to an earlier {@link Incarnation} of this node, assume another {@link Placement},
+ * come from a removed member, or are too old. It also limits the queues of the {@linkplain Lane lanes}. Thread-safe.
  */
 final class RequestFilter {
 

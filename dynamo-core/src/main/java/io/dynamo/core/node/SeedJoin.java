@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Determines the cluster state (the members and their partitions) before a node starts (ADR 0043).
+ * Determines the {@link ClusterState} before a node starts (ADR 0043).
  *
  * <p>A node with a new data directory joins the cluster of its seeds, or bootstraps one. Otherwise it keeps its stored
  * state, but if that lists no other member, it first checks with its seeds. A node that has no seeds and a changed

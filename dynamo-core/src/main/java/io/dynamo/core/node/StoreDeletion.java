@@ -2,6 +2,7 @@ package io.dynamo.core.node;
 
 import io.dynamo.core.replica.CommitBatch;
 import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.tombstone.QueueCleanup;
 import io.dynamo.spi.Durability;
 import io.dynamo.spi.KeySpace;
@@ -12,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes the requests, records, hints and Merkle trees of dropped (deleted) stores in the partitions of one lane (ADR
- * 0057). It runs only on that lane, a serial executor.
+ * Deletes the requests, records, hints and Merkle trees of dropped stores in the partitions of one {@link Lane}
+ * (ADR 0057). It runs only on that lane.
  *
  * @param done runs when the deletion is durable
  */

@@ -10,6 +10,7 @@ import io.dynamo.core.replica.RecordPolicy;
 import io.dynamo.core.replica.StorePolicy;
 import io.dynamo.core.tombstone.PurgeLane;
 import io.dynamo.core.tombstone.PurgePolicy;
+import io.dynamo.core.tombstone.Tombstones;
 import io.dynamo.core.versioning.Truncation;
 import io.dynamo.spi.Durability;
 import java.time.Duration;
@@ -34,7 +35,7 @@ final class StorePolicies {
     }
 
     /**
-     * Returns the policy for purging (permanently removing) tombstones and obsolete version-vector entries. Their
+     * Returns the policy for {@linkplain Tombstones purging} tombstones and obsolete version-vector entries. Their
      * minimum age is the longest time for which a message, a session token or a retried write can refer to an old
      * version. Write ids are kept for twice their retention, and may come from a clock that is {@code clock.skew-max}
      * ahead.

@@ -1,10 +1,11 @@
 package io.dynamo.core.peer;
 
+import io.dynamo.core.runtime.Lane;
 import java.util.function.Supplier;
 
 /**
- * Holds the routing table of one lane (a serial executor that owns some partitions). The table changes only between two
- * tasks, so a task that has found that this node owns a key can rely on that until it ends.
+ * Holds the routing table of one {@link Lane}. The table changes only between two tasks, so a task that has found that
+ * this node owns a key can rely on that until it ends.
  */
 public final class LaneRouting implements Supplier<RoutingTable> {
 

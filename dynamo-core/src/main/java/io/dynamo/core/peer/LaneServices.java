@@ -14,8 +14,8 @@ import io.dynamo.spi.StorageEngine;
 import java.util.function.Function;
 
 /**
- * The services that one lane (a serial executor that owns some partitions) needs to work with the other replicas of its
- * keys: for client requests, hinted handoff, anti-entropy and tombstone removal. Confined to the lane.
+ * The services that one {@link Lane} needs to work with the other replicas of its keys: for client requests, hinted
+ * handoff, anti-entropy and tombstone removal. Confined to the lane.
  *
  * @param self this node, as it appears in preference lists
  * @param primaries finds the primaries of a key in the lane's routing table

@@ -1,6 +1,8 @@
 package io.dynamo.core.peer;
 
-/** Is notified when this node gains or loses a partition. Called on the partition's lane (its serial executor). */
+import io.dynamo.core.runtime.Lane;
+
+/** Is notified when this node gains or loses a partition. Called on the partition's {@link Lane}. */
 public interface PartitionListener {
 
     /** Called when this node becomes a primary or starts to copy the partition, and at startup for each one it owns. */

@@ -1,12 +1,13 @@
 package io.dynamo.core.peer;
 
 import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.wire.Message;
 
 /** Base class of the requests that wait for responses from other nodes. Holds their id, deadline and timer. */
 public abstract class PendingRequest {
 
-    /** All pending requests of the lane (the serial executor) on which this request runs. */
+    /** All pending requests of the {@link Lane} on which this request runs. */
     protected final PendingRequests requests;
 
     protected final long startNanos;

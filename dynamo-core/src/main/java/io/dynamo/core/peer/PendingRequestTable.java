@@ -1,13 +1,14 @@
 package io.dynamo.core.peer;
 
+import io.dynamo.core.runtime.Lane;
 import java.util.Arrays;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the pending requests of a lane (a serial executor) by their ids. An id consists of {@code [sequence, 40
- * bits][array slot, 16 bits][lane, 8 bits]}. A reused slot gets a new sequence, so that a late response does not match
- * another request.
+ * Finds the pending requests of a {@link Lane} by their ids. An id consists of
+ * {@code [sequence, 40 bits][array slot, 16 bits][lane, 8 bits]}. A reused slot gets a new sequence, so that a late
+ * response does not match another request.
  */
 final class PendingRequestTable {
 

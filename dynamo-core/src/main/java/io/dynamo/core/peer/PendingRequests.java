@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * Holds the requests of one lane (a serial executor that owns some partitions) that wait for responses from other
- * nodes. Passes each response to its request, and wakes requests on time. Confined to the lane.
+ * Holds the requests of one {@link Lane} that wait for responses from other nodes. Passes each response to its request,
+ * and wakes requests on time. Confined to the lane.
  */
 public final class PendingRequests {
 
@@ -75,8 +75,8 @@ public final class PendingRequests {
     }
 
     /**
-     * Registers the listener of a long poll (a request that the peer holds until a key changes), and returns its
-     * request id. Long polls stay out of the table, because every timer of the lane scans the whole table.
+     * Registers the listener of a {@linkplain io.dynamo.internal.watch long poll}, and returns its request id. Long
+     * polls stay out of the table, because every timer of the lane scans the whole table.
      */
     public long listen(Consumer<Message.Response> listener) {
         long id = table.nextId();

@@ -11,9 +11,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the primaries of a key: the first N nodes of its preference list (Dynamo §4.3). While its partition moves, they
- * include both the <em>current</em> primaries, which serve reads, and the <em>next</em> ones, which take it over.
- * Thread-safe.
+ * Finds the {@linkplain io.dynamo.api primaries} of a key (Dynamo §4.3). While its partition moves, they include both
+ * the <em>current</em> primaries, which serve reads, and the <em>next</em> ones, which take it over. Thread-safe.
  */
 public final class ReplicaLookup implements OwnedKeys {
 

@@ -1,6 +1,7 @@
 package io.dynamo.core.peer;
 
 import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.wire.Message;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -8,7 +9,7 @@ import java.util.Objects;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Passes each request from another node to the handler for its type. Confined to one lane (a serial executor). */
+/** Passes each request from another node to the handler for its type. Confined to one {@link Lane}. */
 public final class RequestHandlers {
 
     private final Map<Class<?>, Entry> byType = new LinkedHashMap<>();

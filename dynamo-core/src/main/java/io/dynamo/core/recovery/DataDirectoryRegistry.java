@@ -5,6 +5,7 @@ import io.dynamo.core.datadir.MetaKey;
 import io.dynamo.core.datadir.MetaStore;
 import io.dynamo.core.link.PeerLink;
 import io.dynamo.core.recovery.DirectoryTable.Entry;
+import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.wire.MembershipProtocol.HeartbeatResponse.Verdict;
 import io.dynamo.spi.StorageException;
@@ -22,14 +23,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stores the data directory ids of all members, and uses them to decide whether a member is accepted. Each directory
- * gets a random id when it is created. Two nodes are <em>linked</em> once they have accepted each other's heartbeats.
+ * gets a random id when it is created.
  *
  * <p>A member that appears with a new directory has either lost its data, or is a second process with the same node id.
  * It is refused while heartbeats still arrive from a <em>rival</em>, another directory of that member. Once they have
  * stopped, the rivals are <em>retired</em>, which bans them permanently, and the member is accepted and must recover
  * its data. Nodes gossip the current and retired directories as a {@link DirectoryTable}.
  *
- * <p>Confined to the control lane (the serial executor for membership), except {@link #table}.
+ * <p>Confined to the control {@link Lane}, except {@link #table}.
  */
 public final class DataDirectoryRegistry {
 
@@ -137,8 +138,9 @@ public final class DataDirectoryRegistry {
     }
 
     /**
-     * Returns the member's other directories that may still be in use. The one with which this node has linked takes
-     * precedence over gossip: otherwise two running nodes with one id could both be refused everywhere.
+     * Returns the member's other directories that may still be in use. The one with which this node has
+     * {@linkplain PeerLink linked} takes precedence over gossip: otherwise two running nodes with one id could both be
+     * refused everywhere.
      */
     private NavigableSet<DirectoryId> rivals(String member, DirectoryId directory) {
         Entry known = table.of(member);

@@ -4,6 +4,7 @@ import io.dynamo.core.datadir.RecoveryState;
 import io.dynamo.core.datadir.RecoveryState.State;
 import io.dynamo.core.link.PeerLink;
 import io.dynamo.core.ring.ClusterState;
+import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.wire.MembershipProtocol.HeartbeatResponse.Verdict;
 import io.dynamo.spi.StorageException;
@@ -19,8 +20,7 @@ import org.slf4j.LoggerFactory;
  * Finds out whether this node has lost its data. An empty directory may mean a first start or a lost disk. Only the
  * other members can distinguish the two: the data is lost if any of them knows an earlier directory of this node.
  *
- * <p>Members report this in their answer ({@link Verdict}) to a heartbeat. Two nodes are <em>linked</em> once they have
- * accepted each other. Confined to the control lane (the serial executor for membership), except
+ * <p>Members report this in their answer ({@link Verdict}) to a heartbeat. Confined to the control {@link Lane}, except
  * {@link #notAcceptedBy} and {@link #isNodeIdInUse}.
  */
 public final class DataLossDetector {
@@ -54,7 +54,7 @@ public final class DataLossDetector {
 
     /**
      * Starts recovery if a member's verdict reports that this node has lost its data. Returns whether the member may be
-     * linked, which is false until the loss is stored, because a linked member may send reads.
+     * linked, which is false until the loss is stored, because a {@linkplain PeerLink linked} member may send reads.
      */
     public boolean storeReportedLoss(String member, Verdict theirs) {
         State state = recovery.state();

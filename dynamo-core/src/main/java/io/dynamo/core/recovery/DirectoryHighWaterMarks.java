@@ -4,6 +4,8 @@ import io.dynamo.core.datadir.MetaKey;
 import io.dynamo.core.datadir.MetaStore;
 import io.dynamo.core.datadir.StartupCheckpoint;
 import io.dynamo.core.datadir.StorageMonitor;
+import io.dynamo.core.runtime.Lane;
+import io.dynamo.core.versioning.Incarnation;
 import io.dynamo.core.wire.MembershipProtocol.Heartbeat;
 import io.dynamo.spi.WriteBatch;
 import java.nio.ByteBuffer;
@@ -16,12 +18,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stores the latest known state of each member's data directory, to recognize restored backups. A state is the start
- * time of the member's latest incarnation (run), and its number of synced commits. Both only grow.
+ * time of the member's latest {@link Incarnation}, and its number of synced commits. Both only grow.
  *
  * <p>A node cannot detect by itself that it runs on an old copy. So its heartbeats carry the state that it found on
  * disk at startup, its {@link StartupCheckpoint}, and the other members check whether they have seen a later one.
  *
- * <p>Confined to the control lane (the serial executor for membership).
+ * <p>Confined to the control {@link Lane}.
  */
 public final class DirectoryHighWaterMarks {
 

@@ -8,6 +8,7 @@ import io.dynamo.core.datadir.PurgeProgress;
 import io.dynamo.core.datadir.RecoveryState;
 import io.dynamo.core.datadir.StartupCheckpoint;
 import io.dynamo.core.link.PeerLink;
+import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.wire.MembershipProtocol.Heartbeat;
 import io.dynamo.core.wire.MembershipProtocol.HeartbeatResponse.Verdict;
@@ -25,9 +26,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds out from the other members whether this node runs on a snapshot (an old copy) of its data directory.
  *
- * <p>Tombstones are <em>purged</em> (removed) in numbered rounds, and a round commits only after every member has
- * stored its vote. So a directory without a vote for a committed round is new or a snapshot. Members compare these
- * <em>purge numbers</em> in their heartbeats before they <em>link</em>, that is, accept each other's requests.
+ * <p>Tombstones are {@linkplain io.dynamo.core.tombstone.Tombstones purged} in numbered rounds, and a round commits
+ * only after every member has stored its vote. So a directory without a vote for a committed round is new or a
+ * snapshot. Members compare these <em>purge numbers</em> in their heartbeats before they {@linkplain PeerLink link}.
  *
  * <ol>
  *   <li>If a member has seen a later state of the directory, the node recovers the missing writes.
@@ -37,7 +38,7 @@ import org.slf4j.LoggerFactory;
  *       <em>adopts</em> the purge numbers of the members: it stores them as its own.
  * </ol>
  *
- * <p>Confined to the control lane (the serial executor for membership).
+ * <p>Confined to the control {@link Lane}.
  */
 public final class StaleDiskDetector {
 

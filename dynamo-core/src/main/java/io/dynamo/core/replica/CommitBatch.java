@@ -1,6 +1,8 @@
 package io.dynamo.core.replica;
 
+import io.dynamo.api.WriteId;
 import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.runtime.Lane;
 import io.dynamo.spi.Durability;
 import io.dynamo.spi.StorageException;
 import io.dynamo.spi.WriteBatch;
@@ -11,9 +13,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the writes that are committed together (a group commit), and the callbacks that wait for them. A lane (a
- * serial executor that owns some partitions) commits one batch after each run of its queued tasks. Confined to that
- * lane, except {@link #end}.
+ * Collects the writes that are committed together (a group commit), and the callbacks that wait for them. A
+ * {@link Lane} commits one batch after each run of its queued tasks. Confined to that lane, except {@link #end}.
  */
 public final class CommitBatch {
 
@@ -42,7 +43,7 @@ public final class CommitBatch {
         void onEnded(boolean hasFailed);
     }
 
-    /** A write id (the idempotency key of a write) that this batch stores. */
+    /** A {@link WriteId} that this batch stores. */
     record Remembered(IdempotencyIndex.StoreWriteId id, WriteIdEntry entry) {}
 
     public WriteBatch writes() {

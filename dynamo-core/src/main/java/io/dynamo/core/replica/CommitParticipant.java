@@ -1,10 +1,11 @@
 package io.dynamo.core.replica;
 
 import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.runtime.Lane;
 
 /**
  * Adds the writes that follow from a changed record to the batch that commits the record. This keeps the Merkle trees,
- * the hint counts and the purge queue consistent with the records. Called on the serial executor of the key.
+ * the hint counts and the purge queue consistent with the records. Called on the {@link Lane} of the key.
  */
 @FunctionalInterface
 public interface CommitParticipant {

@@ -13,8 +13,7 @@ import java.util.List;
 
 /**
  * Encodes hints for the storage engine: {@code [format 1][CRC32C of the rest][since, 8 bytes][number of
- * targets][length, node id]*}, then as in a record {@code [has own actor][actor, 24 bytes][version set]}. The own
- * actor is the writer id under which this node creates versions of the key.
+ * targets][length, node id]*}, then as in a record {@code [has own actor][actor, 24 bytes][version set]}.
  */
 public final class HintCodec {
 

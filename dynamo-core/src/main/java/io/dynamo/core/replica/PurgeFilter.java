@@ -5,8 +5,8 @@ import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.VersionSet;
 
 /**
- * Recognizes tombstones that were recently purged (removed for good) and version-vector entries that were recently
- * pruned (removed as obsolete), so that late messages do not bring them back. Not thread-safe.
+ * Recognizes tombstones that were recently {@linkplain io.dynamo.core.tombstone.Tombstones purged} and version-vector
+ * entries that were recently pruned, so that late messages do not bring them back. Not thread-safe.
  */
 public interface PurgeFilter {
 

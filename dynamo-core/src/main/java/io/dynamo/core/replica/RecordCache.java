@@ -3,6 +3,7 @@ package io.dynamo.core.replica;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.runtime.Lane;
 import io.dynamo.spi.StorageEngine;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -29,8 +30,7 @@ public interface RecordCache {
     void clear();
 
     /**
-     * Returns a supplier of the cache for each lane (a serial executor that owns some partitions). All lanes share one
-     * cache, unless the engine is in memory.
+     * Returns a supplier of the cache for each {@link Lane}. All lanes share one cache, unless the engine is in memory.
      *
      * @param isVirtual whether the node runs in a deterministic simulation
      */

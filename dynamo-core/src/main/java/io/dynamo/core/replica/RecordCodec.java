@@ -12,8 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes records for the storage engine: {@code [format 1][CRC32C of the rest][has own actor][actor, 24 bytes][version
- * set]}. The checksum does not rely on the engine: a corrupt record must be an error, never "not found". The own
- * actor is the writer id under which this node creates versions of the key.
+ * set]}. The checksum does not rely on the engine: a corrupt record must be an error, never "not found".
  */
 public final class RecordCodec {
 

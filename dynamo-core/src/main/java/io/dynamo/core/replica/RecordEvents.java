@@ -22,7 +22,7 @@ import java.util.function.Function;
 public final class RecordEvents {
 
     private final EventSink sink;
-    // Maps an actor (a writer id) to the id of the member that created it.
+    // Maps an actor to the id of the member that created it.
     private final Function<Actor, String> members;
 
     RecordEvents(EventSink sink, Function<Actor, String> members) {

@@ -9,9 +9,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps the write ids (idempotency keys) of recently replaced versions to their dots (unique version ids), so that a
- * late retry of such a write does not bring it back (ADR 0004). It is kept in memory only, because every overwrite adds
- * to it.
+ * Maps the {@linkplain WriteId write ids} of recently replaced versions to their {@linkplain Dot dots}, so that a late
+ * retry of such a write does not bring it back (ADR 0004). It is kept in memory only, because every overwrite adds to
+ * it.
  *
  * <p>This is a hash table of fixed size, indexed by the random part of the write id. A new entry evicts the one in its
  * slot. Not thread-safe.

@@ -13,9 +13,8 @@ import java.security.MessageDigest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A replica's record of one key: its versions and context, its own actor, and the hint if the node is a fallback. Each
- * version is identified by a <em>dot</em>, which consists of an <em>actor</em> (a writer id in the version vector) and
- * a counter. The <em>own actor</em> is the one under which this node writes the key. Immutable.
+ * A replica's record of one key: its versions and context, its own actor, and the hint if the node is a fallback. The
+ * <em>own actor</em> is the {@link Actor} under which this node writes the key. Immutable.
  */
 public final class StoredRecord {
 
@@ -100,8 +99,8 @@ public final class StoredRecord {
     }
 
     /**
-     * Removes the given entries from the version vector. Entries of the {@code current} incarnation (this run of the
-     * node) stay, because the node takes the counters of its next writes from them.
+     * Removes the given entries from the version vector. Entries of the {@code current} {@link Incarnation} stay,
+     * because the node takes the counters of its next writes from them.
      */
     public StoredRecord without(CausalContext pruned, @Nullable Incarnation current) {
         VersionSet rest = set.without(pruned, actor -> current != null && current.hasCreated(actor));

@@ -2,6 +2,7 @@ package io.dynamo.core.replica;
 
 import io.dynamo.core.metrics.WriteBuffer;
 import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.runtime.Lane;
 import io.dynamo.spi.StorageException;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -12,9 +13,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the records that are <em>staged</em>: added to a {@link CommitBatch}, but not yet in the storage engine. Reads
- * look here first, as in Dynamo's object buffer (Dynamo §6.1). A key is <em>owned</em> if this node is one of its
- * primaries; other keys are stored as hints. Confined to one lane (a serial executor that owns some partitions).
+ * Keeps the records that are {@linkplain Replica staged}, but not yet in the storage engine. Reads look here first, as
+ * in Dynamo's object buffer (Dynamo §6.1). A key is <em>owned</em> if this node is one of its primaries; other keys are
+ * stored as hints. Confined to one {@link Lane}.
  */
 final class UncommittedRecords {
 

@@ -8,8 +8,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Stores the dot (unique version id) of a write under its write id (idempotency key):
- * {@code [partition][time][random][store] -> [dot][key]}. So the expired entries of a partition form one range of keys.
+ * Stores the {@link Dot} of a write under its {@link WriteId}: {@code [partition][time][random][store] -> [dot][key]}.
+ * So the expired entries of a partition form one range of keys.
  *
  * @param key the engine's key of the record
  */

@@ -3,8 +3,8 @@
  * as a fallback with a hint. Hinted handoff, Merkle trees and tombstones take part in the commits as a {@link
  * io.dynamo.core.replica.CommitParticipant}.
  *
- * <p>Tasks of a lane read the storage engine directly, but only stage their changes. At the end of a <em>drain</em>
- * (one run through the lane's queued tasks), all staged changes are committed as one batch:
+ * <p>Tasks of a lane read the storage engine directly, but only stage their changes. At the end of a
+ * {@linkplain io.dynamo.core.runtime.Lane drain}, all staged changes are committed as one batch:
  *
  * <pre>
  * request ──► Replica ── stage ──► UncommittedRecords ── end of drain ──► CommitQueue ──► storage engine

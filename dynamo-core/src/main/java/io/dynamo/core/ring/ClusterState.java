@@ -17,11 +17,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of the cluster and the <em>placement</em>, which assigns the partitions to them. Immutable: a change
- * returns a <em>successor</em> with a higher number. The members vote on each successor, and the highest number wins.
+ * The members of the cluster and the {@link Placement} of its partitions. Immutable: a change returns a
+ * <em>successor</em> with a higher number. The members vote on each successor, and the highest number wins.
  *
- * <p>The <em>primaries</em> of a partition are the first N nodes of its preference list. While a change moves data, the
- * state holds both the current and the next placement, and passes through these phases:
+ * <p>While a change moves data, the state holds both the current and the next placement, and passes through these
+ * phases:
  *
  * <pre>
  *          other members, or another N      the next primaries           all members
@@ -444,7 +444,7 @@ public final class ClusterState {
                 .change(all -> all, latestPlacement().withQuorums(List.of(wanted)));
     }
 
-    /** Returns the successor in which a store is dropped (deleted). A change that is in progress continues. */
+    /** Returns the successor in which a store is dropped. A change that is in progress continues. */
     public ClusterState drop(String store) {
         Placement target = next == null ? null : next.withStoreDropped(store, number + 1);
         return with(number + 1, phase, members, placement.withStoreDropped(store, number + 1), target);

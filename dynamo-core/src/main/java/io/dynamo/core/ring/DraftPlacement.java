@@ -6,8 +6,8 @@ import java.util.List;
 
 /**
  * Holds the partition owners while {@link Rebalancing} reassigns them, and computes the cost of each reassignment. The
- * cost is a score for moved copies and uneven load; lower is better. A member's <em>quota</em> is the number of
- * partitions that it is to own. Members are identified by index: first those of the next placement, then leaving ones.
+ * cost is a score for moved copies and uneven load; lower is better. Each member has a {@linkplain Quotas quota}.
+ * Members are identified by index: first those of the next placement, then leaving ones.
  */
 final class DraftPlacement {
 

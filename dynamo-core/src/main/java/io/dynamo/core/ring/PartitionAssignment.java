@@ -6,9 +6,9 @@ import java.util.List;
 /**
  * Assigns the partitions of a new cluster to its members, in proportion to their weights (Dynamo §6.2, strategy 3).
  *
- * <p>The <em>quota</em> of a member or zone is the number of partitions that it is to own. To spread them evenly, the
- * ring is cut into that many equal <em>stretches</em>, and one partition is <em>due</em> in each. For example, a quota
- * of 4 means one partition in each quarter of the ring. Each partition, in ring order, is assigned in three steps:
+ * <p>Each member and zone has a {@linkplain Quotas quota} of partitions. To spread them evenly, the ring is cut into
+ * that many equal <em>stretches</em>, and one partition is <em>due</em> in each. For example, a quota of 4 means one
+ * partition in each quarter of the ring. Each partition, in ring order, is assigned in three steps:
  *
  * <ol>
  *   <li>Choose the zone whose next partition is due first.

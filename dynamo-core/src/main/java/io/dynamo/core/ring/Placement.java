@@ -24,8 +24,8 @@ import java.util.stream.Stream;
  * <p>A preference list starts at the owner of the partition and walks the ring clockwise, taking each physical node
  * once. Its first N nodes are the primaries of the partition's keys; the others are fallbacks (§4.6).
  *
- * <p>The placement also holds what all nodes must agree on for each store (a named set of keys): its own N, R and W, if
- * any, and its <em>generation</em>, which changes when the store is dropped and so separates new data from old.
+ * <p>The placement also holds what all nodes must agree on for each store: its own N, R and W, if any, and its
+ * {@linkplain io.dynamo.core.datadir.StoreDefinitions generation}.
  */
 public final class Placement {
 

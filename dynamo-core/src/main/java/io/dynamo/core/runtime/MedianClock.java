@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * if the two differ by more than {@code clock.skew-max} (ADR 0029). An even number of clocks has two medians, so the
  * time is an interval. It is a single instant while most clocks agree with this node's.
  *
- * <p>Any thread may read the time. Only the control lane (the serial executor for heartbeats) updates the readings.
+ * <p>Any thread may read the time. Only the control {@link Lane} updates the readings.
  */
 public final class MedianClock {
 

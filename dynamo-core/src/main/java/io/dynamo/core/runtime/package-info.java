@@ -1,8 +1,8 @@
 /**
- * Runs a node's tasks: the threads, clocks and randomness of the JVM, and lanes, the serial executors that own a node's
- * state.
+ * Runs a node's tasks: the threads, clocks and randomness of the JVM, and the lanes that own a node's state.
  *
- * <p>A key's partition modulo the number of lanes selects its lane. A lane has no thread of its own:
+ * <p>A key's partition modulo the number of lanes selects its lane. The <em>control lane</em> owns membership and other
+ * node-wide state. A lane has no thread of its own:
  *
  * <pre>
  * idle ───── execute ────────────► draining: the calling thread runs the task, and up to 63 others queued meanwhile

@@ -13,9 +13,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when obsolete version-vector entries can be pruned (removed). Each entry belongs to an actor (writer id) of
- * one <em>incarnation</em>, a run of a node that lasts until a restart or a failed commit. An entry is obsolete if its
- * incarnation has ended and none of the record's current versions was written under it. Not thread-safe.
+ * Decides when obsolete version-vector entries can be {@linkplain Tombstones pruned}. Each entry belongs to an
+ * {@link Actor} of one {@link Incarnation}. An entry is obsolete if its incarnation has ended and none of the record's
+ * current versions was written under it. Not thread-safe.
  *
  * <p>Primaries that have not pruned yet, and clients with old contexts, still send such entries. So the most recently
  * pruned entries are remembered and removed from everything received. They are kept in memory only: entries that

@@ -6,6 +6,7 @@ import io.dynamo.core.peer.PartitionListener;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.PendingRequests;
 import io.dynamo.core.peer.RequestHandlers;
+import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.tombstone.DueQueue.Due;
 import io.dynamo.core.tombstone.Tombstones.Candidate;
 import io.dynamo.core.wire.PurgeProtocol.PurgeRequest;
@@ -28,13 +29,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Schedules the removal of expired values, tombstones and obsolete version-vector entries in the partitions of one lane
- * (a serial executor that owns some partitions), to which it is confined.
+ * Schedules the removal of expired values, tombstones and obsolete version-vector entries in the partitions of one
+ * {@link Lane}, to which it is confined.
  *
- * <p>Every second, it replaces expired values by tombstones. A tombstone is purged (removed for good) only after all
- * members have agreed in a {@link PurgeRound}. So at each purge interval, this class checks every partition, and starts
- * a {@link PurgeSweep}, a series of rounds, if records are due, this node is first in the preference list, and all
- * members are connected. It also answers the purge requests of other nodes.
+ * <p>Every second, it replaces expired values by tombstones. A tombstone is {@linkplain Tombstones purged} only after
+ * all members have agreed in a {@link PurgeRound}. So at each purge interval, this class checks every partition, and
+ * starts a {@link PurgeSweep}, a series of rounds, if records are due, this node is first in the preference list, and
+ * all members are connected. It also answers the purge requests of other nodes.
  */
 public final class PurgeLane implements PartitionListener {
 

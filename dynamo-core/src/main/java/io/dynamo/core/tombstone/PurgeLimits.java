@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Bounds the work that a node has in flight to drop expired values and to purge (remove) tombstones in
+ * Bounds the work that a node has in flight to drop expired values and to {@linkplain Tombstones purge} tombstones in
  * {@link PurgeRound}s. Amounts are weights, and a small record weighs 1. Thread-safe.
  */
 public final class PurgeLimits {

@@ -5,8 +5,10 @@ import io.dynamo.core.merkle.Digest;
 import io.dynamo.core.peer.Caller;
 import io.dynamo.core.peer.LaneServices;
 import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.runtime.PerPartition;
 import io.dynamo.core.tombstone.Tombstones.Candidate;
+import io.dynamo.core.versioning.Incarnation;
 import io.dynamo.core.wire.PurgeProtocol.PurgeRequest;
 import io.dynamo.core.wire.PurgeProtocol.PurgeResponse;
 import io.dynamo.spi.StorageException;
@@ -19,14 +21,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers the four steps of a {@link PurgeRound}, in which all members agree to <em>purge</em> (remove for good)
- * deleted records, or to <em>prune</em> (remove) obsolete version-vector entries. The steps are PREPARE, QUIESCE,
- * CONFIRM and COMMIT, and this node or another one leads them. Each response lists the indexes of the items that this
- * node agrees to, so an empty list is a refusal.
+ * Answers the four steps of a {@link PurgeRound}, in which all members agree to {@linkplain Tombstones purge} deleted
+ * records, or to prune obsolete version-vector entries. The steps are PREPARE, QUIESCE, CONFIRM and COMMIT, and this
+ * node or another one leads them. Each response lists the indexes of the items that this node agrees to, so an empty
+ * list is a refusal.
  *
- * <p>The <em>epoch</em> is the number of a round within its partition. A COMMIT with epoch 0 belongs to no round: with
- * it, another primary reports a purge that this node has missed. Confined to one lane (a serial executor that owns some
- * partitions).
+ * <p>A COMMIT with epoch 0 belongs to no round: with it, another primary reports a purge that this node has missed.
+ * Confined to one {@link Lane}.
  */
 final class PurgeRequestHandler {
 
@@ -191,7 +192,7 @@ final class PurgeRequestHandler {
     /**
      * CONFIRM: agrees to an item if no hint was stored for it since QUIESCE; a message that was in flight then may have
      * brought one. A node that has restarted since cannot know that, and agrees to nothing. It also refuses to prune
-     * the entries of an incarnation (one run of a node) that it knows to be running, whatever the clocks say.
+     * the entries of an {@link Incarnation} that it knows to be running, whatever the clocks say.
      */
     private void confirm(
             String sender, PurgeRequest request, List<Candidate> items, Consumer<@Nullable PurgeResponse> done) {

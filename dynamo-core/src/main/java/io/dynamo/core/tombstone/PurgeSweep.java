@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Purges (removes for good) all tombstones and obsolete version-vector entries of a partition that were due at the
+ * {@linkplain Tombstones Purges} all tombstones and obsolete version-vector entries of a partition that were due at the
  * start of the sweep. It reads the queue of due records page by page, splits each page into batches, and runs one
  * {@link PurgeRound} per batch, in which all members must agree to the removal.
  *

@@ -13,9 +13,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers the last batch of tombstones that was purged (removed for good) in each partition. A primary that missed
- * the purge still has them and would send them to the others again. This replica recognizes them by their digest,
- * rejects them, and asks the other primary to purge them, too. Not thread-safe.
+ * Remembers the last batch of tombstones that was {@linkplain Tombstones purged} in each partition. A primary that
+ * missed the purge still has them and would send them to the others again. This replica recognizes them by their
+ * digest, rejects them, and asks the other primary to purge them, too. Not thread-safe.
  */
 final class PurgedTombstones {
 

@@ -4,6 +4,7 @@ import io.dynamo.core.peer.LaneServices;
 import io.dynamo.core.replica.Replica;
 import io.dynamo.core.replica.StoredRecord;
 import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.tombstone.DueQueue.Due;
 import io.dynamo.spi.StorageException;
 import java.util.List;
@@ -15,7 +16,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Deletes the entries of dropped stores from the two queues that schedule the removal of expired values and tombstones.
  * The queues are ordered by time, so all entries must be scanned. This only frees space early: an entry without a
- * record is also deleted when it is due. Confined to one lane (a serial executor that owns some partitions).
+ * record is also deleted when it is due. Confined to one {@link Lane}.
  */
 public record QueueCleanup(PurgeLane purgeLane, Set<String> stores, List<Integer> partitions) {
 

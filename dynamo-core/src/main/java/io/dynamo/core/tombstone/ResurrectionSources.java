@@ -9,8 +9,8 @@ import java.util.List;
  *
  * <ul>
  * <li>reads, which merge and repair; forwarded and coordinated writes, including retries;
- * <li>hints and missed writes (writes that a coordinator resends to a primary) that have been loaded from storage for
- * sending. A missed write that is still waiting is harmless, because it will load the record as it is then;
+ * <li>hints and missed writes that have been loaded from storage for sending. A missed write that is still waiting is
+ *     harmless, because it will load the record as it is then;
  * <li>anti-entropy exchanges with other primaries, including those for recovery;
  * <li>stored hints;
  * <li>records left on a node that is no longer a primary: it may become one again.

@@ -12,9 +12,11 @@ import io.dynamo.core.replica.RecordEvents;
 import io.dynamo.core.replica.Replica;
 import io.dynamo.core.replica.StoredRecord;
 import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.tombstone.DueQueue.Due;
 import io.dynamo.core.versioning.CausalContext;
+import io.dynamo.core.versioning.Incarnation;
 import io.dynamo.core.versioning.KnownIncarnations;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.internal.runtime.NodeRuntime;
@@ -29,14 +31,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the local state of purging for one lane (a serial executor that owns some partitions), to which it is confined.
- * To <em>purge</em> is to remove a deleted record. To <em>prune</em> is to remove obsolete entries from a record's
- * version vector: those of ended incarnations (past runs of a node) that no current version uses. This class:
+ * Keeps the local state of purging for one {@link Lane}, to which it is confined. To <em>purge</em> is to remove a
+ * deleted record. To <em>prune</em> is to remove obsolete entries from a record's version vector: those of ended
+ * {@linkplain Incarnation incarnations} that no current version uses. This class:
  *
  * <ul>
  *   <li>queues each record for the time at which it may be purged or pruned, and lists those that are due;
  *   <li>checks and removes the candidates of a {@link PurgeRound}, in which all members must agree to a removal, and
- *       stores the round's number, its <em>epoch</em>;
+ *       stores the round's epoch;
  *   <li>filters recently removed data out of received records, so that it does not come back.
  * </ul>
  */

@@ -12,8 +12,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends and receives the frames (messages) of one node on an {@link InProcessNetwork}. A frame waits in a bounded queue
- * of the receiver until a task on the receiver's runtime delivers it, so it is never delivered inside {@code send}.
+ * Sends and receives the {@linkplain Frame frames} of one node on an {@link InProcessNetwork}. A frame waits in a
+ * bounded queue of the receiver until a task on the receiver's runtime delivers it, so it is never delivered inside
+ * {@code send}.
  */
 final class InProcessTransport implements Transport {
 

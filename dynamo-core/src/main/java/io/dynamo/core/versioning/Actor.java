@@ -3,10 +3,10 @@ package io.dynamo.core.versioning;
 import io.dynamo.api.WriteId;
 
 /**
- * The writer in a version vector: the "node" of the paper's (node, counter) pair, which is called a <em>dot</em> here.
- * A node id would not do, because a node that has lost a key's record would restart its counter and reuse a dot. So a
+ * The writer in a version vector: the "node" of the paper's (node, counter) pair, which is called a {@link Dot} here. A
+ * node id would not do, because a node that has lost a key's record would restart its counter and reuse a dot. So a
  * node creates a new actor whenever it writes a key for which it has none, and never adopts one that other nodes
- * report. Each actor belongs to an {@link Incarnation} (one run of a node), and actors sort by its start time.
+ * report. Each actor belongs to an {@link Incarnation}, and actors sort by its start time.
  *
  * @param incarnationHigh the upper half of the incarnation's 128-bit id; begins with its start time
  * @param incarnationLow the lower half of that id

@@ -5,8 +5,8 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Numbers the actors (writers) of a context, so that its encoding can refer to them by index. Those of the version
- * vector come first, then those that have only detached dots (single writes seen after a gap in the counters).
+ * Numbers the {@linkplain Actor actors} of a context, so that its encoding can refer to them by index. Those of the
+ * version vector come first, then those that have only {@linkplain CausalContext detached dots}.
  */
 final class ActorIndex {
 

@@ -8,10 +8,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writes of one key that a reader or replica has seen, as a set of <em>dots</em>. This is the paper's vector clock
- * (Dynamo §4.4). A dot is its (node, counter) pair, and the node part is called an <em>actor</em>. It is stored as a
- * version vector (for each actor, the counter up to which all dots were seen) and <em>detached dots</em>, which follow
- * a gap. For example, {a:1, a:2, a:5} is the vector [a:2] and the detached dot a:5.
+ * The writes of one key that a reader or replica has seen, as a set of {@linkplain Dot dots}. This is the paper's
+ * vector clock (Dynamo §4.4). It is stored as a version vector (for each actor, the counter up to which all dots were
+ * seen) and <em>detached dots</em>, which follow a gap. For example, {a:1, a:2, a:5} is the vector [a:2] and the
+ * detached dot a:5.
  *
  * <p>Immutable and canonical: each set has exactly one representation, so replicas that agree store the same bytes.
  */

@@ -37,8 +37,8 @@ public final class ContextTokens {
     }
 
     /**
-     * Returns the name to which a store's contexts are bound. The generation is 0 until the store is first dropped
-     * (deleted), and changes with each drop, so that older contexts become invalid.
+     * Returns the name to which a store's contexts are bound. The generation is 0 until the store is first dropped, and
+     * changes with each drop, so that older contexts become invalid.
      */
     public static String scope(String store, long generation) {
         return generation == 0 ? store : store + " (new since drop " + generation + ")";

@@ -5,7 +5,7 @@ import io.dynamo.api.WriteId;
 /**
  * The unique id of one write of one key (Dynamo §4.4): the paper's (node, counter) pair.
  *
- * @param actor the writer that created it: one run of a node, for this key
+ * @param actor the writer that created it
  * @param counter the actor's count of writes to this key, from 1
  */
 public record Dot(Actor actor, long counter) implements Comparable<Dot> {

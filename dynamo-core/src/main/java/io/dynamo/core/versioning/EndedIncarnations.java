@@ -5,10 +5,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Finds the actors (writers) in a context that will never write again, because their incarnations (runs of a node) have
- * ended. An incarnation has ended if the context has an actor of a later one of the same member. The answer depends on
- * the context alone, so all replicas with the same record agree. The latest incarnation of each member never counts as
- * ended.
+ * Finds the {@linkplain Actor actors} in a context that will never write again, because their
+ * {@linkplain Incarnation incarnations} have ended. An incarnation has ended if the context has an actor of a later one
+ * of the same member. The answer depends on the context alone, so all replicas with the same record agree. The latest
+ * incarnation of each member never counts as ended.
  *
  * <p>A node with a new data directory does not know when it last started. If its clock is behind, its running
  * incarnation looks older than the previous one and thus appears to have ended, so callers also ask

@@ -7,9 +7,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.CRC32;
 
 /**
- * One run of a node's process on one data directory. It creates the actors (writer ids) under which the node counts its
- * writes in version vectors. Each start creates a new incarnation, because the directory may be a restored copy whose
- * next counters were already used. So does a failed commit to disk, which may lose used counters too.
+ * One run of a node's process on one data directory. It creates the {@linkplain Actor actors} under which the node
+ * counts its writes in version vectors. Each start creates a new incarnation, because the directory may be a restored
+ * copy whose next counters were already used. So does a failed commit to disk, which may lose used counters too.
  *
  * <p>Its id has 128 bits, kept in {@code high} and {@code low}. They are, in this order:
  *

@@ -3,9 +3,9 @@ package io.dynamo.core.versioning;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * Tracks the latest known incarnation (run) of each member, to determine which earlier ones have ended. Incarnations of
- * a member follow one another, and on one directory their start times only grow. So all that started before the latest
- * have ended, and their actors (writer ids in version vectors) never create another version.
+ * Tracks the latest known {@link Incarnation} of each member, to determine which earlier ones have ended. Incarnations
+ * of a member follow one another, and on one directory their start times only grow. So all that started before the
+ * latest have ended, and their {@linkplain Actor actors} never create another version.
  *
  * <p>This does not hold if a data directory and a copy of it run at the same time. Even then, version ids stay unique.
  *

@@ -18,7 +18,7 @@ public final class Truncation {
     private Truncation() {}
 
     /**
-     * Returns the entries that a record drops when it is written. An entry can be dropped only if its actor (writer)
+     * Returns the entries that a record drops when it is written. An entry can be dropped only if its {@link Actor}
      * will never write again and has no live version. Even then, two kinds of entries stay until the next write,
      * because replicas that miss this write may still return the versions that they cover:
      *

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One immutable version of a key (Dynamo §4.4).
  *
- * @param dot the version's unique id, the paper's (node, counter) pair
+ * @param dot the version's unique id
  * @param timestamp the time of the write (see {@link HybridClock}); used only by last-write-wins
  * @param expiresAtMillis the wall-clock time at which it expires, unless a sibling lives longer; 0 for never
  * @param writeId the id that all attempts of the write share, by which a retry is recognized

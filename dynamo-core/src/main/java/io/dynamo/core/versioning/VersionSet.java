@@ -11,9 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The record of one key: its live versions (siblings) and the causal context of all writes seen (Dynamo §4.4). It is a
- * dotted version vector set: each version has its own <em>dot</em>, a pair of an <em>actor</em> (writer) and a counter,
- * so two concurrent writes through one coordinator both survive. A version is <em>live</em> until a write replaces it;
- * then only its dot remains, in the context.
+ * dotted version vector set: each version has its own {@link Dot}, so two concurrent writes through one coordinator
+ * both survive. A version is <em>live</em> until a write replaces it; then only its dot remains, in the context.
  *
  * <p>A write that was retried at another coordinator can have two versions with the same write id: its <em>first
  * attempt</em> and its <em>retry</em>. Readers see only the retry, and replacing either one removes both.

@@ -7,13 +7,13 @@ import java.util.List;
 /**
  * Encodes causal contexts and version sets for disk and wire. Canonical: equal sets have equal bytes.
  *
- * <p>A <em>dot</em> is the id of a version: an actor (writer) and a counter. Every list is preceded by its length.
+ * <p>Every list is preceded by its length.
  *
  * <ul>
  *   <li>A context is three lists: its actors; the version vector, as one counter for each of the first actors; and the
- *       detached dots (those after a gap in an actor's counters). Dots refer to actors by index.
+ *       {@linkplain CausalContext detached dots}. Dots refer to actors by index.
  *   <li>A set is the format number, its context, and its versions. Each has a dot, timestamp, expiry, write id and
- *       kind, followed by the value or the tombstone metadata (the emptied CRDT of a delete), if any.
+ *       kind, followed by the value or the {@linkplain Version tombstone metadata}, if any.
  * </ul>
  */
 public final class VersionSetCodec {

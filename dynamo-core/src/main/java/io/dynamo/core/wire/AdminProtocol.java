@@ -11,7 +11,10 @@ public final class AdminProtocol {
     /** Asks a member about its own state. */
     public record AskRequest(AdminRequest request) implements Message.PartitionRequest {
 
-        /** Returns an arbitrary partition: it only selects the lane (serial executor), and any lane will do. */
+        /**
+         * Returns an arbitrary partition: it only selects the {@linkplain io.dynamo.core.runtime.Lane lane}, and any
+         * lane will do.
+         */
         @Override
         public int partition() {
             return 0;

@@ -5,6 +5,7 @@ import io.dynamo.core.datadir.PurgeProgress;
 import io.dynamo.core.datadir.StartupCheckpoint;
 import io.dynamo.core.datadir.StorageState;
 import io.dynamo.core.ring.ClusterState;
+import io.dynamo.core.versioning.Incarnation;
 import io.dynamo.spi.Address;
 import java.util.Collections;
 import java.util.List;
@@ -21,7 +22,7 @@ public final class MembershipProtocol {
      *
      * @param cluster the name of the sender's cluster, with its id
      * @param directory the identity of the sender's data directory
-     * @param incarnationId the id of the sender's incarnation, which is one run of the node from start to stop
+     * @param incarnationId the id of the sender's {@link Incarnation}
      * @param settings the settings that must be equal on all nodes; empty if the sender has a link to the receiver
      * @param number the number of the heartbeat in this incarnation, so that late answers to earlier heartbeats can be
      *     recognized
@@ -179,7 +180,7 @@ public final class MembershipProtocol {
     }
 
     /**
-     * Checks that a node works: one of its lanes (the serial executors that serve requests) runs, and its disk can be
+     * Checks that a node works: one of its {@linkplain io.dynamo.core.runtime.Lane lanes} runs, and its disk can be
      * read. A heartbeat shows neither.
      *
      * @param partition selects the lane that answers

@@ -8,9 +8,9 @@ import io.dynamo.core.versioning.VersionSet;
 import java.util.List;
 
 /**
- * The messages with which two primaries (the first N nodes of a preference list) compare a partition: anti-entropy,
- * Dynamo §4.7. They compare the Merkle roots, descend into the subtrees that differ, list the keys there, and finally
- * compare each differing <em>record</em> (all versions of a key). Keys are the application's, without a storage prefix.
+ * The messages with which two {@linkplain io.dynamo.api primaries} compare a partition: anti-entropy, Dynamo §4.7. They
+ * compare the Merkle roots, descend into the subtrees that differ, list the keys there, and finally compare each
+ * differing {@linkplain VersionSet record}. Keys are the application's, without a storage prefix.
  */
 public final class MerkleProtocol {
     private MerkleProtocol() {}
@@ -161,10 +161,9 @@ public final class MerkleProtocol {
      *
      * @param set the responder's versions; empty if the requester already has them
      * @param wanted whether the responder lacks versions of the requester
-     * @param purged whether the responder has purged (permanently removed) the same tombstone; the requester may purge
-     *     it, too
-     * @param pruned the version-vector entries that the responder has pruned (removed as no longer needed); the
-     *     requester may prune them, too
+     * @param purged whether the responder has {@linkplain io.dynamo.core.tombstone.Tombstones purged} the same
+     *     tombstone; the requester may purge it, too
+     * @param pruned the version-vector entries that the responder has pruned; the requester may prune them, too
      */
     public record CompareRecordResponse(VersionSet set, boolean wanted, boolean purged, CausalContext pruned)
             implements Message.Response {

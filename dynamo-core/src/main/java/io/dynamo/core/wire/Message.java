@@ -3,7 +3,7 @@ package io.dynamo.core.wire;
 /** A message between two nodes. The arrays in a message must not be modified after it is created. */
 public sealed interface Message {
 
-    /** A membership message. It has no request id, and is handled on the serial executor for membership. */
+    /** A membership message. It has no request id, and is handled on the control lane. */
     sealed interface Notice extends Message
             permits MembershipProtocol.Heartbeat,
                     MembershipProtocol.HeartbeatResponse,
@@ -16,7 +16,7 @@ public sealed interface Message {
                     MembershipProtocol.Greeting,
                     MembershipProtocol.SeedProbe {}
 
-    /** A request, served on the serial executors of its partitions. Its {@link Envelope} has the id and timeout. */
+    /** A request, served on the lanes of its partitions. Its {@link Envelope} has the id and timeout. */
     sealed interface Request extends Message
             permits KeyRequest, PartitionRequest, ReplicaProtocol.BatchReplicaRequest {}
 

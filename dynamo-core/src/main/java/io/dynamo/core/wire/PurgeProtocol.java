@@ -2,18 +2,19 @@ package io.dynamo.core.wire;
 
 import io.dynamo.core.merkle.Digest;
 import io.dynamo.core.versioning.CausalContext;
+import io.dynamo.core.versioning.VersionSet;
 import java.util.List;
 
 /**
- * The messages with which the members agree to <em>purge</em> a deleted key (remove its tombstones permanently), or to
- * <em>prune</em> a version vector (remove the entries of writers that will never write again). All members must agree,
- * because a forgotten copy of an old version would otherwise look new and come back.
+ * The messages with which the members agree to {@linkplain io.dynamo.core.tombstone.Tombstones purge} a deleted key, or
+ * to prune a version vector. All members must agree, because a forgotten copy of an old version would otherwise look
+ * new and come back.
  */
 public final class PurgeProtocol {
     private PurgeProtocol() {}
 
     /**
-     * Runs one step of a purge round for some records (keys with their versions).
+     * Runs one step of a purge round for some {@linkplain VersionSet records}.
      *
      * @param epoch the number of the purge round
      */

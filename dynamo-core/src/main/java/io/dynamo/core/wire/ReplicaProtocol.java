@@ -13,9 +13,7 @@ import java.util.Optional;
 
 /**
  * The messages of gets, puts and key listings, between a coordinator and its replicas (Dynamo §4.5). Keys are the
- * application's, without a storage prefix. A <em>record</em> is a key with all its versions, and a <em>primary</em> is
- * one of the first N nodes of its preference list. A <em>long poll</em> is a request that the replica holds until
- * something changes or a timeout passes.
+ * application's, without a storage prefix.
  */
 public final class ReplicaProtocol {
     private ReplicaProtocol() {}

@@ -13,7 +13,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 
-/** A frame (an encoded message for a transport) that writes and parses protobuf without copying large values. */
+/** A {@link Frame} that writes and parses protobuf without copying large values. */
 public final class ProtoFrame implements Frame {
 
     /** Smaller messages are cheaper to copy: protobuf allocates a buffer of half this size to write to a stream. */

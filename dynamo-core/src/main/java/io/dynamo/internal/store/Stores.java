@@ -71,8 +71,8 @@ public final class Stores {
             // A client waits for a node here, so the map must not be locked.
             ByteStore bytes = openByteStore.apply(name, mode);
             ConfiguredReconciler.check(name, bytes.reconciler(), codec, reconciler);
-            // Each drop (deletion) of a store raises its generation. After a drop, the cached store is replaced,
-            // because the new one may have another codec and reconciler.
+            // Each drop of a store raises its generation. After a drop, the cached store is replaced, because the new
+            // one may have another codec and reconciler.
             typed = opened.compute(
                     cacheKey,
                     (same, known) -> known != null && known.store.bytes().generation() >= bytes.generation()

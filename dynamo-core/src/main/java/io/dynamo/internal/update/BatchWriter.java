@@ -43,10 +43,9 @@ import org.jspecify.annotations.Nullable;
  * load and with the latency.
  *
  * <p>A batch handles only the usual case, and leaves any other key to a single operation of the caller. An entry joins
- * only if its value is small and no operation is queued for its key. It then holds the key's <em>turn</em> (the first
- * place in its {@link UpdateQueue}), so that other updates of the key wait until its result is reported. {@link #put}
- * and {@link #create} return an empty optional if the entry cannot join, and otherwise a future with one of three
- * results:
+ * only if its value is small and no operation is queued for its key. It then holds the key's turn, so that other
+ * updates of the key wait until its result is reported. {@link #put} and {@link #create} return an empty optional if
+ * the entry cannot join, and otherwise a future with one of three results:
  *
  * <ul>
  *   <li>True means that the entry is stored.

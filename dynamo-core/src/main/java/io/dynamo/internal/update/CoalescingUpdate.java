@@ -23,11 +23,11 @@ import org.jspecify.annotations.Nullable;
  * Lets the waiting updates of a key share one read and one write. Otherwise each update of a hot key would take two
  * round trips of its own, one update after the other.
  *
- * <p>The update that has the <em>turn</em> (is first in the key's queue) reads the key, and opens a
- * {@link CoalescedWrite} for the updates behind it. One after the other, they apply their functions to the result of
- * the previous one. The first update that changes something becomes the <em>leader</em>, and sends the final value.
- * Those after it are <em>followers</em>, and wait for its outcome. Each function runs within its own operation, and not
- * in the leader's, because the function of a blocking call may depend on thread-local state.
+ * <p>The update that has the {@linkplain UpdateQueue turn} reads the key, and opens a {@link CoalescedWrite} for the
+ * updates behind it. One after the other, they apply their functions to the result of the previous one. The first
+ * update that changes something becomes the <em>leader</em>, and sends the final value. Those after it are
+ * <em>followers</em>, and wait for its outcome. Each function runs within its own operation, and not in the leader's,
+ * because the function of a blocking call may depend on thread-local state.
  *
  * <p>Every caller must get a result that it could also have got if the updates had run one at a time:
  *

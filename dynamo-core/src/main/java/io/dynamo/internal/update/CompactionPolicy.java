@@ -16,9 +16,9 @@ import java.util.function.UnaryOperator;
  *
  * <p>A complete read is expensive, so it is worthwhile only if the document has enough metadata that is older than the
  * time which the read will report. That time is not known in advance, and is estimated from the clock. The estimate is
- * wrong while a member is down or the low watermark (the time before which no more changes are accepted) lags, and
- * every update would then make a useless read. So for one second after each complete read, the time that it has
- * reported replaces the estimate, for all keys. After a failed read, nothing is compacted during that second.
+ * wrong while a member is down or the low watermark lags, and every update would then make a useless read. So for one
+ * second after each complete read, the time that it has reported replaces the estimate, for all keys. After a failed
+ * read, nothing is compacted during that second.
  *
  * <p>An update waits for the read unless the last one took more than 10 ms, as it does across regions. In that case the
  * read runs in the background, and its result is kept here for the next update of the key. That does not always keep a

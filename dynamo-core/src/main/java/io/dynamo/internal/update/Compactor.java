@@ -17,7 +17,7 @@ import java.util.function.UnaryOperator;
  * document claims to have seen every change before T, and a merge discards any such change that it lacks. The update's
  * quorum read cannot justify that claim, because an acknowledged change may exist only on another replica or in a hint.
  * Compaction therefore needs a <em>complete read</em>, which asks every member and reports a safe T. That time comes
- * from the cluster's <em>low watermark</em>, below which coordinators accept no more changes (ADR 0046).
+ * from the cluster's {@linkplain Document low watermark} (ADR 0046).
  *
  * <p>When compaction is due, {@link CompactionPolicy} chooses one of two ways:
  *

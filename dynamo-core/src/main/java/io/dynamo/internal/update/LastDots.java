@@ -10,14 +10,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers the last dot with which this node or client has stamped (marked) its changes to each document of one store.
- * A document is the CRDT behind a record or counter. Thread-safe.
+ * Remembers the last dot with which this node or client has stamped its changes to each {@link Document} of one store.
+ * Thread-safe.
  *
- * <p>A <em>dot</em> identifies one update of a {@link Document}. It consists of an <em>actor</em>, which is a random
- * writer id, that actor's counter, and a time. A document keeps metadata for each of its actors until compaction drops
- * it. Using a new actor for every update would be correct, but a busy document would grow with each update. An update
- * therefore passes the key's last dot to {@link Document#stamp}, which continues that actor only if the document that
- * was read contains exactly this dot, and otherwise starts a new one.
+ * <p>A document keeps metadata for each of its actors, whose ids are random, until compaction drops it. Using a new
+ * actor for every update would be correct, but a busy document would grow with each update. An update therefore passes
+ * the key's last dot to {@link Document#stamp}, which continues that actor only if the document that was read contains
+ * exactly this dot, and otherwise starts a new one.
  *
  * <p>The invariant is that <b>two different changes that may be applied never have the same dot</b>, because a merge
  * would take them for one. So a dot that continues an actor is {@linkplain #claimDot recorded} before its write is

@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  * needs two more steps:
  *
  * <ul>
- *   <li><b>Stamping.</b> The changes that the function has made are still pending. Stamping gives them a <em>dot</em>,
- *       a unique id by which merges recognize them (see {@link LastDots}). This happens here, before the write is
- *       first sent, so that every retry sends the same bytes and an increment counts once.
+ *   <li><b>Stamping.</b> The changes that the function has made are still pending. Stamping gives them a dot, by which
+ *       merges recognize them (see {@link LastDots}). This happens here, before the write is first sent, so that every
+ *       retry sends the same bytes and an increment counts once.
  *   <li><b>Keeping the history.</b> A merge treats an entry as removed only if the other document has seen its dot and
  *       lacks it. A document that the function has built from scratch has seen nothing, so a merge with a concurrent
  *       update would bring the old content back. So the stored document is cleared, which keeps its record of seen
@@ -36,9 +36,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Coalesced updates form a chain: each mutation starts from the {@link Changes} of the previous one, and replaces
  * their write. The new write keeps the id of the first, and its {@code sinceMillis} is the oldest of all stamps. A
- * coordinator refuses a write whose {@code sinceMillis} is below the low watermark, the time before which compaction
- * assumes that no more changes arrive (see {@link Compactor}). With only the newest stamp, an older change in the same
- * write could pass that check.
+ * coordinator refuses a write whose {@code sinceMillis} is below the low watermark (see {@link Compactor}). With only
+ * the newest stamp, an older change in the same write could pass that check.
  *
  * <p>Nothing is written if the result equals the only stored version, no option sets an expiry, and all responding
  * replicas agree. Equal bytes alone are not enough: they may come from a failed write that has reached only one

@@ -36,9 +36,8 @@ import org.jspecify.annotations.Nullable;
  * the stored value. The store's codec is not applied to that read, so an unreadable value can still be replaced. Like
  * updates, operations without a context run one at a time per key, in the {@link UpdateQueue}.
  *
- * <p>A <em>document</em> is a CRDT value. Its delete is <em>stamped</em> like any change to it: it gets a time and the
- * next counter of an <em>actor</em> (a writer id). The cluster refuses a stamp that is older than its <em>low
- * watermark</em>. Every write also has a <em>write id</em>, by which the replicas recognize a retry.
+ * <p>The delete of a {@link Document} is stamped like any change to it. The cluster refuses a stamp that is older than
+ * its low watermark. Every write also has a {@link WriteId}.
  */
 public final class StoreWriter<V> {
     /** Stamping a refused delete again takes a read and a write, which share the remaining time equally. */

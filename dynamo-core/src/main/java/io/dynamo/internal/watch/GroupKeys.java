@@ -6,6 +6,7 @@ import io.dynamo.api.Context;
 import io.dynamo.api.Option;
 import io.dynamo.internal.runtime.NodeRuntime;
 import io.dynamo.spi.ByteStore.Siblings;
+import io.dynamo.spi.KeyGroups;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -17,13 +18,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tracks the keys of a watched group, and reads those that may have changed. A group is a set of keys that begin with
- * the same name in braces, and so have the same replicas (ADR 0069). Thread-safe.
+ * Tracks the keys of a watched {@linkplain KeyGroups group}, and reads those that may have changed (ADR 0069).
+ * Thread-safe.
  *
- * <p>A read of a key becomes due when a long poll (a request that a primary replica holds until something changes)
- * announces a new context for it, when a periodic scan of the group differs from the known state, or when the value
- * expires. Each key has at most one read in flight, and waits for no other key. After a read, the result is offered to
- * the {@link GroupWatch}, and a key without a value moves to the deleted keys.
+ * <p>A read of a key becomes due when a long poll announces a new context for it, when a periodic scan of the group
+ * differs from the known state, or when the value expires. Each key has at most one read in flight, and waits for no
+ * other key. After a read, the result is offered to the {@link GroupWatch}, and a key without a value moves to the
+ * deleted keys.
  */
 final class GroupKeys {
     static final int KEYS_MAX = 10_000;

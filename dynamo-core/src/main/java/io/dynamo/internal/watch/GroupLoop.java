@@ -11,6 +11,7 @@ import io.dynamo.internal.runtime.NodeRuntime;
 import io.dynamo.spi.ByteStore.GroupChanges;
 import io.dynamo.spi.ByteStore.Page;
 import io.dynamo.spi.ByteStore.Scanned;
+import io.dynamo.spi.KeyGroups;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -19,10 +20,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the keys of a group that may have changed, with periodic scans and with long polls at two primary replicas (ADR
- * 0069). A <em>group</em> is a set of keys that begin with the same name in braces, and so have the same replicas. A
- * <em>long poll</em> is a request that a node holds until something changes or a timeout passes. Only the scans matter
- * for correctness: the long polls make a change arrive sooner.
+ * Finds the keys of a {@linkplain KeyGroups group} that may have changed, with periodic scans and with long polls at
+ * two primary replicas (ADR 0069). Only the scans matter for correctness: the long polls make a change arrive sooner.
  *
  * <p>Each primary keeps a log of the group's recent changes, and a <em>cursor</em> is a position in that log. A long
  * poll sends its cursor, and gets the keys that have changed since, with a new cursor. If the primary cannot continue

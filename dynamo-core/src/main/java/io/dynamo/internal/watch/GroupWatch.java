@@ -17,8 +17,8 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes the reads of a group's keys (keys that begin with the same name in braces) to one listener, one call at a time
- * (ADR 0069). While the listener is busy, only the latest read of each key is kept. Thread-safe.
+ * Passes the reads of a group's keys to one listener, one call at a time (ADR 0069). While the listener is busy, only
+ * the latest read of each key is kept. Thread-safe.
  */
 public final class GroupWatch<V, T> extends AbstractWatch<V> {
     private final String prefix;

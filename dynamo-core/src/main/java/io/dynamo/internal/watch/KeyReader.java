@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  * <p>Each read uses the last context as its <em>session token</em>: the result should contain that context's versions
  * or later ones. If it does not, it reports {@code sessionExpired}. Then either the replicas that answered are stale,
  * or the versions are gone for good, as after the purge of a tombstone. To find out which, the reader asks all members.
- * If that fails, it asks more and more primaries (the key's first N nodes), until the result has the versions or comes
+ * If that fails, it asks more and more {@linkplain io.dynamo.api primaries}, until the result has the versions or comes
  * from nodes that once had them. Those nodes are the <em>witnesses</em> of the last context.
  *
  * <p>Thread: one read runs at a time, and {@link #remember} is called only between reads.

@@ -18,13 +18,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a key, offers the result to its watches, waits for a change with a long poll (a request that a node holds until
- * the key changes or a timeout passes), and starts over (ADR 0059). Only the reads matter for correctness: the long
- * poll just makes the next read come sooner.
+ * Reads a key, offers the result to its watches, waits for a change with a long poll, and starts over (ADR 0059). Only
+ * the reads matter for correctness: the long poll just makes the next read come sooner.
  *
  * <p>Watches of the same key share their reads. Each watch begins with a loop of its own. A loop that reaches the same
  * {@link Position} as another passes its watches to that loop, and ends. These watches cannot get an older state,
- * because the other loop's next read has the same session token (a context whose versions the read must include).
+ * because the other loop's next read has the same {@linkplain Option#session session token}.
  *
  * <p>Thread: each step starts the next, so one runs at a time. The lock of {@link Watches} guards which watch belongs
  * to which loop.

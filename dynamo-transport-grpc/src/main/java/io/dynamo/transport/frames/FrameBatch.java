@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects frames (encoded messages) that were queued at the same time, and so travel in one gRPC message. A sender
+ * Collects {@linkplain Frame frames} that were queued at the same time, and so travel in one gRPC message. A sender
  * never waits for a batch to fill.
  *
  * <p>Thread: filled by one thread, then passed on.

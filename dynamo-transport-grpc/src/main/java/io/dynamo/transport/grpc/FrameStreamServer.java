@@ -14,7 +14,7 @@ import java.util.Objects;
 import org.slf4j.event.Level;
 
 /**
- * Accepts streams from nodes of the same cluster and passes their frames (encoded messages) to the receiver, on the
+ * Accepts streams from nodes of the same cluster and passes their {@linkplain Frame frames} to the receiver, on the
  * event loop that read them. While the receiver is busy nothing more is read, so a slow receiver slows down its senders
  * instead of filling memory.
  *

@@ -1,5 +1,6 @@
 package io.dynamo.transport.grpc;
 
+import io.dynamo.spi.Frame;
 import io.dynamo.spi.TransportProvider.Identity;
 import io.dynamo.transport.frames.FrameBatch;
 import io.dynamo.transport.frames.FrameBatchMarshaller;
@@ -16,7 +17,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Defines the internal gRPC service that streams frames (encoded messages) between nodes, and the headers with which a
+ * Defines the internal gRPC service that streams {@linkplain Frame frames} between nodes, and the headers with which a
  * node identifies itself.
  *
  * @param frames the service's only method

@@ -1,5 +1,6 @@
 package io.dynamo.transport.grpc;
 
+import io.dynamo.spi.Frame;
 import io.dynamo.spi.PluginConfig;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -13,7 +14,7 @@ import java.time.Duration;
  * @param port the port to listen on; 0 lets the system choose
  * @param clients whether clients outside the cluster are served
  * @param ioThreads the number of network threads for cluster members; clients get as many of their own
- * @param queueFramesMax the number of frames (encoded messages) that may be queued for one peer
+ * @param queueFramesMax the number of {@linkplain Frame frames} that may be queued for one peer
  * @param queueBytesMax the number of bytes that may be queued for one peer, and so the largest frame
  * @param keepalive the time without traffic after which a connection is tested with a ping
  * @param keepaliveTimeout the time to wait for the answer to that ping

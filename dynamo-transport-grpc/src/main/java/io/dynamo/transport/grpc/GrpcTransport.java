@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries frames (encoded messages) between nodes over gRPC. Each node opens one stream to each address that it sends
+ * Carries {@linkplain Frame frames} between nodes over gRPC. Each node opens one stream to each address that it sends
  * to, and frames flow only from the node that opened it. So two nodes never have to agree on whose connection to keep,
  * and a link that works in one direction only is noticed.
  *

@@ -1,5 +1,6 @@
 package io.dynamo.transport.grpc;
 
+import io.dynamo.spi.Frame;
 import io.dynamo.transport.frames.FrameBatch;
 import io.dynamo.transport.grpc.proto.Accepted;
 import io.grpc.ClientCall;
@@ -15,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wraps one connection to a peer node, and the single gRPC call on it, which streams frames (encoded messages). Both
+ * Wraps one connection to a peer node, and the single gRPC call on it, which streams {@linkplain Frame frames}. Both
  * sides first identify themselves in headers. The stream is <em>accepted</em> once the peer's headers are verified.
  *
  * <p>Thread: the event loop of the {@link Destination}. gRPC's callbacks also run there, unless a DNS lookup failed.

@@ -12,9 +12,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 
 /**
- * Collects the changes that one put or update makes to the {@link Document} (a CRDT tree of paths) that stores a
- * record. In its methods, {@code stored} is the node at a path, and {@code before} and {@code after} are the old and
- * the new JSON for that path. A missing node as {@code before} means that the path is new.
+ * Collects the changes that one put or update makes to the {@link Document} that stores a record. In its methods,
+ * {@code stored} is the node at a path, and {@code before} and {@code after} are the old and the new JSON for that
+ * path. A missing node as {@code before} means that the path is new.
  *
  * <p>Some values are written as <em>defaults</em> ({@link Document#setDefault}), which lose against any concurrent
  * change. A <em>whole</em> value is stored as one JSON text, rather than with a path for each member.

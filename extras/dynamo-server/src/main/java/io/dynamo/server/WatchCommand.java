@@ -3,6 +3,7 @@ package io.dynamo.server;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.Store;
 import io.dynamo.api.Watch;
+import io.dynamo.spi.KeyGroups;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -61,7 +62,7 @@ final class WatchCommand extends DataCommand {
         }
     }
 
-    /** Watches the keys under a prefix. It begins with a group, a name in braces whose keys share a partition. */
+    /** Watches the keys under a prefix. It begins with a {@linkplain KeyGroups group}. */
     @SuppressWarnings("try") // the body does not use the watch
     private void watchGroup(Store<byte[]> store) throws IOException {
         BlockingQueue<IOException> failure = new ArrayBlockingQueue<>(1);

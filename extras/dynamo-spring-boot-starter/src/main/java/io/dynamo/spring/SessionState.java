@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.function.BiPredicate;
 
 /**
- * The content of an HTTP session, with its conversion to and from a {@link Document} (a JSON-like CRDT).
+ * The content of an HTTP session, with its conversion to and from a {@link Document}.
  *
  * @param timeout how long the session lives after an access; negative if it never expires
  * @param user the hash of the user name, under which an index lists the session; empty if nobody is logged in

@@ -43,8 +43,7 @@ public final class Traces {
 
     /**
      * The trace id of a request, and its coordinator's report. The two reports of a forwarded write share an instance,
-     * which they find by the write id (the id that all attempts of a write have in common). A read has no
-     * write id, and gets an instance of its own.
+     * which they find by the {@link WriteId}. A read has no write id, and gets an instance of its own.
      */
     private record Write(long id, CompletableFuture<ReportedRequest> coordinated) {}
 

@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the membership of a simulated cluster for the tests' invariant checks: which nodes have left, and which nodes
- * are the <em>primaries</em> of a key (the first N of its preference list).
+ * are the {@linkplain io.dynamo.api primaries} of a key.
  *
- * <p>A <em>cluster state</em> is a numbered list of the members, with a <em>placement</em> (the assignment of
- * partitions to them). Nodes may disagree, so this class uses the highest-numbered state that it has seen on any node.
+ * <p>Nodes may disagree on the {@link ClusterState}, so this class uses the highest-numbered state that it has seen on
+ * any node.
  *
  * <p>Until {@link #enableChanges} is called, the membership is fixed. The methods that check or filter primaries then
  * accept every node that the caller passes in.

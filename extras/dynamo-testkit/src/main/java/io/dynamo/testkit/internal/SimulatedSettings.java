@@ -1,5 +1,6 @@
 package io.dynamo.testkit.internal;
 
+import io.dynamo.api.WriteId;
 import io.dynamo.api.admin.StoreMode;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.config.StoreDefinition;
@@ -16,9 +17,9 @@ import java.util.stream.IntStream;
 /**
  * Creates the settings of simulated nodes: mostly the defaults, but with few partitions, so that keys interact.
  *
- * <p>A profile may enable <em>purging</em> (removing old tombstones for good) and <em>pruning</em> (removing obsolete
- * entries from version vectors). Both must wait until old messages, read contexts and write ids (which identify the
- * retries of a write) have expired. Such a profile therefore shortens these lifetimes from minutes to seconds.
+ * <p>A profile may enable purging and pruning. Both must wait until old messages, read contexts and
+ * {@linkplain WriteId write ids} have expired. Such a profile therefore shortens these lifetimes from minutes to
+ * seconds.
  */
 public final class SimulatedSettings {
 

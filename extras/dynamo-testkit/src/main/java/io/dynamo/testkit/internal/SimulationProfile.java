@@ -1,5 +1,6 @@
 package io.dynamo.testkit.internal;
 
+import io.dynamo.core.runtime.Lane;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -7,7 +8,7 @@ import java.util.Set;
 
 /**
  * Describes a simulated cluster, its faults and its clients. A <em>share</em> is a probability from 0 to 1. A
- * <em>frame</em> is one message between nodes, and a <em>batch</em> is one atomic write to a disk.
+ * <em>batch</em> is one atomic write to a disk.
  *
  * @param bounds the limits of the nodes, and their background work
  */
@@ -25,7 +26,7 @@ public record SimulationProfile(
      * @param n N, the replicas of each key
      * @param r R, the answers that a read needs
      * @param w W, the acknowledgements that a write needs
-     * @param lanes the number of lanes (serial executors for keys) of each node
+     * @param lanes the number of {@linkplain Lane lanes} of each node
      * @param synced whether writes are synced before they are acknowledged
      * @param repairSample the share of reads that contact all N replicas, so that read repair covers them all
      */
@@ -166,10 +167,10 @@ public record SimulationProfile(
      * @param inFlightMax the maximum number of concurrent operations of a node
      * @param repairEvery the pause between two anti-entropy comparisons of the same replicas; zero disables them
      * @param promise when a write is acknowledged, if writes are not synced
-     * @param purgeEvery the interval between searches for tombstones that are old enough to purge (remove for good);
-     *     zero disables purging
-     * @param pruneThreshold the number of entries from ended node processes at which a version vector is pruned (such
-     *     entries are removed from it); 0 disables pruning
+     * @param purgeEvery the interval between searches for tombstones that are old enough to purge; zero disables
+     *     purging
+     * @param pruneThreshold the number of entries from ended node processes at which a version vector is pruned; 0
+     *     disables pruning
      */
     public record Bounds(
             int siblingsMax,

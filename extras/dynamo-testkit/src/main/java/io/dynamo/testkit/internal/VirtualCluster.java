@@ -121,7 +121,7 @@ public final class VirtualCluster {
 
     public static VirtualCluster start(long seed, Map<String, Integer> nodesByZone, DynamoConfig config) {
         int nodes = SimulatedSettings.members(nodesByZone).size();
-        // No faults, and 4 lanes (serial executors) per node. N, R and W are placeholders: the config sets them.
+        // No faults, and 4 lanes per node. N, R and W are placeholders: the config sets them.
         SimulationProfile calm = SimulationProfile.calm().with(new SimulationProfile.Shape(nodes, 1, 1, 1, 4, true, 0));
         VirtualCluster cluster = new VirtualCluster(
                 seed, calm, nodesByZone, withDefaultEngine(Objects.requireNonNull(config, "config")), false);
@@ -472,7 +472,7 @@ public final class VirtualCluster {
         return network.trace().hex();
     }
 
-    /** Passes to an observer every frame (encoded message) sent from now on. Replaces an earlier observer. */
+    /** Passes to an observer every {@link Frame} sent from now on. Replaces an earlier observer. */
     public void observeFrames(Consumer<Frame> observer) {
         network.tap((from, to, frame) -> observer.accept(frame));
     }

@@ -9,6 +9,7 @@ import io.dynamo.core.node.BoundTransport;
 import io.dynamo.core.node.NodeCore;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.Durability;
+import io.dynamo.spi.Frame;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.Transport;
 import java.time.Duration;
@@ -30,7 +31,7 @@ import java.util.function.BooleanSupplier;
  */
 public final class VirtualHosts {
     private static final Duration WAIT_LIMIT = Duration.ofMinutes(30);
-    private static final int LANES = 4; // the serial executors among which a node divides its partitions
+    private static final int LANES = 4; // per node
 
     private final VirtualScheduler scheduler;
     private final VirtualNetwork network;
@@ -102,7 +103,7 @@ public final class VirtualHosts {
         runningOn(port).runtime().pauseUntil(scheduler.nowNanos() + time.toNanos());
     }
 
-    /** Changes the delays and losses of frames (messages), and reconnects all links. */
+    /** Changes the delays and losses of {@linkplain Frame frames}, and reconnects all links. */
     public void network(SimulationProfile.Network profile) {
         network.heal();
         network.setProfile(profile);

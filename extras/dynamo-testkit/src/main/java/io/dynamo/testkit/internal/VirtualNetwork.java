@@ -10,7 +10,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Simulates a network that loses, duplicates, delays and reorders frames (encoded messages), at the rates in its
+ * Simulates a network that loses, duplicates, delays and reorders {@linkplain Frame frames}, at the rates in its
  * profile. Links can also be disconnected, slowed down, or <em>clogged</em>: frames are held, then arrive at once.
  *
  * <p>Nodes are identified by their ports. A link is one direction between two ports, packed into a {@code long}.
