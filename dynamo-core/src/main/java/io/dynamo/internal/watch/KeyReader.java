@@ -98,7 +98,7 @@ final class KeyReader {
                 return get(Option.session(Context.none())); // the store was dropped
             }
             // Retry without the reported context: its primary may have died with the only copy of the change.
-            return session == seen ? failedFuture(failure) : read(seen);
+            return session.equals(seen) ? failedFuture(failure) : read(seen);
         });
     }
 

@@ -49,6 +49,16 @@ final class WatchLoop {
     /** The state of a loop between two reads. The options contain its last context as their session token. */
     record Position(StoreHandle<?> store, String key, RequestOptions options, String hash, boolean wasEmpty) {}
 
+    /** Why a loop reads again. */
+    private enum Reason {
+        /** The long poll has reported a change. The reported context is the session token. */
+        CHANGE_REPORTED,
+        /** The long poll has reported no change, or it or a read has failed. The last context is the session token. */
+        RECHECK
+    }
+
+    private record NextRead(Reason reason, Context session) {}
+
     WatchLoop(Watches watches, StoreHandle<?> store, String key, Option... options) {
         this.store = store;
         this.runtime = store.environment().runtime;
@@ -141,41 +151,42 @@ final class WatchLoop {
         if (hasEnded()) {
             longPoll.cancel(false);
         }
-        // If the long poll fails or reports no change, the next read gets the very object `seen` as its session token.
-        // Later steps test that with ==. Otherwise it gets the reported context.
-        var unused = longPoll.thenApplyAsync(newer -> newer.equals(seen) ? seen : newer, runtime.answers())
-                .exceptionally(failure -> seen)
-                .thenAccept(session -> readAt(session == seen ? retryAtNanos : pausedUntilNanos, session));
+        NextRead recheck = new NextRead(Reason.RECHECK, seen);
+        var unused = longPoll.thenApplyAsync(
+                        newer -> newer.equals(seen) ? recheck : new NextRead(Reason.CHANGE_REPORTED, newer),
+                        runtime.answers())
+                .exceptionally(failure -> recheck)
+                .thenAccept(next -> readAt(next.reason() == Reason.RECHECK ? retryAtNanos : pausedUntilNanos, next));
     }
 
-    private void readAt(long atNanos, Context session) {
+    private void readAt(long atNanos, NextRead next) {
         long delayNanos = Math.max(atNanos - runtime.nanoTime(), pausedUntilNanos - runtime.nanoTime());
         if (delayNanos <= 0) {
-            watches.enqueueRead(isFailing, () -> refresh(session));
+            watches.enqueueRead(isFailing, () -> refresh(next));
         } else if (!hasEnded()) {
-            runtime.schedule(delayNanos, () -> readAt(atNanos, session));
+            runtime.schedule(delayNanos, () -> readAt(atNanos, next));
         }
     }
 
-    private CompletableFuture<?> refresh(Context session) {
+    private CompletableFuture<?> refresh(NextRead next) {
         if (hasEnded()) {
             return completedFuture(key);
         }
-        CompletableFuture<Siblings> read = reader.read(session);
-        var unused = read.thenAccept(found -> onRead(found, session)).exceptionally(failure -> {
+        CompletableFuture<Siblings> read = reader.read(next.session());
+        var unused = read.thenAccept(found -> onRead(found, next.reason())).exceptionally(failure -> {
             isFailing = true;
             leavePosition().forEach(watch -> watch.setReadFailure(failure));
-            readAt(runtime.nanoTime() + watches.retryNanos(), reader.seen());
+            readAt(runtime.nanoTime() + watches.retryNanos(), new NextRead(Reason.RECHECK, reader.seen()));
             return null;
         });
         return read;
     }
 
-    private void onRead(Siblings read, Context session) {
+    private void onRead(Siblings read, Reason reason) {
         Context seen = reader.seen();
-        if (session != seen) {
-            // The long poll reported a change. If the read missed it, the next long poll would report it again at once,
-            // so the loop pauses longer to avoid spinning.
+        if (reason == Reason.CHANGE_REPORTED) {
+            // If the read missed the change, the next long poll would report it again at once, so the loop pauses
+            // longer to avoid spinning.
             pausedUntilNanos =
                     runtime.nanoTime() + (read.context().equals(seen) ? watches.retryNanos() : READ_INTERVAL_NANOS_MIN);
         }

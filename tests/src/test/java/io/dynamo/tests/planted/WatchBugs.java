@@ -8,7 +8,7 @@ final class WatchBugs {
 
     static final List<PlantedBug> ALL = List.of(
             PlantedBug.named("a watch reads only when it is woken")
-                    .in("WatchLoop", "session == seen ? retryAtNanos :", "session == seen ? Long.MAX_VALUE / 2 :")
+                    .in("WatchLoop", "Reason.RECHECK ? retryAtNanos :", "Reason.RECHECK ? Long.MAX_VALUE / 2 :")
                     .breaks("WATCH")
                     .inProfile("regions"),
             PlantedBug.named("a watch passes on no delete")
