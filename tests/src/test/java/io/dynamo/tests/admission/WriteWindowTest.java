@@ -94,6 +94,19 @@ class WriteWindowTest {
     }
 
     @Test
+    void newProcess_readsFewKeysThatItCannotWriteYet() {
+        try (TestCluster cluster = TestCluster.of(3)) {
+            cluster.network.lose(message -> message.is(PutReplicaResponse.class));
+            cluster.engine("a").recordsRead = 0;
+            var all = puts(cluster, true, 0, 250);
+            cluster.time.run(Duration.ofMillis(100));
+
+            assertThat(all).noneMatch(CompletableFuture::isDone);
+            assertThat(cluster.engine("a").recordsRead).isStrictlyBetween(16, 100);
+        }
+    }
+
+    @Test
     void newProcess_sendsFewWritesAtOnce() {
         try (TestCluster cluster = TestCluster.of(3)) {
             cluster.network.lose(message -> message.is(PutReplicaResponse.class));
