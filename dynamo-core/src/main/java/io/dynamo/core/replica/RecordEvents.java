@@ -35,8 +35,7 @@ public final class RecordEvents {
         batch.events.forEach(Runnable::run);
         if (sink.isWatching()) {
             for (StoredKey key : new LinkedHashSet<>(batch.keys)) {
-                sink.emitToWatchers(
-                        key.name(), (node, at) -> new RecordChanged(node, at, replica.localRecord(key)));
+                sink.emitToWatchers(key.name(), (node, at) -> new RecordChanged(node, at, replica.localRecord(key)));
             }
         }
     }

@@ -40,7 +40,8 @@ class RocksDbErrorsTest {
     @ValueSource(strings = {"checksum", "corruption", "LOCKERS", "Permission denied", "unsupported format_version 9"})
     void nameOfTheDirectory_changesNoDiagnosis(String name) {
         for (String error : List.of("LOCK: No locks available", "7.log: No space left", "7.sst: Input/output error")) {
-            assertThat(messageIn(name, error)).isEqualTo(messageIn("shop", error).replace("shop", name));
+            assertThat(messageIn(name, error))
+                    .isEqualTo(messageIn("shop", error).replace("shop", name));
         }
     }
 

@@ -56,8 +56,8 @@ final class QueuedOutput extends OutputStream {
                 freeBytes.release(length);
             });
         } else if (droppedBytes.getAndAdd(length) == 0) {
-            WRITER.execute(() -> target.println(
-                    "WARN the log was not read in time: " + droppedBytes.getAndSet(0) + " bytes of output were dropped"));
+            WRITER.execute(() -> target.println("WARN the log was not read in time: " + droppedBytes.getAndSet(0)
+                    + " bytes of output were dropped"));
         }
     }
 }

@@ -65,7 +65,11 @@ class BlockedLogIT {
     private ChildProcess serve(String engine) {
         List<String> command = new ArrayList<>(List.of("sh", "-c", ON_A_FULL_PIPE, "sh"));
         command.addAll(DynamoJar.command(
-                List.of(engine, "transport.grpc.port=" + port, "request.timeout=10s", "advanced.limits.siblings-warn=1"),
+                List.of(
+                        engine,
+                        "transport.grpc.port=" + port,
+                        "request.timeout=10s",
+                        "advanced.limits.siblings-warn=1"),
                 "serve"));
         return new ChildProcess(directory, command);
     }

@@ -143,9 +143,10 @@ class ThreadLimitIT {
     }
 
     private static void rebuild() throws Exception {
-        PluginConfig config =
-                new PluginConfig("", DynamoConfig.empty().with("path", "damaged").settings());
-        try (StorageEngine engine = new RocksDbStorageProvider().configure(config).open()) {
+        PluginConfig config = new PluginConfig(
+                "", DynamoConfig.empty().with("path", "damaged").settings());
+        try (StorageEngine engine =
+                new RocksDbStorageProvider().configure(config).open()) {
             StorageException failure;
             int spare = 0;
             do {
@@ -161,7 +162,8 @@ class ThreadLimitIT {
 
     private static void connect() throws Exception {
         try (DynamoNode node = DynamoNode.open(GRPC)) {
-            DynamoConfig config = DynamoConfig.empty().with("client.seeds", SEED).with("client.connect-timeout", "3s");
+            DynamoConfig config =
+                    DynamoConfig.empty().with("client.seeds", SEED).with("client.connect-timeout", "3s");
             startWithEverMoreThreads(() -> DynamoClient.connect(config), "dynamo-client");
         }
     }
@@ -181,8 +183,9 @@ class ThreadLimitIT {
     }
 
     private static void awaitEndOfThreads(String prefix) {
-        await().pollInSameThread().untilAsserted(() -> assertThat(Thread.getAllStackTraces().keySet())
-                .noneMatch(thread -> thread.getName().startsWith(prefix)));
+        await().pollInSameThread()
+                .untilAsserted(() -> assertThat(Thread.getAllStackTraces().keySet())
+                        .noneMatch(thread -> thread.getName().startsWith(prefix)));
     }
 
     /** Leaves room for 60 stacks, and half a stack for everything else. */

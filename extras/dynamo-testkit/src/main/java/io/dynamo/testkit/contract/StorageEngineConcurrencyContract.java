@@ -51,7 +51,9 @@ public abstract class StorageEngineConcurrencyContract extends StorageEngineFixt
         try {
             List<Future<Integer>> running = tasks.stream().map(pool::submit).toList();
             // Fast scans must not finish before the writers have started.
-            for (int i = 0; i < 300 || (batches.getCount() > 0 && !running.get(0).isDone()); i++) {
+            for (int i = 0;
+                    i < 300 || (batches.getCount() > 0 && !running.get(0).isDone());
+                    i++) {
                 for (byte writer = 0; writer < writers; writer++) {
                     List<Map.Entry<byte[], byte[]>> seen =
                             entries(KeySpace.RECORDS, new byte[] {writer}, new byte[] {(byte) (writer + 1)});
