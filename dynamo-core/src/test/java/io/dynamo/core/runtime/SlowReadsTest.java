@@ -23,6 +23,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A thread that serves a connection does not keep waiting for the disk. The test's thread plays that part. */
 class SlowReadsTest {
@@ -53,7 +55,7 @@ class SlowReadsTest {
     @Test
     void scanThatWaitsForOneEntryInAHundred_freesTheThread() {
         long step = node.readLatency().start();
-        for (int i = 0; i < 1_000; i++) {
+        for (int i = 0; i < 10_000; i++) {
             runtime.advance(i % 100 == 0 ? MILLI : 1_000);
             step = node.readLatency().step(step);
         }
@@ -101,11 +103,29 @@ class SlowReadsTest {
     void readsNearTheThreshold_switchBothWays() {
         for (long micros : new long[] {90, 110, 90}) {
             onRead = () -> runtime.advance(micros * 1_000);
-            for (int i = 0; i < 300; i++) {
+            for (int i = 0; i < 2_000; i++) {
                 get();
             }
             assertThat(runsInline()).isEqualTo(micros < 100);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "150, 1, 500, true", // the page cache of a busy machine
+        "1000, 8, 500, true", // the same, with a few misses
+        "1000, 8, 0, false",
+        "10000, 50, 50, false", // rare misses that take most of the time
+        "1000, 1, 100000, false" // a slow disk under light load
+    })
+    void lanesStayInline_unlessReadsAreLongOrTakeMostOfTheTime(long micros, int oneIn, long gap, boolean isInline) {
+        for (int i = 0; i < 1_000; i++) {
+            long readMicros = i % oneIn == 0 ? micros : 20;
+            onRead = () -> runtime.advance(readMicros * 1_000);
+            runtime.advance(gap * 1_000);
+            get();
+        }
+        assertThat(runsInline()).isEqualTo(isInline);
     }
 
     @Test
