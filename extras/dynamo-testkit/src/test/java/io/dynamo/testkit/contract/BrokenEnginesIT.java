@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** {@link StorageEngineContract} fails an engine that breaks one promise, and passes the same engine otherwise. */
-class BrokenEnginesTest {
+class BrokenEnginesIT {
 
     /** A broken promise, with the start of the name of a test that detects it. */
     enum Fault {

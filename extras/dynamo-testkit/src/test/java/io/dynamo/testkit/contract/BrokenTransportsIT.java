@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * {@link TransportContract} fails a transport that breaks one promise. Otherwise it passes the same transport, which
  * loses, duplicates and reorders frames, as it may.
  */
-class BrokenTransportsTest {
+class BrokenTransportsIT {
     private static final int FRAME_BYTES_MAX = 1 << 20;
     private static final String FOUND_BY_TIMEOUT = "(BLOCKS|NEVER)_.*";
 
