@@ -131,6 +131,29 @@ class CallbackTest {
     }
 
     @Test
+    void updateFunctions_thatJoinAPut_allCompleteOnANewNode() {
+        try (LocalCluster cluster = PatientNodes.local(1)) {
+            AsyncStore<String> store = store(cluster).async();
+            CompletableFuture<Void> allStarted = new CompletableFuture<>();
+            List<CompletableFuture<Optional<String>>> all = new ArrayList<>();
+            for (int i = 0; i < 50; i++) {
+                String audit = "audit" + i;
+                all.add(store.update("k" + i, old -> {
+                            allStarted.join();
+                            store.put(audit, "changed", Option.timeout(Duration.ofSeconds(10)))
+                                    .toCompletableFuture()
+                                    .join();
+                            return Optional.of("done");
+                        })
+                        .toCompletableFuture());
+            }
+            allStarted.complete(null);
+
+            all.forEach(one -> assertThat(one.join()).contains("done"));
+        }
+    }
+
+    @Test
     void blockingCalls_workInCallbacks() {
         try (LocalCluster cluster = PatientNodes.local(1)) {
             Store<String> store = store(cluster);
