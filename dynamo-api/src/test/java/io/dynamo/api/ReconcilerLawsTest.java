@@ -121,6 +121,18 @@ final class ReconcilerLawsTest {
     }
 
     @Test
+    void check_mergeThatAppendsInPlace_isFoundBeforeTheValuesGrowLarge() {
+        Reconciler<List<Integer>> addAll = (a, b) -> {
+            assertThat(a.size() + b.size()).isLessThan(10_000);
+            a.addAll(b);
+            return a;
+        };
+
+        assertThatThrownBy(() -> ReconcilerLaws.check(addAll, random -> new ArrayList<>(List.of(random.nextInt(9)))))
+                .hasMessageStartingWith("merge changed its argument");
+    }
+
+    @Test
     void check_secondArrayChangedInPlace_isFoundWithoutACodec() {
         Reconciler<int[]> overwrite = (a, b) -> {
             b[0] = a[0];
