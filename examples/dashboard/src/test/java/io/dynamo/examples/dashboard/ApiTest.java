@@ -273,6 +273,7 @@ class ApiTest {
     @Tag("nightly")
     void unreachableHint_antiEntropyRepairsTheStaleReplica() {
         String key = "{\"key\": \"order_9\"}";
+        api.post("/api/merkle/hold", key);
         assertThat(api.post("/api/merkle/fill", key).text("/written")).isEqualTo("1100");
         assertThat(api.post("/api/merkle/fill", key).text("/written"))
                 .as("they are there already")
@@ -282,6 +283,11 @@ class ApiTest {
         String old = list.get(2);
         api.post("/api/nodes/" + old + "/kill", "");
         api.put("/api/data/order_9", "{\"value\": 2, \"context\": \"" + seen + "\"}");
+        // Until a fallback has stored the hint, the coordinator would find another way to the replica.
+        eventually()
+                .untilAsserted(
+                        () -> assertThat(api.get("/api/cluster").at("/hints").findValuesAsString("holder"))
+                                .contains(list.get(3)));
         api.post("/api/nodes/" + list.get(3) + "/kill", "");
         api.post("/api/nodes/" + old + "/revive", "");
 
