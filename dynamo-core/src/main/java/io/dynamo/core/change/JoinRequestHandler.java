@@ -119,8 +119,10 @@ final class JoinRequestHandler {
                     + states.clusterFullName()
                     + ". Data is never merged: join with an empty directory, or remove cluster.seeds";
         }
+        // Both nodes report the reason, so it must say which of them is "here".
+        String viewpoint = " (as seen from node " + services.id() + ")";
         if (!request.cluster().equals(cluster.name())) {
-            return "cluster.name = " + cluster.name() + " here, " + request.cluster() + " there";
+            return "cluster.name = " + cluster.name() + " here, " + request.cluster() + " there" + viewpoint;
         }
         if (JoinProof.lacksSecret(cluster, links.transport())) {
             return NEEDS_SECRET;
@@ -129,11 +131,11 @@ final class JoinRequestHandler {
             return "its cluster.secret differs from the cluster's";
         }
         if (request.protocol() != Heartbeat.PROTOCOL) {
-            return SharedSettings.protocolMismatch(request.protocol());
+            return SharedSettings.protocolMismatch(request.protocol()) + viewpoint;
         }
         List<String> differences = SharedSettings.differences(sharedSettings, request.settings(), current);
         if (!differences.isEmpty()) {
-            return "different configuration: " + String.join("; ", differences);
+            return "different configuration: " + String.join("; ", differences) + viewpoint;
         }
         Address own = states.ownAddress();
         if (own.isLoopback() != request.address().isLoopback()) {

@@ -241,7 +241,8 @@ class DiskLossRecoveryTest {
             cluster.awaitFailureDetection();
             cluster.changeEngine("a", new TestEngine());
             assertThatThrownBy(() -> cluster.start("a", "limits.value", "2MiB"))
-                    .hasMessageContaining("was refused: different configuration");
+                    .hasMessageContaining("was refused: different configuration")
+                    .hasMessageFindingMatch("2097152 bytes there \\(as seen from node [bc]\\)");
             // Its settings change after a seed has admitted it, and before its first heartbeat.
             cluster.network.lose(message -> message.touches("a") && !message.isOfJoin());
             cluster.start("a");
