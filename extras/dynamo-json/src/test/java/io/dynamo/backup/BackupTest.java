@@ -256,7 +256,7 @@ class BackupTest {
     }
 
     @Test
-    @DisabledOnOs(OS.WINDOWS)
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "creates a symbolic link")
     void symbolicLink_isKept_andItsTargetIsWritten() throws IOException {
         try (LocalCluster cluster = cluster(1)) {
             Path link = Files.createSymbolicLink(file.resolveSibling("latest"), file.getFileName());

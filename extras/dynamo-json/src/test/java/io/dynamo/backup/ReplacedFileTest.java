@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A scheduled backup replaces the file during a restore: by renaming, or in place as shell redirection does. */
-@DisabledOnOs(OS.WINDOWS)
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "replaces an open file")
 class ReplacedFileTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
