@@ -14,6 +14,7 @@ import com.microsoft.playwright.options.ReducedMotion;
 import io.dynamo.api.DynamoConfig;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -109,6 +110,32 @@ class RoughUsePageIT extends PageFixture {
 
             assertThat(page.locator("#health")).hasText("All 4 nodes are up");
             assertThat(pairs).not().containsText("E");
+        }
+    }
+
+    @Test
+    void progressFromBeforeAClick_doesNotSwitchTheBackgroundWritesOnAgain() {
+        try (BrowserContext context = window(1280, 800)) {
+            Object running = open(context).evaluate("""
+                    async () => {
+                      const { Cluster } = await import("./cluster.js");
+                      const cluster = new Cluster();
+                      await cluster.load();
+                      await cluster.setWorkload(true, false);
+                      const earlier = cluster.workload;
+                      const receive = (data) => { cluster.handleEvent({ type: "workload", data }); return cluster.workload.running; };
+                      const stopping = cluster.setWorkload(false, false);
+                      const beforeResponse = receive(earlier);
+                      await stopping;
+                      const afterResponse = receive(earlier);
+                      const other = new Cluster();
+                      await other.load();
+                      await other.setWorkload(true, false);
+                      return { beforeResponse, afterResponse, startedElsewhere: receive(other.workload) };
+                    }""");
+
+            assertThat(running)
+                    .isEqualTo(Map.of("beforeResponse", false, "afterResponse", false, "startedElsewhere", true));
         }
     }
 

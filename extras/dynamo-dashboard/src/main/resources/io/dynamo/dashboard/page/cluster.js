@@ -172,7 +172,7 @@ export class Cluster {
     if (type === "cluster") this.applyState(data, number);
     if (type === "key") this.applyKeyDetails(data);
     if (type === "log") { this.events.unshift(data); this.events.length = Math.min(this.events.length, LINES_MAX); }
-    if (type === "workload") this.workload = data;
+    if (type === "workload" && data.revision >= this.workload.revision) this.workload = data;
     if (type === "keys") this.applyBackgroundWrites(data);
     if (type === "gossip") { this.talks = data.talks; this.emit({ type: "gossip" }); }
     if (type === "comparison") { this.exchanges = [data, ...this.exchanges].slice(0, 100); this.emit({ type: "movement", movement: repairStory(data) }); }
@@ -448,15 +448,15 @@ export class Cluster {
   heal() { return this.change("POST", "heal"); }
   configure(change) { return this.change("POST", "cluster/config", change); }
 
-  /** Starts or stops the background writes. The page shows the requested state before the server confirms it. */
+  /** Starts or stops the background writes. The page shows the requested state at once, and ignores reports from before the request. */
   async setWorkload(isOn, chaos) {
     const before = this.workload;
-    const asked = (this.workload = { ...before, running: isOn, chaos });
+    const asked = (this.workload = { ...before, revision: before.revision + 1, running: isOn, chaos });
     try {
       const answer = await callApi(isOn ? "POST" : "DELETE", "workload", isOn ? { chaos } : undefined);
       if (this.workload === asked) this.workload = answer; // otherwise the stream has sent a newer state
     } catch (e) {
-      this.workload = before;
+      this.workload = { ...before, revision: 0 }; // the outcome is unknown, so accept any report
       throw e;
     }
   }

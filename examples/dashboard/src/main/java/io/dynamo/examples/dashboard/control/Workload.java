@@ -45,12 +45,14 @@ final class Workload implements AutoCloseable {
     /**
      * The progress of the workload.
      *
+     * @param revision increases with each start and stop, so that the page can recognize a report from before its request
      * @param refused how many writes were not acknowledged; some may still have been stored
      * @param lost how many acknowledged writes no replica has
      * @param found how many writes the last complete check found; 0 while there is a fault
      * @param measured the measurements for each setting of N, R and W that the workload has run with
      */
     record Progress(
+            long revision,
             boolean running,
             boolean chaos,
             long acknowledged,
@@ -81,6 +83,7 @@ final class Workload implements AutoCloseable {
     });
     private final String prefix = "load-" + Long.toString(clock.millis(), Character.MAX_RADIX) + "-";
     private List<Future<?>> clients = List.of();
+    private long revision;
     private boolean isWatched;
     private final Map<Config, MeasuredSetting> measured = new ConcurrentHashMap<>();
     private volatile long found;
@@ -130,10 +133,12 @@ final class Workload implements AutoCloseable {
     synchronized void stop() {
         clients.forEach(client -> client.cancel(false));
         clients = List.of();
+        revision++;
     }
 
     synchronized Progress progress() {
         return new Progress(
+                revision,
                 !clients.isEmpty(),
                 isChaotic.getAsBoolean(),
                 acknowledged.get(),

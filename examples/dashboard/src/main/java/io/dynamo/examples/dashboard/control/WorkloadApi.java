@@ -30,12 +30,12 @@ final class WorkloadApi implements AutoCloseable {
         Input.onlyFields(body, List.of("writesPerSecond", "chaos"));
         int rate = Input.number(body, "writesPerSecond", 1, RATE_MAX).orElse(RATE);
         boolean isChaotic = Input.flag(body, "chaos", false);
-        workload.start(rate);
         if (isChaotic) {
             chaos.start();
         } else {
             chaos.stop();
         }
+        workload.start(rate); // last, because the new revision must include both changes
         return workload.progress();
     }
 
