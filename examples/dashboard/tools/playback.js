@@ -15,7 +15,7 @@
   history.replaceState(null, "", `#story=${story}&step=${firstStep}`);
   document.documentElement.classList.toggle("skipping", firstStep > 1);
 
-  const loaded = fetch(`recordings/${story}.json`).then((response) => response.json()).then(withEarlyContexts);
+  const loaded = fetch(`recordings/${story}.json`).then((response) => response.json()).then(withCompleteVersions);
   const [realNow, realTimeout] = [Date.now, setTimeout];
   const streams = new Set();
   const emit = (type, init) => streams.forEach((stream) => stream.dispatchEvent(new MessageEvent(type, init)));
@@ -46,11 +46,17 @@
   });
   addEventListener("popstate", () => location.reload());
 
-  /** A version's context may be recorded after the response to its put. A page that is ahead would then send a read that was never recorded. */
-  function withEarlyContexts(entries) {
-    const contexts = new Map();
+  /**
+   * A version's context and parents may be recorded after the response to its put. A page that is ahead would then show
+   * an incomplete vector clock, or send a read that was never recorded.
+   */
+  function withCompleteVersions(entries) {
+    const complete = new Map();
     for (const { key, versions = [] } of entries.flatMap(({ events = [] }) => events).filter(({ type }) => type === "key").map(({ data }) => data).reverse()) {
-      for (const version of versions) contexts.set(`${key} ${version.id}`, (version.context ??= contexts.get(`${key} ${version.id}`)));
+      for (const version of versions) {
+        if (version.context) complete.set(`${key} ${version.id}`, version);
+        else Object.assign(version, complete.get(`${key} ${version.id}`));
+      }
     }
     return entries;
   }

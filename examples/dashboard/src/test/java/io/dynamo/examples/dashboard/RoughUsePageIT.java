@@ -140,6 +140,27 @@ class RoughUsePageIT extends PageFixture {
     }
 
     @Test
+    void write_whoseParentsArriveAfterItsResponse_isShownWithThem() {
+        try (BrowserContext context = window(1280, 800)) {
+            Object parents = open(context).evaluate("""
+                    async () => {
+                      const { Cluster } = await import("./cluster.js");
+                      const cluster = new Cluster();
+                      await cluster.load();
+                      const put = async (body) => (await fetch("api/data/late", { method: "PUT", body: JSON.stringify(body) })).json();
+                      const response = await put({ value: 2, context: (await put({ value: 1 })).context });
+                      const history = await (await fetch("api/versions/late")).json();
+                      cluster.applyKeyDetails({ ...history, versions: history.versions.map((version) => ({ ...version, parents: [], context: null })) });
+                      setTimeout(() => cluster.applyKeyDetails(history));
+                      const story = await cluster.buildStory("put", "late", { ...response, traceId: null });
+                      return story.version.parents.length;
+                    }""");
+
+            assertThat(parents).isEqualTo(1);
+        }
+    }
+
+    @Test
     void keyThatIsOpenedDuringAStep_getsNoWriteOfTheStory() {
         try (BrowserContext context = window(1280, 800)) {
             Page page = open(context);

@@ -369,9 +369,12 @@ export class Cluster {
     return withResponse(storyOf(trace ?? { operation: kind, key, entry: via, messages: [], preferenceList: this.preferenceListOf(key), n: this.config.n }, this.config), answer, problem, this.versions.get(key) ?? [], this.latest(key));
   }
 
-  /** Waits briefly for the event that describes a written version, which may arrive after the response. */
+  /**
+   * Waits briefly for the event that has a written version's context, which may arrive after the response.
+   * Earlier events may lack the version's parents, and so part of its vector clock.
+   */
   async awaitVersion(key, { version }) {
-    for (let tries = 0; version && tries < 20 && !(this.versions.get(key) ?? []).some(({ name }) => name === version); tries++) await new Promise((done) => setTimeout(done, 25));
+    for (let tries = 0; version && tries < 20 && !(this.versions.get(key) ?? []).some(({ name, context }) => name === version && context); tries++) await new Promise((done) => setTimeout(done, 25));
   }
 
   // --- hinted handoff
