@@ -195,6 +195,10 @@ final class Quorum {
         return anyCall(call -> call.isOpen() && call.peer.isUp());
     }
 
+    boolean awaitsHealthyPrimary() {
+        return anyCall(call -> call.isPrimary && call.isOpen() && call.peer.isUp());
+    }
+
     /** Returns the first list in which the quorum is not met; null if there is none. */
     @Nullable
     PreferenceList unmetList() {

@@ -2,6 +2,7 @@ package io.dynamo.core.coordinator;
 
 import io.dynamo.api.ReplicaAnswer.Status;
 import io.dynamo.api.Trace;
+import io.dynamo.core.coordinator.QuorumHold.Reason;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.replica.StorePolicy;
 import io.dynamo.core.wire.Message;
@@ -25,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  *       the plan (a sloppy quorum, §4.6). A slow replica is also sent the request again, and its late answer counts.
  *   <li>Ring change: if the primaries have changed when the {@link Quorum} is met, the new ones are asked too.
  * </ul>
+ *
+ * <p>A {@link QuorumHold} may delay the result after the quorum is met.
  */
 abstract class QuorumRequest extends CoordinatedRequest {
     /** The timeout has room for this many sends, however distant the replicas are. */
@@ -43,12 +46,8 @@ abstract class QuorumRequest extends CoordinatedRequest {
     /** Waits for late answers end at multiples of this, so that many requests share one timer. */
     private static final long STRAGGLERS_END_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    /** A request waits for primaries that may answer soon for its timeout divided by this. */
-    private static final int PRIMARY_WAIT_DIVISOR = 3;
-    /** How often a request that waits for primaries checks whether their links have returned. */
-    private static final long RELINK_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-
     final Quorum quorum;
+    final QuorumHold hold;
     final List<ReplicaCall> calls;
 
     private final Peer[] replicaPlan;
@@ -61,8 +60,6 @@ abstract class QuorumRequest extends CoordinatedRequest {
     private long lastAskNanos;
     // Suspends evaluate() while several replicas are being asked, because this node may answer synchronously.
     private boolean isAsking;
-    // Until when, counted from its start, the request may wait for primaries; 0 if it has not had to.
-    private long primaryWaitEndNanos;
     private boolean hasResult;
     private boolean isFinished;
 
@@ -74,6 +71,7 @@ abstract class QuorumRequest extends CoordinatedRequest {
             @Nullable TraceRecorder recorder) {
         super(coordinator, store, timeoutNanos, recorder);
         this.quorum = quorum;
+        this.hold = new QuorumHold(quorum, timeoutNanos, retryBaseNanos);
         this.calls = quorum.calls();
         this.backlogNanos = Math.min(timeoutNanos / SENDS_MIN, coordinator.backlogNanos());
         this.resendNanos = Math.max(
@@ -205,7 +203,7 @@ abstract class QuorumRequest extends CoordinatedRequest {
             recordSendReason("hedge");
             askNext();
         }
-        if (primaryWaitEndNanos > 0) {
+        if (hold.hasAwaitedPrimary()) {
             askRelinkedPrimaries();
         }
         int newlyOverdue = 0;
@@ -227,7 +225,7 @@ abstract class QuorumRequest extends CoordinatedRequest {
         for (; newlyOverdue > 0; newlyOverdue--) {
             askNext();
         }
-        resendNanos = primaryWaitEndNanos > 0 ? resendNanos : withBackoff(resendNanos);
+        resendNanos = hold.hasAwaitedPrimary() ? resendNanos : withBackoff(resendNanos);
         isAsking = false;
         evaluate();
     }
@@ -366,10 +364,12 @@ abstract class QuorumRequest extends CoordinatedRequest {
         }
         while (!hasResult) {
             boolean isMet = quorum.isMet();
-            if (isMet && awaitsPrimaries()) {
+            Reason held = isMet ? hold.reason(elapsedNanos(), resendNanos) : Reason.NONE;
+            // The other reasons wait for open calls, but a missing primary may not even be connected yet.
+            if (held == Reason.MISSING_PRIMARY) {
                 scheduleWake();
                 return;
-            } else if (isMet && maySucceed() && !askNewPrimaries()) {
+            } else if (isMet && areAnswersSufficient() && held == Reason.NONE && !askNewPrimaries()) {
                 hasResult = true;
                 succeed();
             } else if (!primariesNeededAsFallbacks().isEmpty()) {
@@ -396,36 +396,6 @@ abstract class QuorumRequest extends CoordinatedRequest {
         }
     }
 
-    /**
-     * Returns whether a quorum that relies on fallbacks should wait for a primary, so that reads and writes meet there.
-     * After the wait, the fallbacks count (ADR 0022).
-     */
-    private boolean awaitsPrimaries() {
-        if (quorum.isMetByPrimaries() || quorum.unansweredPrimaries().noneMatch(this::mayAnswerSoon)) {
-            return false;
-        }
-        if (primaryWaitEndNanos == 0) {
-            primaryWaitEndNanos = elapsedNanos() + (deadlineNanos - startNanos) / PRIMARY_WAIT_DIVISOR;
-        }
-        return elapsedNanos() < primaryWaitEndNanos;
-    }
-
-    private boolean mayAnswerSoon(Peer primary) {
-        // Another member answers after this node was isolated, or only after a resend: the fault was probably at this
-        // node, whose links now return one by one.
-        if (quorum.anyCall(call -> call.isOk()
-                && !call.peer.isSelf()
-                && (primary.isExpectedBack() || (call.isOverdue && primary.isLinked())))) {
-            return true;
-        }
-        // A write that has asked a primary over a fast network has its own, shorter wait.
-        boolean hasOwnWait = quorum.isWrite()
-                && primaryWaitEndNanos == 0
-                && quorum.callTo(primary) != null
-                && 2 * primary.longestTripNanos() <= resendNanos;
-        return primary.isUp() && !hasOwnWait;
-    }
-
     private void askRelinkedPrimaries() {
         quorum.unansweredPrimaries().filter(Peer::isLinked).forEach(primary -> {
             ReplicaCall call = quorum.callTo(primary);
@@ -438,8 +408,8 @@ abstract class QuorumRequest extends CoordinatedRequest {
         });
     }
 
-    /** Returns whether the request may succeed now that the quorum is reached. */
-    boolean maySucceed() {
+    /** Returns whether the answers contain all that the request needs, now that there are enough of them. */
+    boolean areAnswersSufficient() {
         return true;
     }
 
@@ -450,11 +420,6 @@ abstract class QuorumRequest extends CoordinatedRequest {
 
     /** Returns the delay after which replicas that have answered are asked again; 0 for never. */
     long askAgainNanos() {
-        return 0;
-    }
-
-    /** Returns the time after which {@link #maySucceed} may turn true without another answer; 0 if it cannot. */
-    long maxWaitNanos() {
         return 0;
     }
 
@@ -496,12 +461,7 @@ abstract class QuorumRequest extends CoordinatedRequest {
             long late = now + Math.min(STRAGGLER_NANOS_MAX, Math.max(STRAGGLER_NANOS, wait)) + STRAGGLERS_END_NANOS;
             wake = late - Math.floorMod(late, STRAGGLERS_END_NANOS);
         } else {
-            if (startNanos + maxWaitNanos() > now) {
-                wake = Math.min(wake, startNanos + maxWaitNanos());
-            }
-            if (primaryWaitEndNanos > 0) {
-                wake = Math.min(wake, now + RELINK_CHECK_NANOS);
-            }
+            wake = Math.min(wake, startNanos + hold.nextCheckNanos(now - startNanos));
             if (askAgainNanos() > 0) {
                 wake = Math.min(wake, Math.max(now + 1, lastAskNanos + askAgainNanos()));
             }

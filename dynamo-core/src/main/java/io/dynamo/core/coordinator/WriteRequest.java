@@ -49,11 +49,6 @@ final class WriteRequest extends QuorumRequest {
     private static final long NO_HEDGE_NANOS = Long.MAX_VALUE / 2;
     /** A joining node that no fallback can replace is asked this many times per retry base (normally one second). */
     private static final int JOINING_TRIES = 16;
-    /**
-     * A write waits for slow primaries for the retry base divided by this, before it settles for fallbacks. A
-     * forwarding node waits twice as long for its coordinator.
-     */
-    private static final int SLOW_PRIMARY_DIVISOR = 16;
 
     private final StoredKey key;
     private final WriteCommand command;
@@ -302,7 +297,7 @@ final class WriteRequest extends QuorumRequest {
      */
     @Override
     List<Peer> primariesNeededAsFallbacks() {
-        boolean isDue = quorum.isJoint() && (!isPrimaryExpected() || elapsedNanos() >= resendNanos);
+        boolean isDue = quorum.isJoint() && (!quorum.awaitsHealthyPrimary() || elapsedNanos() >= resendNanos);
         // unmet is the first set of primaries, current or future, that lacks its quorum.
         PreferenceList unmet = isDue && coordinator.primaries().isMoving(key) ? quorum.unmetList() : null;
         if (unmet == null || quorum.hasEnoughAnswers(unmet)) {
@@ -314,30 +309,6 @@ final class WriteRequest extends QuorumRequest {
                 .filter(peer -> quorum.hasAcknowledged(peer) && !unmet.isPrimary(peer))
                 .filter(peer -> calls.stream().noneMatch(call -> call.peer == peer && !call.isPrimary))
                 .toList();
-    }
-
-    /**
-     * Lets a quorum that relies on fallbacks succeed only when all healthy primaries have answered, or after a short
-     * wait. So as long as W primaries are healthy, they have the write, and the next read finds it.
-     */
-    @Override
-    boolean maySucceed() {
-        return quorum.isMetByPrimaries() || !isPrimaryExpected() || elapsedNanos() >= maxWaitNanos();
-    }
-
-    private boolean isPrimaryExpected() {
-        return quorum.anyCall(call -> call.isPrimary && call.isOpen() && call.peer.isUp());
-    }
-
-    /** Returns how long to wait for slow primaries; 0 if no fallback was asked, as there is none to settle for. */
-    @Override
-    long maxWaitNanos() {
-        for (ReplicaCall call : calls) {
-            if (!call.isPrimary) {
-                return retryBaseNanos / SLOW_PRIMARY_DIVISOR + awaitedDistanceNanos();
-            }
-        }
-        return 0;
     }
 
     /**

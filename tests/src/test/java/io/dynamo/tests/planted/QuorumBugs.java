@@ -37,7 +37,7 @@ final class QuorumBugs {
                     .inProfile("swarm")
                     .failsTest("ReadTest", "missingOnTheFastestReplica_doesNotWinOverAValue"),
             PlantedBug.named("a read ignores its session")
-                    .in("ReadRequest", "return session.isSatisfiedBy(merged) && ", "return ")
+                    .in("ReadRequest", "return session.isSatisfiedBy(merged);", "return true;")
                     .breaks("I7")
                     .inProfile("swarm")
                     .failsTest("SessionTest", "readThroughAnotherNode_findsTheSessionsOwnWrite"),
