@@ -4,6 +4,7 @@ import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.embedded.EmbeddedNode;
 import io.dynamo.core.node.BoundTransport;
 import io.dynamo.core.node.NodeCore;
+import io.dynamo.core.runtime.ReadLatency;
 import io.dynamo.core.runtime.StopReason;
 import io.dynamo.spi.Durability;
 import io.dynamo.spi.StorageException;
@@ -11,6 +12,7 @@ import io.dynamo.spi.Transport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +57,7 @@ public final class SimulatedMachine {
         public @Nullable NodeCore core;
         public @Nullable EmbeddedNode node;
         public boolean isStopping;
+        private Runnable endSlowRead = () -> {};
 
         public Run(VirtualRuntime runtime, Transport transport) {
             this.runtime = runtime;
@@ -98,6 +101,23 @@ public final class SimulatedMachine {
                 cluster.after(RESTART_DELAY, () -> cluster.restart(member.id()));
             }
         });
+    }
+
+    /** Reports a read that does not end to the running node, so that its lanes move to disk threads. */
+    VirtualRuntime slowReads() {
+        Run current = Objects.requireNonNull(run);
+        ReadLatency latency = Objects.requireNonNull(current.core).services().readLatency();
+        long startNanos = latency.start();
+        current.endSlowRead = () -> latency.end(startNanos);
+        return current.runtime;
+    }
+
+    void endReadFaults() {
+        if (run != null) {
+            run.runtime.endReadFaults();
+            run.endSlowRead.run();
+            run.endSlowRead = () -> {};
+        }
     }
 
     public int port() {

@@ -387,6 +387,21 @@ public final class VirtualCluster {
         machine(id).disk.setHung(isHung);
     }
 
+    /** Makes one read of a node hang until {@link #heal}, which blocks one of its lanes. */
+    public void hangRead(String id) {
+        machine(id).slowReads().hangNextDiskTask();
+    }
+
+    /** Makes the lanes of a node wait for the disk before each drain, until {@link #heal}. */
+    public void lagLanes(String id, Duration lag) {
+        machine(id).slowReads().setDiskThreadLag(lag.toNanos());
+    }
+
+    /** Limits the bandwidth of a node's network connection in each direction, until {@link #heal}. */
+    public void limitBandwidth(String id, long bytesPerSecond) {
+        network.limitBandwidth(machine(id).port(), bytesPerSecond);
+    }
+
     public void after(Duration delay, Runnable task) {
         scheduler.at(scheduler.nowNanos() + delay.toNanos(), null, task);
     }
@@ -428,6 +443,7 @@ public final class VirtualCluster {
             machine.disk.setDelayFactor(1);
             machine.disk.setFull(false);
             machine.disk.setHung(false);
+            machine.endReadFaults();
             if (machine.isStopping()) {
                 machine.stopCleanly(machine.run);
             }

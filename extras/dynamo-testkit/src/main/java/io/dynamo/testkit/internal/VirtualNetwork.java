@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Simulates a network that loses, duplicates, delays and reorders {@linkplain Frame frames}, at the rates in its
- * profile. Links can also be disconnected, slowed down, or <em>clogged</em>: frames are held, then arrive at once.
+ * profile. Links can also be disconnected, slowed down, limited in bandwidth, or <em>clogged</em>: frames are held,
+ * then arrive at once.
  *
  * <p>Nodes are identified by their ports. A link is one direction between two ports, packed into a {@code long}.
  */
@@ -33,6 +34,9 @@ public final class VirtualNetwork {
     private final Map<Integer, String> zones = new TreeMap<>();
     // The time that a frame travels from one zone to another.
     private final Map<String, Map<String, Long>> travelNanos = new TreeMap<>();
+    // The connections of limited bandwidth, by the port that they lead to or from.
+    private final Map<Integer, Bottleneck> inbound = new TreeMap<>();
+    private final Map<Integer, Bottleneck> outbound = new TreeMap<>();
     private final Set<String> isolatedZones = new TreeSet<>();
     private boolean isTraced = true;
     private long latestArrivalNanos;
@@ -69,7 +73,7 @@ public final class VirtualNetwork {
     }
 
     /** Leaves further frames out of the trace, which saves encoding and hashing them. */
-    void stopTracing() {
+    public void stopTracing() {
         isTraced = false;
     }
 
@@ -102,6 +106,12 @@ public final class VirtualNetwork {
         slowness.put(port, factor);
     }
 
+    /** Limits the bytes per second that a node sends, and those that it receives. Frames queue without a limit. */
+    void limitBandwidth(int port, long bytesPerSecond) {
+        inbound.put(port, new Bottleneck(bytesPerSecond));
+        outbound.put(port, new Bottleneck(bytesPerSecond));
+    }
+
     void setZone(int port, String zone) {
         zones.put(port, zone);
     }
@@ -125,6 +135,8 @@ public final class VirtualNetwork {
         disconnections.clear();
         cloggedUntilNanos.clear();
         slowness.clear();
+        inbound.clear();
+        outbound.clear();
     }
 
     public boolean isDisconnected(int fromPort, int toPort) {
@@ -173,13 +185,24 @@ public final class VirtualNetwork {
         delay *= Math.max(slowness.getOrDefault(from, 1), slowness.getOrDefault(to, 1));
         Map<String, Long> travel = travelNanos.get(zone(from));
         delay += travel == null ? 0 : travel.getOrDefault(zone(to), 0L);
-        long arrival = Math.max(scheduler.nowNanos() + delay, cloggedUntilNanos.getOrDefault(link(from, to), 0L));
+        long sentNanos = pass(inbound.get(to), frame, pass(outbound.get(from), frame, scheduler.nowNanos()));
+        long arrival = Math.max(sentNanos + delay, cloggedUntilNanos.getOrDefault(link(from, to), 0L));
         if (profile.inOrder()) {
             arrival = Math.max(arrival, lastArrival.getOrDefault(link(from, to), 0L));
             lastArrival.put(link(from, to), arrival);
         }
         latestArrivalNanos = Math.max(latestArrivalNanos, arrival);
         scheduler.at(arrival, null, () -> arrive(from, to, frame, intendedReceiver));
+    }
+
+    /** Returns when a frame that reaches a bottleneck at the given time has passed it. */
+    private static long pass(@Nullable Bottleneck bottleneck, Frame frame, long nanos) {
+        if (bottleneck == null) {
+            return nanos;
+        }
+        bottleneck.freeNanos = Math.max(bottleneck.freeNanos, nanos)
+                + frame.bytes().length * 1_000_000_000L / bottleneck.bytesPerSecond;
+        return bottleneck.freeNanos;
     }
 
     private void arrive(int from, int to, Frame frame, VirtualTransport intendedReceiver) {
@@ -200,6 +223,15 @@ public final class VirtualNetwork {
             trace.recordFrame(scheduler.nowNanos(), scheduler.eventCount(), from, to, frame.bytes());
         }
         receiver.receive(frame);
+    }
+
+    private static final class Bottleneck {
+        final long bytesPerSecond;
+        long freeNanos;
+
+        Bottleneck(long bytesPerSecond) {
+            this.bytesPerSecond = bytesPerSecond;
+        }
     }
 
     private final class VirtualTransport implements Transport {

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the tasks of one incarnation of a node (one process, from start to stop) in virtual time. The tasks are dropped
@@ -23,6 +24,9 @@ public final class VirtualRuntime implements NodeRuntime {
     private final SeededRandom interleaving;
     private boolean alive = true;
     private long pausedUntilNanos;
+    private long diskThreadLagNanos;
+    private boolean hangsNextDiskTask;
+    private @Nullable Runnable hungDiskTask;
 
     /** Creates a runtime. The name identifies the node and its incarnation, and selects the random streams. */
     public VirtualRuntime(VirtualScheduler scheduler, String name, VirtualClock clock) {
@@ -52,6 +56,35 @@ public final class VirtualRuntime implements NodeRuntime {
     @Override
     public void execute(Runnable task) {
         scheduler.at(scheduler.nowNanos() + interleaving.below(JITTER_NANOS_MAX), this, task);
+    }
+
+    @Override
+    public void executeBlocking(Runnable task) {
+        if (hangsNextDiskTask) {
+            hangsNextDiskTask = false;
+            hungDiskTask = task;
+        } else {
+            scheduler.at(scheduler.nowNanos() + diskThreadLagNanos + interleaving.below(JITTER_NANOS_MAX), this, task);
+        }
+    }
+
+    /** Delays each task that may wait for the disk. Virtual time cannot pass within a task, so it starts late. */
+    void setDiskThreadLag(long nanos) {
+        diskThreadLagNanos = nanos;
+    }
+
+    /** Holds back the next task that may wait for the disk, as if its first read did not return. */
+    void hangNextDiskTask() {
+        hangsNextDiskTask = true;
+    }
+
+    void endReadFaults() {
+        diskThreadLagNanos = 0;
+        hangsNextDiskTask = false;
+        if (hungDiskTask != null) {
+            execute(hungDiskTask);
+            hungDiskTask = null;
+        }
     }
 
     @Override
