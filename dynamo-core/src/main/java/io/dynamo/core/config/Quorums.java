@@ -68,20 +68,35 @@ public final class Quorums {
         return all().stream().mapToInt(StoreQuorum::n).max().orElseThrow();
     }
 
-    /** Throws {@link IllegalArgumentException} if the wanted N conflicts with a setting of an affected store. */
+    /** Throws {@link IllegalArgumentException} if the wanted quorum conflicts with a setting of an affected store. */
     public static void check(StoreQuorum wanted, NodeSettings settings, Placement placement) {
-        check(wanted, settings.store(wanted.store()), "");
+        Quorums before = new Quorums(settings, placement);
+        check(wanted, settings.store(wanted.store()), before.forStore(wanted.store()), "");
         settings.stores().forEach((name, store) -> {
             if (wanted.store().isEmpty() && !placement.replicas().containsKey(name)) {
                 String advice = " for store " + name + ": set the quorum of that store first";
+                StoreQuorum now = before.forStore(name);
                 checkAtLeast(wanted, "r", store.explicitR().orElse(0), advice);
                 checkAtLeast(wanted, "w", store.explicitW().orElse(0), advice);
-                check(wanted, store, advice);
+                check(wanted, store, now, advice);
+                StoreQuorum next = inherit(name, store, wanted);
+                boolean hasOwn =
+                        store.explicitR().isPresent() || store.explicitW().isPresent();
+                if (hasOwn && now.r() + now.w() > now.n() && next.r() + next.w() <= next.n()) {
+                    throw new IllegalArgumentException("n = " + next.n() + " with r + w = " + (next.r() + next.w())
+                            + "; allowed: r + w above n, as now, so that reads see the last write" + advice);
+                }
             }
         });
     }
 
-    private static void check(StoreQuorum wanted, StoreSettings store, String advice) {
+    private static void check(StoreQuorum wanted, StoreSettings store, StoreQuorum now, String advice) {
+        int primaries = store.defaults().pr() + store.defaults().pw();
+        if (primaries > now.n() && primaries <= wanted.n()) {
+            throw new IllegalArgumentException("n = " + wanted.n() + "; allowed: less than pr + pw = " + primaries
+                    + ", as configured, so that reads see the last write"
+                    + (advice.isEmpty() ? ": change pr or pw first" : advice));
+        }
         checkAtLeast(wanted, "pr", store.defaults().pr(), advice);
         checkAtLeast(wanted, "pw", store.defaults().pw(), advice);
         checkAtLeast(wanted, "durable", store.defaults().durable(), advice);

@@ -28,6 +28,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** N, R and W of stores change on a running cluster. */
 class StoreQuorumTest {
@@ -127,13 +129,40 @@ class StoreQuorumTest {
                 "3",
                 "stores.fixed.w",
                 "3")) {
-            for (int n : List.of(3, 6)) {
-                Membership now = change(cluster, "a", new StoreQuorum("", n, 1, 1));
+            for (int n : List.of(3, 4)) {
+                Membership now = change(cluster, "a", new StoreQuorum("", n, 3, 3));
 
-                assertThat(now.quorum("notes")).isEqualTo(new StoreQuorum("notes", n, 1, 2));
-                assertThat(now.quorum("orders")).isEqualTo(new StoreQuorum("orders", n, 3, 1));
+                assertThat(now.quorum("notes")).isEqualTo(new StoreQuorum("notes", n, 3, 2));
+                assertThat(now.quorum("orders")).isEqualTo(new StoreQuorum("orders", n, 3, 3));
                 assertThat(now.quorum("fixed").w()).isEqualTo(3);
                 assertThat(writers(cluster, "b")).isEqualTo(2);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"r, 1, w, 3, 5, 3, 3", "r, 2, w, 2, 6, 2, 2", "w, 2, pw, 0, 3, 1, 3", "pr, 2, pw, 2, 5, 3, 3"})
+    void newDefaults_thatEndTheOverlapOfAStore_areRefusedUntilItHasItsOwnQuorum(
+            String one, String oneValue, String other, String otherValue, int n, int r, int w) {
+        try (TestCluster cluster = TestCluster.of(
+                3, "cluster.partitions", "4", "stores.notes." + one, oneValue, "stores.notes." + other, otherValue)) {
+            StoreQuorum wanted = new StoreQuorum("", n, r, w);
+            assertThat(refusal(cluster, wanted)).hasMessageContainingAll("store notes", "reads see the last write");
+            assertThatThrownBy(() -> change(cluster, "a", wanted)).hasMessageContaining("store notes");
+
+            StoreQuorum own = new StoreQuorum("notes", 3, 2, 2);
+            change(cluster, "a", own);
+
+            assertThat(change(cluster, "a", wanted).quorums()).containsExactly(wanted, own);
+        }
+    }
+
+    @Test
+    void largerN_thatEndsTheOverlapOfTheDefaultPrAndPw_isRefused() {
+        try (TestCluster cluster = TestCluster.of(3, "cluster.partitions", "4", "quorum.pr", "2", "quorum.pw", "2")) {
+            for (String store : List.of("", "notes")) {
+                assertThat(refusal(cluster, new StoreQuorum(store, 5, 3, 3)))
+                        .hasMessageContainingAll("pr + pw = 4", "change pr or pw first");
             }
         }
     }
