@@ -35,6 +35,14 @@ public interface ClientService {
     /** Counts a call that the transport has rejected because the node is overloaded. */
     void countShed();
 
+    /**
+     * Returns whether a request that had its quorum has recently waited for a primary replica that did not answer.
+     * That takes up to a third of its timeout, and is no sign of overload.
+     *
+     * @param nanos how far to look back
+     */
+    boolean hasAwaitedPrimaryWithin(long nanos);
+
     /** Creates a {@link WriteId} for a client that sent none. */
     WriteId newWriteId();
 

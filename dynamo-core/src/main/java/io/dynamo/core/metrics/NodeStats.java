@@ -23,6 +23,7 @@ public final class NodeStats {
     private final LongAdder failures = new LongAdder();
     private final LongAdder readsWithSiblings = new LongAdder();
     private final LongAdder readRepairs = new LongAdder();
+    private volatile long lastPrimaryWaitNanos = Long.MIN_VALUE;
     private final LongAdder shed = new LongAdder();
     private final LongAdder dropped = new LongAdder();
     private final LongAdder tooOld = new LongAdder();
@@ -142,6 +143,16 @@ public final class NodeStats {
     public void recordForcedChange(String node, List<String> consequences, int lost) {
         lostPartitions.add(lost);
         consequences.forEach(consequence -> LOG.error("node {}: a change was forced although {}", node, consequence));
+    }
+
+    /** Records that a request with a quorum has stopped waiting for a primary replica that did not answer. */
+    public void recordPrimaryWait(long nowNanos) {
+        lastPrimaryWaitNanos = nowNanos;
+    }
+
+    /** Returns whether {@link #recordPrimaryWait} has been called at or after a time. */
+    public boolean hasAwaitedPrimarySince(long nanos) {
+        return lastPrimaryWaitNanos >= nanos;
     }
 
     /** Counts a request that was rejected because of a limit. */

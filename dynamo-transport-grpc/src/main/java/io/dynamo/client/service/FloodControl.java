@@ -47,6 +47,10 @@ final class FloodControl {
         losses.computeIfPresent(connection, (same, lost) -> lost == 1 ? null : lost - 1);
     }
 
+    void forgetLosses(Object connection) {
+        losses.remove(connection);
+    }
+
     /** Counts a call that was refused, or that its client gave up while it waited. */
     void recordLost(Object connection, long nowNanos) {
         if (!hasBacklog && !paused.contains(connection) && losses.merge(connection, 1, Integer::sum) >= LOSSES_MAX) {
