@@ -3,6 +3,7 @@ package io.dynamo.core.admin;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.runtime.NodeServices;
+import io.dynamo.core.runtime.TimeSlice;
 import io.dynamo.proto.PartitionSize;
 import io.dynamo.proto.PartitionSize.StoreSize;
 import io.dynamo.spi.KeySpace;
@@ -29,15 +30,16 @@ final class SizeRequestHandler {
 
     /** Returns the sizes of all stores in a partition. Throws while the partition is recovering from data loss. */
     static PartitionSize measure(NodeServices services, int partition) {
-        if (services.recovery().isAfterLoss() && services.recovery().isIncomplete(partition)) {
+        if (services.recovery().hasLost(partition)) {
             throw new UnavailableException("it is recovering partition " + partition);
         }
         return PartitionSize.newBuilder()
-                .addAllStores(sizes(services.engine(), partition))
+                .addAllStores(sizes(
+                        services.engine(), partition, services.readLatency().startSlice()))
                 .build();
     }
 
-    private static List<StoreSize> sizes(StorageEngine engine, int partition) {
+    private static List<StoreSize> sizes(StorageEngine engine, int partition, TimeSlice slice) {
         List<String> stores = new ArrayList<>();
         String next = firstStore(engine, StoredKey.firstDigestKey(partition), partition);
         while (next != null) {
@@ -46,7 +48,7 @@ final class SizeRequestHandler {
         }
         int parts = Math.min(stores.size(), PARTS_MAX);
         return stores.stream()
-                .map(store -> size(engine, store, partition, parts))
+                .map(store -> size(engine, store, partition, parts, slice))
                 .toList();
     }
 
@@ -57,7 +59,7 @@ final class SizeRequestHandler {
     }
 
     /** Measures a store, using at most {@code 1 / parts} of each limit. */
-    private static StoreSize size(StorageEngine engine, String store, int partition, int parts) {
+    private static StoreSize size(StorageEngine engine, String store, int partition, int parts, TimeSlice slice) {
         byte[] range = StoredKey.storeRange(store, partition);
         long keys = 0;
         long records = 0;
@@ -65,7 +67,7 @@ final class SizeRequestHandler {
         try (StorageEngine.Scan scan = engine.scan(KeySpace.MERKLE, range, StoredKey.endOf(range))) {
             while (scan.hasNext()) {
                 StoredKey key = StoredKey.ofTreeKey(scan.next().getKey());
-                if (records < RECORDS_MAX / parts && bytes < BYTES_MAX / parts) {
+                if (records < RECORDS_MAX / parts && bytes < BYTES_MAX / parts && (slice.hasTime() || records == 0)) {
                     byte[] record = engine.get(KeySpace.RECORDS, key.bytes());
                     records++;
                     bytes += record == null ? 0 : key.bytes().length + record.length;

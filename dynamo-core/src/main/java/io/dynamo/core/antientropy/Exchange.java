@@ -103,7 +103,7 @@ final class Exchange {
         this.partition = partition;
         this.peer = peer;
         this.done = done;
-        this.calls = new ExchangeCalls(antiEntropy.requests, peer, this::giveUp);
+        this.calls = new ExchangeCalls(antiEntropy.requests, peer, partition, this::giveUp);
     }
 
     /** Returns whether this exchange is for the given partition and started at or before the given time. */

@@ -3,7 +3,9 @@ package io.dynamo.core.antientropy;
 import io.dynamo.core.admission.BackgroundMemory;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.PeerRequest;
+import io.dynamo.core.peer.PendingRequest;
 import io.dynamo.core.peer.PendingRequests;
+import io.dynamo.core.peer.TransferRequest;
 import io.dynamo.core.wire.Message;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +13,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the requests of one {@link Exchange} to its peer, and retries them. Gives up after three timeouts in a row. It
+ * Sends the requests of one {@link Exchange} to its peer, and retries them. Gives up after three timeouts in a row,
+ * or after one without a link. It
  * also tracks the memory that the exchange has reserved, so that {@link #stop} can release it.
  */
 final class ExchangeCalls {
@@ -20,15 +23,17 @@ final class ExchangeCalls {
 
     private final PendingRequests pending;
     private final Peer peer;
+    private final int partition;
     private final Runnable onGiveUp;
-    private final List<PeerRequest> inFlight = new ArrayList<>();
+    private final List<PendingRequest> inFlight = new ArrayList<>();
     private final List<BackgroundMemory.Room> reservations = new ArrayList<>();
     private int consecutiveTimeouts;
     private boolean hasEnded;
 
-    ExchangeCalls(PendingRequests pending, Peer peer, Runnable onGiveUp) {
+    ExchangeCalls(PendingRequests pending, Peer peer, int partition, Runnable onGiveUp) {
         this.pending = pending;
         this.peer = peer;
+        this.partition = partition;
         this.onGiveUp = onGiveUp;
     }
 
@@ -50,19 +55,22 @@ final class ExchangeCalls {
         if (hasEnded) {
             return;
         }
-        PeerRequest[] requests = new PeerRequest[1]; // Lets the callback refer to its own request.
-        requests[0] = PeerRequest.ask(pending, peer, request, response -> {
+        PendingRequest[] requests = new PendingRequest[1]; // Lets the callback refer to its own request.
+        Consumer<Message.@Nullable Response> onEnded = response -> {
             inFlight.remove(requests[0]);
             if (hasEnded) {
                 return;
             }
             consecutiveTimeouts = response == null ? consecutiveTimeouts + 1 : 0;
-            if (consecutiveTimeouts >= TIMEOUTS_MAX) {
+            if (consecutiveTimeouts >= TIMEOUTS_MAX || (response == null && !peer.isLinked())) {
                 onGiveUp.run();
             } else {
                 answer.accept(response);
             }
-        });
+        };
+        requests[0] = TransferRequest.isTransfer(request)
+                ? TransferRequest.start(pending, peer, partition, request, onEnded)
+                : PeerRequest.ask(pending, peer, request, onEnded);
         inFlight.add(requests[0]);
     }
 
@@ -86,7 +94,7 @@ final class ExchangeCalls {
 
     void stop() {
         hasEnded = true;
-        inFlight.forEach(PeerRequest::cancel);
+        inFlight.forEach(PendingRequest::onClose);
         inFlight.clear();
         reservations.forEach(BackgroundMemory.Room::release);
         reservations.clear();

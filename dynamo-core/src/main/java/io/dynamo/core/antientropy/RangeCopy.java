@@ -3,17 +3,18 @@ package io.dynamo.core.antientropy;
 import io.dynamo.core.admission.BackgroundMemory;
 import io.dynamo.core.admission.BackgroundRateLimiter;
 import io.dynamo.core.merkle.PartitionSummary;
-import io.dynamo.core.replica.RecordPolicy;
 import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.wire.TransferProtocol.RangeRequest;
 import io.dynamo.core.wire.TransferProtocol.RangeResponse;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
 /**
  * Copies a partition's records in the given stores from another primary replica, in consecutive key ranges
- * (Dynamo §4.9, §6.2). Each range is merged into the local records in one commit before the next one is requested.
+ * (Dynamo §4.9, §6.2). Each range is merged into the local records before the next one is requested.
  *
  * <p>The copy may be incomplete, because the source may be stale or the copy may be interrupted. So the caller compares
  * Merkle trees with all primaries afterwards.
@@ -31,7 +32,7 @@ final class RangeCopy {
     private final Runnable done;
     // The first key of the next range; empty at the start of a store.
     private byte[] nextKey = new byte[0];
-    // The unfinished merges of the current range, plus one until all of them have been started.
+    // The unfinished merges of the current range, plus one while the first ones are being started.
     private int pendingMerges;
     private boolean hasFailed;
     private long copied;
@@ -69,7 +70,7 @@ final class RangeCopy {
         } else if (limiter.tryAcquire(REQUEST_BYTES)) {
             String store = stores.element();
             calls.ask(
-                    new RangeRequest(store, partition, nextKey),
+                    new RangeRequest(store, partition, nextKey, RangeRequest.BYTES_MAX),
                     RangeResponse.class,
                     range -> merge(store, range, room));
         } else {
@@ -83,26 +84,33 @@ final class RangeCopy {
         if (nextKey.length == 0) {
             stores.remove();
         }
-        RecordPolicy policy = antiEntropy.policy(store);
-        pendingMerges = 1;
+        List<Runnable> merges = new ArrayList<>();
         for (RangeResponse.Entry entry : range.entries()) {
             StoredKey key = antiEntropy.storedKey(store, entry.key());
             int bytes = entry.key().length + entry.set().encodedBytes();
             limiter.charge(bytes);
             room.add(bytes);
             if (key.partition() == partition) {
-                pendingMerges++;
-                antiEntropy.replica.merge(key, entry.set(), policy, failure -> {
-                    if (failure == null) {
-                        copied++;
-                        antiEntropy.services.stats().recordExchangeRepair();
-                    }
-                    hasFailed |= failure != null;
-                    onMergeDone(room);
-                });
+                merges.add(() -> merge(key, entry.set(), room));
             }
         }
+        pendingMerges = merges.size() + 1;
+        antiEntropy.services.runInSlices(merges.iterator());
         onMergeDone(room);
+    }
+
+    private void merge(StoredKey key, VersionSet set, BackgroundMemory.Room room) {
+        // The exchange ends before the primaries change, which may happen between two slices.
+        if (!calls.hasEnded()) {
+            antiEntropy.replica.merge(key, set, antiEntropy.policy(key.store()), failure -> {
+                if (failure == null) {
+                    copied++;
+                    antiEntropy.services.stats().recordExchangeRepair();
+                }
+                hasFailed |= failure != null;
+                onMergeDone(room);
+            });
+        }
     }
 
     private void onMergeDone(BackgroundMemory.Room room) {

@@ -2,6 +2,7 @@ package io.dynamo.core.antientropy;
 
 import io.dynamo.core.peer.Caller;
 import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.runtime.TimeSlice;
 import io.dynamo.core.wire.TransferProtocol.RangeRequest;
 import io.dynamo.core.wire.TransferProtocol.RangeResponse;
 import io.dynamo.spi.KeySpace;
@@ -19,11 +20,8 @@ import java.util.Objects;
  */
 final class RangeSender {
 
-    /** The maximum number of records in a range. Each node handles a range in one task, which delays requests. */
+    /** The maximum number of records in a range. */
     static final int RECORDS_MAX = 256;
-
-    /** The maximum number of bytes in a range. A larger record is sent alone. */
-    static final int BYTES_MAX = 256 << 10;
 
     private final AntiEntropy antiEntropy;
     private final Caller caller;
@@ -48,9 +46,14 @@ final class RangeSender {
     void send() {
         findKeys();
         RangeResponse.Entry[] entries = new RangeResponse.Entry[keys.size()];
-        pending += entries.length;
+        TimeSlice slice = antiEntropy.services.startSlice();
         for (int i = 0; i < entries.length; i++) {
             int index = i;
+            if (!slice.hasTime()) {
+                next = keys.get(index).key();
+                break;
+            }
+            pending++;
             antiEntropy.replica.readUncached(keys.get(index), (set, failure) -> {
                 if (set != null && !set.isEmpty()) {
                     entries[index] = new RangeResponse.Entry(keys.get(index).key(), set);
@@ -66,12 +69,13 @@ final class RangeSender {
         byte[] first = StoredKey.engineKey(request.store(), request.partition(), request.from());
         StorageEngine engine = antiEntropy.services.engine();
         long bytes = 0;
+        TimeSlice slice = antiEntropy.services.startSlice();
         try (StorageEngine.Scan scan = engine.scan(KeySpace.RECORDS, first, StoredKey.endOf(prefix))) {
             while (scan.hasNext()) {
                 Map.Entry<byte[], byte[]> record = scan.next();
                 StoredKey key = StoredKey.parse(record.getKey());
                 bytes += record.getKey().length + record.getValue().length;
-                if (keys.size() == RECORDS_MAX || (bytes > BYTES_MAX && !keys.isEmpty())) {
+                if (!slice.hasTime() || keys.size() == RECORDS_MAX || (bytes > request.bytesMax() && !keys.isEmpty())) {
                     next = key.key();
                     return;
                 }

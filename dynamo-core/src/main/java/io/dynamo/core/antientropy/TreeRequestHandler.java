@@ -5,6 +5,7 @@ import io.dynamo.core.merkle.MerkleTree;
 import io.dynamo.core.merkle.PartitionSummary;
 import io.dynamo.core.merkle.TreeNodeId;
 import io.dynamo.core.peer.Caller;
+import io.dynamo.core.peer.LaneServices;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.RequestHandlers;
 import io.dynamo.core.ring.StoredKey;
@@ -77,8 +78,13 @@ final class TreeRequestHandler {
 
     private CompareTreesResponse response(
             CompareTreesRequest request, State state, List<TreeNode> differing, PartitionSummary summary) {
-        // The store name "" asks about the stores that use the default N.
-        boolean isRecovering = antiEntropy.services.isRecovering("", request.partition());
+        // A node that is only copying the partition still has its data, if it is a primary for the default N.
+        LaneServices services = antiEntropy.services;
+        int partition = request.partition();
+        boolean isRecovering = services.recovery().hasLost(partition)
+                || (services.recovery().isIncomplete(partition)
+                        && services.routing().ownRank(partition)
+                                >= services.routing().quorum("").n());
         return new CompareTreesResponse(state, differing, isRecovering, summary);
     }
 

@@ -20,10 +20,11 @@ final class TransferCodec {
                     (out, range) -> out.setRange(Wire.RangeRequest.newBuilder()
                             .setStore(range.store())
                             .setPartition(range.partition())
-                            .setFrom(wrap(range.from()))),
+                            .setFrom(wrap(range.from()))
+                            .setBytesMax(range.bytesMax())),
                     Wire.Envelope::getRange,
                     in -> new RangeRequest(
-                            in.getStore(), in.getPartition(), in.getFrom().toByteArray())),
+                            in.getStore(), in.getPartition(), in.getFrom().toByteArray(), in.getBytesMax())),
             Row.of(
                     MessageCase.RANGE_RESPONSE,
                     RangeResponse.class,

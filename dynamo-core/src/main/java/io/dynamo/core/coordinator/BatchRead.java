@@ -50,7 +50,9 @@ final class BatchRead extends BatchRequest<Optional<CoordinatedRead>> {
     void start(List<StoredKey> keys) {
         for (StoredKey key : keys) {
             // Skips a staged record: a client must not see a version that may be lost.
-            if (isBatchable(key) && !coordinator.replica().isStaged(key) && !coordinator.mayPrimariesLackWrites(key)) {
+            if (isBatchable(key)
+                    && !coordinator.replica().isStaged(key)
+                    && coordinator.writableNodesToRead(store.name(), key.partition(), required) == 0) {
                 addIfEligible(key);
             }
             addResult(Optional.empty());

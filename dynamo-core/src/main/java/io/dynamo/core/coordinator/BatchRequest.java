@@ -5,6 +5,7 @@ import io.dynamo.core.peer.RoutingTable;
 import io.dynamo.core.replica.StorePolicy;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.runtime.Lane;
+import io.dynamo.core.runtime.TimeSlice;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaRequest;
@@ -34,12 +35,13 @@ abstract class BatchRequest<R> extends CoordinatedRequest {
 
     final List<Item> items = new ArrayList<>();
     final ReplicaCall self;
+    final int required;
 
     private final RoutingTable routing;
-    private final int required;
     private final CompletableFuture<List<R>> result;
     private final List<R> results = new ArrayList<>();
     private final Map<Peer, Share> unanswered = new LinkedHashMap<>();
+    private final TimeSlice slice;
     private long messageBytes;
     private long loadedBytes;
     private boolean isFinished;
@@ -60,6 +62,7 @@ abstract class BatchRequest<R> extends CoordinatedRequest {
         this.routing = coordinator.routing();
         this.required = required;
         this.result = result;
+        this.slice = coordinator.startSlice();
         // The argument true marks a call to a primary, as opposed to a fallback.
         this.self = new ReplicaCall(coordinator.self(), true);
     }
@@ -81,8 +84,8 @@ abstract class BatchRequest<R> extends CoordinatedRequest {
     void onFinished() {}
 
     /**
-     * Returns whether a key can be batched: the batch has room, this node is a primary, all primaries are up, and the
-     * key is not traced. Its partition must neither be moving to other nodes nor be recovering from data loss.
+     * Returns whether a key can be batched: the batch has room and time, this node is a primary, all primaries are up,
+     * and the key is not traced. Its partition must neither be moving to other nodes nor be recovering from data loss.
      */
     final boolean isBatchable(StoredKey key) {
         for (Peer primary : coordinator.primaries().findAll(key)) {
@@ -92,9 +95,10 @@ abstract class BatchRequest<R> extends CoordinatedRequest {
         }
         return loadedBytes < LOADED_BYTES_MAX
                 && hasRoomFor(0)
+                && slice.hasTime()
                 && coordinator.primaries().owns(key)
                 && !coordinator.primaries().isMoving(key)
-                && !coordinator.isRecovering(key.store(), key.partition())
+                && !coordinator.isRecovering(key.partition())
                 && !coordinator.events().isTraced(key);
     }
 

@@ -44,7 +44,7 @@ final class CompleteReadRequest extends PendingRequest {
     void start() {
         PreferenceList list = PreferenceList.of(routing, key.store(), key.partition());
         for (Peer member : routing.members()) {
-            if (member.isSelf() ? coordinator.isRecovering(key.store(), key.partition()) : !member.isUp()) {
+            if (member.isSelf() ? coordinator.isRecovering(key.partition()) : !member.isUp()) {
                 fail("member " + member.id() + " is down or recovering");
                 return;
             }

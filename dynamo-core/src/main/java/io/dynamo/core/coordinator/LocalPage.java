@@ -5,6 +5,7 @@ import io.dynamo.core.peer.LaneServices;
 import io.dynamo.core.replica.RecordCodec;
 import io.dynamo.core.replica.Replica;
 import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.runtime.TimeSlice;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.wire.ReplicaProtocol.ScanRequest;
 import io.dynamo.core.wire.ReplicaProtocol.ScanRequest.Detail;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads one page of a scan from the records of this node. A page is bounded by the number of records that it visits,
- * tombstones included, and by their bytes.
+ * tombstones included, by their bytes, and by a {@link TimeSlice}.
  *
  * <p>It merges two sorted sources: the storage engine, and the {@linkplain Replica staged} records. A staged record
  * replaces the stored one. The page is returned only once its staged records are committed, so that it shows nothing
@@ -89,7 +90,11 @@ public final class LocalPage {
         KeySpace space = request.detail() == Detail.VALUES ? KeySpace.RECORDS : KeySpace.MERKLE;
         try (StorageEngine.Scan scan = services.engine().scan(space, from, to)) {
             Map.Entry<byte[], byte[]> stored = scan.hasNext() ? scan.next() : null;
-            while ((stored != null || !staged.isEmpty()) && entries.size() < RECORDS_MAX && bytes < BYTES_MAX) {
+            TimeSlice slice = services.startSlice();
+            while ((stored != null || !staged.isEmpty())
+                    && entries.size() < RECORDS_MAX
+                    && bytes < BYTES_MAX
+                    && slice.hasTime()) {
                 // Negative if the stored record is next, positive if the staged one is, and 0 if they have the same
                 // key.
                 int order = stored == null

@@ -70,7 +70,7 @@ final class PageRequest extends QuorumRequest {
 
     @Override
     void askSelf(ReplicaCall call) {
-        if (coordinator.isRecovering(store.name(), request.partition())) {
+        if (coordinator.isRecovering(request.partition())) {
             onRefused(call, Rejection.Reason.RECOVERING.toString());
             return;
         }

@@ -47,6 +47,7 @@ final class Quorum {
     private RoutingTable lastRouting;
     // The index in lists at which the current lists, those of the snapshot, begin.
     private int currentListsStart;
+    private boolean isLate;
 
     /**
      * @param required the number of answers: R or W
@@ -91,6 +92,11 @@ final class Quorum {
         laterLists().clear();
         addLists();
         return true;
+    }
+
+    /** Records that the request has used a good part of its timeout. */
+    void markLate() {
+        isLate = true;
     }
 
     boolean isWrite() {
@@ -146,6 +152,21 @@ final class Quorum {
         ReplicaCall call = new ReplicaCall(peer, asPrimary);
         calls.add(call);
         return call;
+    }
+
+    /**
+     * Returns whether a further node may be asked. A read asks at most N fallbacks, because writes have gone to the
+     * first ones. It goes on only while fewer than R nodes seem to work, as in an undetected network partition.
+     */
+    boolean mayAsk(Peer peer) {
+        return isWrite()
+                || isPrimary(peer)
+                || count(call -> !call.isPrimary) < firstList().primaryCount()
+                || count(call -> call.isOk() || (call.isOpen() && !call.isOverdue)) < required();
+    }
+
+    private long count(Predicate<ReplicaCall> condition) {
+        return calls.stream().filter(condition).count();
     }
 
     /** Returns a call for each replica asked. The list grows as more are asked; callers must not change it. */
@@ -251,17 +272,29 @@ final class Quorum {
                 };
     }
 
+    /**
+     * Returns whether no primary is left that could be waited for. A late request gives up a single silent one if
+     * another has answered, as a slow node must not be worse than a dead one. Several suggest overload instead.
+     */
     private boolean allPrimariesAnswered() {
         PreferenceList list = PreferenceList.of(routing.get(), store, partition);
+        boolean mayGiveUpOne = isLate && anyCall(call -> call.isPrimary && call.isOk());
         for (int rank = 0; rank < list.primaryCount(); rank++) {
             if (!hasAnsweredOrIsDown(list.peers()[rank])) {
-                return false;
+                ReplicaCall call = callTo(list.peers()[rank]);
+                if (!mayGiveUpOne || call == null || !call.isOpen()) {
+                    return false;
+                }
+                mayGiveUpOne = false;
             }
         }
         return true;
     }
 
-    /** Returns whether a primary has answered or is unreachable. A failure is neither: that node may have the key. */
+    /**
+     * Returns whether a primary has answered, or is unreachable or unavailable. Any other failure is none of these:
+     * that node may have the key (traps T30).
+     */
     private boolean hasAnsweredOrIsDown(Peer primary) {
         ReplicaCall call = callTo(primary);
         if (call == null) {
@@ -270,6 +303,7 @@ final class Quorum {
         // An open call is given up if the node is disconnected, or is both late and suspected by the failure detector.
         return call.isOk()
                 || call.status == Status.UNREACHABLE
+                || call.isUnavailable
                 || (call.isOpen() && (!primary.isLinked() || (call.isOverdue && primary.isSuspected())));
     }
 

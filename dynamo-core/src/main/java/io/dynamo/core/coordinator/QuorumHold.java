@@ -31,6 +31,7 @@ final class QuorumHold {
         EXTRA_REPLICA
     }
 
+    private final Coordinator coordinator;
     private final Quorum quorum;
     private final long timeoutNanos;
     private final long retryBaseNanos;
@@ -38,7 +39,8 @@ final class QuorumHold {
     private long missingPrimaryEndNanos;
     private long extraReplicaEndNanos;
 
-    QuorumHold(Quorum quorum, long timeoutNanos, long retryBaseNanos) {
+    QuorumHold(Coordinator coordinator, Quorum quorum, long timeoutNanos, long retryBaseNanos) {
+        this.coordinator = coordinator;
         this.quorum = quorum;
         this.timeoutNanos = timeoutNanos;
         this.retryBaseNanos = retryBaseNanos;
@@ -54,11 +56,14 @@ final class QuorumHold {
         if (!quorum.isMetByPrimaries()) {
             if (quorum.unansweredPrimaries().anyMatch(primary -> mayAnswerSoon(primary, resendNanos))) {
                 if (!hasAwaitedPrimary()) {
-                    missingPrimaryEndNanos = elapsedNanos + timeoutNanos / MISSING_PRIMARY_DIVISOR;
+                    // The wait must not use up the time of a request that reached its fallbacks late.
+                    missingPrimaryEndNanos = elapsedNanos
+                            + Math.min(timeoutNanos / MISSING_PRIMARY_DIVISOR, (timeoutNanos - elapsedNanos) / 2);
                 }
                 if (elapsedNanos < missingPrimaryEndNanos) {
                     return Reason.MISSING_PRIMARY;
                 }
+                coordinator.stats().recordPrimaryWait(coordinator.runtime().nanoTime());
             }
             if (quorum.awaitsHealthyPrimary() && elapsedNanos < slowPrimaryEndNanos()) {
                 return Reason.SLOW_PRIMARY;
@@ -94,13 +99,18 @@ final class QuorumHold {
                 && !hasAwaitedPrimary()
                 && quorum.callTo(primary) != null
                 && 2 * primary.longestTripNanos() <= resendNanos;
-        return primary.isUp() && !hasShorterWait;
+        // A primary whose disk is known to be slow answers late only if it is still committing a write of the key.
+        return primary.isUp()
+                && !hasShorterWait
+                && !coordinator.storageOf(primary).delaysWrites();
     }
 
     /** Returns 0 for a read, and for a write that has asked no fallback, as it has none to settle for. */
     private long slowPrimaryEndNanos() {
-        return quorum.isWrite() && quorum.anyCall(call -> !call.isPrimary)
-                ? retryBaseNanos / SLOW_PRIMARY_DIVISOR + quorum.longest(ReplicaCall::isOpen, Peer::distanceNanos)
-                : 0;
+        if (!quorum.isWrite() || !quorum.anyCall(call -> !call.isPrimary)) {
+            return 0;
+        }
+        long distanceNanos = quorum.longest(ReplicaCall::isOpen, Peer::distanceNanos);
+        return Math.min(timeoutNanos / 2, retryBaseNanos / SLOW_PRIMARY_DIVISOR + distanceNanos);
     }
 }

@@ -3,10 +3,12 @@ package io.dynamo.core.coordinator;
 import io.dynamo.api.ReplicaAnswer.Status;
 import io.dynamo.api.Trace;
 import io.dynamo.core.coordinator.QuorumHold.Reason;
+import io.dynamo.core.datadir.StorageState;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.replica.StorePolicy;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 abstract class QuorumRequest extends CoordinatedRequest {
     /** The timeout has room for this many sends, however distant the replicas are. */
     private static final int SENDS_MIN = 2;
+
+    /** A request is late after its timeout divided by this. The rest is for its hold, and for an update's write. */
+    private static final int LATE_DIVISOR = 4;
 
     /** Messages may be lost, so they are resent this many times per {@link #retryBaseNanos} (normally one second). */
     static final int RESENDS = 4;
@@ -71,7 +76,7 @@ abstract class QuorumRequest extends CoordinatedRequest {
             @Nullable TraceRecorder recorder) {
         super(coordinator, store, timeoutNanos, recorder);
         this.quorum = quorum;
-        this.hold = new QuorumHold(quorum, timeoutNanos, retryBaseNanos);
+        this.hold = new QuorumHold(coordinator, quorum, timeoutNanos, retryBaseNanos);
         this.calls = quorum.calls();
         this.backlogNanos = Math.min(timeoutNanos / SENDS_MIN, coordinator.backlogNanos());
         this.resendNanos = Math.max(
@@ -135,6 +140,22 @@ abstract class QuorumRequest extends CoordinatedRequest {
         evaluate();
     }
 
+    /**
+     * Starts a read. If some of its first replicas have rejected writes, it also asks the nodes that those writes went
+     * to instead, and briefly waits for all of them.
+     */
+    final void startRead(int howMany, int partition) {
+        int writable = coordinator.writableNodesToRead(store.name(), partition, quorum.required());
+        List<Peer> asked = writable == 0 ? List.of() : new ReplicaPlan(replicaPlan, targetCount).upTo(writable, quorum);
+        if (!asked.isEmpty() && asked.stream().anyMatch(Peer::hasRejectedWrites)) {
+            hold.awaitExtraReplicas(resendNanos);
+            isAsking = true;
+            asked.forEach(this::ask);
+            nextIndex = Math.min(asked.size(), targetCount);
+        }
+        start(howMany - calls.size());
+    }
+
     @Override
     protected final void onResponse(Peer from, Message.Response response) {
         for (ReplicaCall call : calls) {
@@ -148,7 +169,8 @@ abstract class QuorumRequest extends CoordinatedRequest {
     private void handle(ReplicaCall call, Message.Response response) {
         long elapsed = coordinator.runtime().nanoTime() - call.askedNanos;
         if (response instanceof Rejection rejection) {
-            if (rejection.reason() == Rejection.Reason.OTHER_PLACEMENT && !hasResult) {
+            // A node whose storage has failed cannot store a new ring, so it would disagree for good.
+            if (rejection.reason() == Rejection.Reason.OTHER_PLACEMENT && !hasResult && !hasFailedStorage(call)) {
                 // The resend is due resendNanos after askedNanos, so subtract that from the delay.
                 call.askAgainIn(
                         STATE_MISMATCH_DELAY_NANOS - resendNanos,
@@ -156,6 +178,8 @@ abstract class QuorumRequest extends CoordinatedRequest {
                 scheduleWake();
                 return;
             }
+            call.isUnavailable =
+                    rejection.reason() == Rejection.Reason.RECOVERING || rejection.reason() == Rejection.Reason.STUCK;
             onRefused(call, rejection.reason() + " " + rejection.detail());
             return;
         }
@@ -180,9 +204,14 @@ abstract class QuorumRequest extends CoordinatedRequest {
     /** Records the failure of a replica, and asks another one. */
     final void onRefused(ReplicaCall call, String why) {
         call.close(Status.FAILED, why, elapsedNanos());
+        call.isUnavailable |= hasFailedStorage(call);
         recordRefusal(call.peer, why);
         askReplacement(call);
         evaluate();
+    }
+
+    private boolean hasFailedStorage(ReplicaCall call) {
+        return coordinator.storageOf(call.peer) == StorageState.FAILED;
     }
 
     @Override
@@ -190,6 +219,9 @@ abstract class QuorumRequest extends CoordinatedRequest {
         if (nowNanos >= deadlineNanos || hasResult) {
             giveUp();
             return;
+        }
+        if (nowNanos >= lateNanos()) {
+            quorum.markLate();
         }
         if (quorum.isJoint()) {
             var unused = askNewPrimaries();
@@ -203,7 +235,7 @@ abstract class QuorumRequest extends CoordinatedRequest {
             recordSendReason("hedge");
             askNext();
         }
-        if (hold.hasAwaitedPrimary()) {
+        if (hold.hasAwaitedPrimary() || nowNanos >= lateNanos()) {
             askRelinkedPrimaries();
         }
         int newlyOverdue = 0;
@@ -228,6 +260,10 @@ abstract class QuorumRequest extends CoordinatedRequest {
         resendNanos = hold.hasAwaitedPrimary() ? resendNanos : withBackoff(resendNanos);
         isAsking = false;
         evaluate();
+    }
+
+    private long lateNanos() {
+        return startNanos + (deadlineNanos - startNanos) / LATE_DIVISOR;
     }
 
     /** Asks another replica, unless that was done when this one became overdue, or the result is known. */
@@ -274,7 +310,7 @@ abstract class QuorumRequest extends CoordinatedRequest {
 
     /** Asks the next replica of the plan that can be reached. */
     private void askNext() {
-        while (nextIndex < replicaPlan.length) {
+        while (hasNext()) {
             Peer peer = replicaPlan[nextIndex++];
             if (quorum.callTo(peer) == null && ask(peer)) {
                 return;
@@ -282,12 +318,26 @@ abstract class QuorumRequest extends CoordinatedRequest {
         }
     }
 
+    private boolean hasNext() {
+        return nextIndex < replicaPlan.length && quorum.mayAsk(replicaPlan[nextIndex]);
+    }
+
+    /** Returns whether {@link #askMore} has anything left to try. */
+    private boolean canAskMore() {
+        return hasNext()
+                || Arrays.stream(replicaPlan, nextIndex, replicaPlan.length).anyMatch(this::isUnaskedPrimary);
+    }
+
+    private boolean isUnaskedPrimary(Peer peer) {
+        return quorum.isPrimary(peer) && peer.isLinked() && quorum.callTo(peer) == null;
+    }
+
     /** Asks the remaining primaries, or else the next fallback. Called when all answers are in but do not suffice. */
     private void askMore() {
         isAsking = true;
         boolean isAsked = false;
         for (Peer peer : replicaPlan) {
-            if (quorum.isPrimary(peer) && peer.isLinked() && quorum.callTo(peer) == null) {
+            if (isUnaskedPrimary(peer)) {
                 isAsked |= ask(peer);
             }
         }
@@ -379,7 +429,7 @@ abstract class QuorumRequest extends CoordinatedRequest {
             } else if (quorum.isPending()) {
                 scheduleWake();
                 return;
-            } else if (nextIndex < replicaPlan.length) {
+            } else if (canAskMore()) {
                 askMore();
             } else if (askAgainNanos() > 0) {
                 scheduleWake();
@@ -462,6 +512,9 @@ abstract class QuorumRequest extends CoordinatedRequest {
             wake = late - Math.floorMod(late, STRAGGLERS_END_NANOS);
         } else {
             wake = Math.min(wake, startNanos + hold.nextCheckNanos(now - startNanos));
+            if (lateNanos() > now) {
+                wake = Math.min(wake, lateNanos());
+            }
             if (askAgainNanos() > 0) {
                 wake = Math.min(wake, Math.max(now + 1, lastAskNanos + askAgainNanos()));
             }

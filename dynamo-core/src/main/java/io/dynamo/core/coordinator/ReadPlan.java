@@ -7,11 +7,19 @@ package io.dynamo.core.coordinator;
  * @param pr the number of them that must come from primaries
  * @param askAll whether all N replicas are asked at once
  * @param session the writes that the result must include
+ * @param isForClient whether the caller is a remote client, which can try another node
  */
-public record ReadPlan(int r, int pr, boolean askAll, long timeoutNanos, boolean trace, SessionGuarantee session) {
+public record ReadPlan(
+        int r,
+        int pr,
+        boolean askAll,
+        long timeoutNanos,
+        boolean trace,
+        SessionGuarantee session,
+        boolean isForClient) {
 
-    /** Creates the plan of a read without a session. */
+    /** Creates the plan of this node's own read without a session. */
     public ReadPlan(int r, int pr, boolean askAll, long timeoutNanos, boolean trace) {
-        this(r, pr, askAll, timeoutNanos, trace, SessionGuarantee.NONE);
+        this(r, pr, askAll, timeoutNanos, trace, SessionGuarantee.NONE, /* isForClient= */ false);
     }
 }

@@ -22,6 +22,8 @@ final class ReplicaCall {
     List<String> hintFor = List.of();
     /** The replica failed or was slow, so another one was asked too. */
     boolean isOverdue;
+    /** The replica has refused because of a lasting fault: it is recovering, stuck, or its storage has failed. */
+    boolean isUnavailable;
 
     long askedNanos; // the clock time of the last send
     long elapsedNanos; // from the start of the request to the answer
@@ -84,6 +86,7 @@ final class ReplicaCall {
         }
         status = Status.NO_ANSWER;
         detail = "";
+        isUnavailable = false;
     }
 
     ReplicaAnswer toAnswer(long nowElapsedNanos) {

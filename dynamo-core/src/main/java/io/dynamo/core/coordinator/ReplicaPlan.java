@@ -62,6 +62,27 @@ record ReplicaPlan(Peer[] peers, int targets) {
         return this;
     }
 
+    /**
+     * Returns the first nodes of the plan, until enough of them accept writes. If that takes more than N fallbacks, it
+     * leaves out the last ones that reject writes, so that a full cluster does not multiply its own reads.
+     */
+    List<Peer> upTo(int writable, Quorum quorum) {
+        List<Peer> first = new ArrayList<>();
+        for (int missing = writable; missing > 0 && first.size() < peers.length; ) {
+            Peer peer = peers[first.size()];
+            first.add(peer);
+            missing -= peer.hasRejectedWrites() ? 0 : 1;
+        }
+        long surplus = first.stream().filter(peer -> !quorum.isPrimary(peer)).count() - targets;
+        for (int index = first.size() - 1; index >= 0 && surplus > 0; index--) {
+            if (first.get(index).hasRejectedWrites() && !quorum.isPrimary(first.get(index))) {
+                first.remove(index);
+                surplus--;
+            }
+        }
+        return first;
+    }
+
     /** Returns the plan with its targets sorted. */
     ReplicaPlan sorted(Comparator<Peer> order) {
         Peer[] sorted = peers.clone();

@@ -6,11 +6,17 @@ package io.dynamo.core.coordinator;
  * @param w the number of acknowledgements needed
  * @param pw the number of them that must come from primaries
  * @param durable the number of replicas that must have synced the write to disk
+ * @param isForClient whether the caller is a remote client, which can try another node
  */
-public record WritePlan(int w, int pw, int durable, long timeoutNanos, boolean trace) {
+public record WritePlan(int w, int pw, int durable, long timeoutNanos, boolean trace, boolean isForClient) {
+
+    /** Creates the plan of a write that no client has sent to this node. */
+    public WritePlan(int w, int pw, int durable, long timeoutNanos, boolean trace) {
+        this(w, pw, durable, timeoutNanos, trace, /* isForClient= */ false);
+    }
 
     /** Returns the same plan with the time that is left. */
     public WritePlan withTimeout(long leftNanos) {
-        return new WritePlan(w, pw, durable, leftNanos, trace);
+        return new WritePlan(w, pw, durable, leftNanos, trace, isForClient);
     }
 }

@@ -161,7 +161,7 @@ public final class RecoveryState {
         return published.state();
     }
 
-    /** Returns whether a partition may lack data, so that its reads are rejected. */
+    /** Returns whether a partition may lack data, because this node has lost it or is still copying it. */
     public boolean isIncomplete(int partition) {
         return published.lacks(partition);
     }
@@ -170,6 +170,14 @@ public final class RecoveryState {
     public boolean isAfterLoss() {
         State state = published.state();
         return state != State.FIRST_START && state != State.COMPLETE;
+    }
+
+    /**
+     * Returns whether this node may have lost data of a partition, so that it rejects reads. A node that is only
+     * copying the partition answers them: until the copy is complete, reads ask it as a fallback, not as a primary.
+     */
+    public boolean hasLost(int partition) {
+        return isIncomplete(partition) && isAfterLoss();
     }
 
     /** Returns the number of incomplete partitions, which is {@code partitionCount} while the state is unknown. */
@@ -191,7 +199,7 @@ public final class RecoveryState {
     }
 
     /**
-     * Records that this node will own different partitions. Reads of the new ones are rejected until they have been
+     * Records that this node will own different partitions. The new ones are incomplete until they have been
      * copied.
      *
      * @param owned all partitions that it will own

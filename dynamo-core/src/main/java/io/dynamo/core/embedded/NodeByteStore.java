@@ -83,7 +83,7 @@ final class NodeByteStore implements ByteStore {
         this.store = store;
         this.tokens = tokens;
         this.isForClient = isForClient;
-        this.resolver = new RequestOptionResolver(node, store);
+        this.resolver = new RequestOptionResolver(node, store, isForClient);
         this.sessions = new SessionTokens(
                 settings,
                 tokens,

@@ -24,8 +24,10 @@ final class RequestOptionResolver {
     private final NodeSettings settings;
     private final String store;
     private final RequestDefaults storeDefaults;
+    private final boolean isForClient;
 
-    RequestOptionResolver(NodeCore node, String store) {
+    RequestOptionResolver(NodeCore node, String store, boolean isForClient) {
+        this.isForClient = isForClient;
         this.node = node;
         this.settings = node.settings();
         this.store = store;
@@ -47,7 +49,7 @@ final class RequestOptionResolver {
         int prMin = options.needsPrimary() ? 1 : 0;
         int pr = Math.max(prMin, replicaCount("pr", 0, options.pr(), storeDefaults.pr(), quorum.n(), members));
         boolean askAll = options.askAll() || storeDefaults.askAll();
-        return new ReadPlan(Math.max(r, pr), pr, askAll, timeoutNanos, options.trace(), session);
+        return new ReadPlan(Math.max(r, pr), pr, askAll, timeoutNanos, options.trace(), session, isForClient);
     }
 
     /** While the cluster moves to a new N or W, a write must satisfy both quorums, so it uses the larger values. */
@@ -66,7 +68,7 @@ final class RequestOptionResolver {
                     "option durable = " + durable + " for store " + store
                             + " cannot be met: this node keeps its data in memory; allowed: 0, or a storage.engine with a disk");
         }
-        return new WritePlan(Math.max(w, pw), pw, durable, timeoutNanos, options.trace());
+        return new WritePlan(Math.max(w, pw), pw, durable, timeoutNanos, options.trace(), isForClient);
     }
 
     /**

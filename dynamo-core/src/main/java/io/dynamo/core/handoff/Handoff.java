@@ -12,6 +12,7 @@ import io.dynamo.core.peer.RoutingTable;
 import io.dynamo.core.replica.RecordEvents;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.runtime.Lane;
+import io.dynamo.core.runtime.TimeSlice;
 import io.dynamo.spi.StorageException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -139,14 +140,14 @@ public final class Handoff {
     public void close() {
         isClosed = true;
         queuedDeliveries.clear();
-        inFlight.forEach(HandoffRequest::onClose);
+        inFlight.forEach(HandoffRequest::cancel);
         inFlight.clear();
     }
 
     /** Cancels all deliveries, because a store is being deleted. The next round reads the remaining records again. */
     public void abort() {
         abandonRound();
-        inFlight.forEach(HandoffRequest::onClose);
+        inFlight.forEach(HandoffRequest::cancel);
         inFlight.forEach(request -> request.page.onDeliveryEnded());
         inFlight.clear();
     }
@@ -214,9 +215,12 @@ public final class Handoff {
         if (!isIdle && roundPlacement != routing().digest()) {
             abandonRound();
         }
+        TimeSlice slice = services.startSlice();
         while (!isClosed && !isPaused && inFlight.size() < window * routing().windowFactor()) {
             Delivery next = queuedDeliveries.peek();
-            if (next == null) {
+            if (next == null && !isIdle && !slice.hasTime()) {
+                pause(0);
+            } else if (next == null) {
                 if (isIdle || !readPage()) {
                     return;
                 }
@@ -257,12 +261,7 @@ public final class Handoff {
                 !record.isMissedWrite() && services.policy(record.key().store()).syncsHandovers();
         HandoffRequest request =
                 new HandoffRequest(services.requests(), this, record, delivery.target(), isSynced, delivery.page());
-        if (request.start()) {
-            inFlight.add(request);
-        } else {
-            delivery.page().onDeliveryEnded();
-            backOff(delivery.target());
-        }
+        inFlight.add(request);
     }
 
     /**

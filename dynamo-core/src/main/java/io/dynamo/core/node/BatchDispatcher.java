@@ -51,6 +51,7 @@ public final class BatchDispatcher {
                 (lane, part) -> node.runOn(
                         lane,
                         plan.timeoutNanos(),
+                        plan.isForClient(),
                         Outcome.NOT_APPLIED,
                         result -> lane.coordinator()
                                 .readBatch(lane.services().policy(store), part, withValues, plan, result)),
@@ -67,16 +68,22 @@ public final class BatchDispatcher {
         return byLane(
                 puts,
                 Map.Entry::getKey,
-                (lane, part) -> node.runOn(lane, deadlineNanos - node.runtime().nanoTime(), Outcome.UNKNOWN, result -> {
-                    // Check "dropping" first. A drop ends by raising the generation and then clearing "dropping", so
-                    // with the opposite order, a drop that ends between the two checks would pass both.
-                    if (node.stores().dropping().contains(store)
-                            || node.stores().generation(store) != generation) {
-                        result.completeExceptionally(Coordinator.dropped(store));
-                    } else {
-                        lane.coordinator().writeBatch(lane.services().policy(store), part, plan, result);
-                    }
-                }),
+                (lane, part) -> node.runOn(
+                        lane,
+                        deadlineNanos - node.runtime().nanoTime(),
+                        plan.isForClient(),
+                        Outcome.UNKNOWN,
+                        result -> {
+                            // Check "dropping" first. A drop ends by raising the generation and then clearing
+                            // "dropping", so
+                            // with the opposite order, a drop that ends between the two checks would pass both.
+                            if (node.stores().dropping().contains(store)
+                                    || node.stores().generation(store) != generation) {
+                                result.completeExceptionally(Coordinator.dropped(store));
+                            } else {
+                                lane.coordinator().writeBatch(lane.services().policy(store), part, plan, result);
+                            }
+                        }),
                 Failures::fateAfter);
     }
 
@@ -100,8 +107,10 @@ public final class BatchDispatcher {
                     .computeIfAbsent(laneOf(to.partition()), lane -> new ArrayList<>())
                     .add(node.servingTask(ofEntry, envelope, to, single));
         }
-        tasksByLane.forEach(
-                (lane, tasks) -> node.offer(lanes.all().get(lane), caller, batch, () -> tasks.forEach(Runnable::run)));
+        tasksByLane.forEach((number, tasks) -> {
+            NodeLane lane = lanes.all().get(number);
+            node.offer(lane, caller, batch, () -> lane.services().runInSlices(tasks.iterator()));
+        });
         var unused = CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
                 .thenRun(() -> caller.reply(new BatchReplicaResponse(
                         answers.stream().map(answer -> answer.getNow(false)).toList())));

@@ -5,6 +5,7 @@ import io.dynamo.core.peer.LaneServices;
 import io.dynamo.core.replica.CommitBatch;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.runtime.Lane;
+import io.dynamo.core.runtime.TimeSlice;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
@@ -53,7 +54,10 @@ final class PartitionCleanup implements Runnable {
     @Override
     public void run() {
         try {
-            for (int steps = 0; steps < RANGES_PER_COMMIT && partitionIndex < partitions.size(); steps++) {
+            TimeSlice slice = services.startSlice();
+            for (int steps = 0;
+                    steps < RANGES_PER_COMMIT && partitionIndex < partitions.size() && slice.hasTime();
+                    steps++) {
                 cleanNextStore(partitions.get(partitionIndex));
             }
             data.replica().whenCommitted(this::onCommitted);

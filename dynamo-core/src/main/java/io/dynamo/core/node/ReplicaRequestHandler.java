@@ -137,8 +137,8 @@ final class ReplicaRequestHandler {
     }
 
     /** Rejects a read, and returns true, if the partition may lack data: "not found" could then be a wrong answer. */
-    private boolean rejectIfRecovering(Caller caller, String store, int partition) {
-        boolean isRecovering = services.isRecovering(store, partition);
+    private boolean rejectIfRecovering(Caller caller, int partition) {
+        boolean isRecovering = services.recovery().hasLost(partition);
         if (isRecovering) {
             caller.reject(Rejection.Reason.RECOVERING, "of partition " + partition);
         }
@@ -146,7 +146,7 @@ final class ReplicaRequestHandler {
     }
 
     private void get(Caller caller, StoredKey key, GetReplicaRequest request) {
-        if (rejectIfRecovering(caller, key.store(), key.partition())) {
+        if (rejectIfRecovering(caller, key.partition())) {
             return;
         }
         Runnable emitServed = servedEventEmitter(caller, key);
@@ -256,7 +256,7 @@ final class ReplicaRequestHandler {
     }
 
     private void scan(Caller caller, ScanRequest request) {
-        if (rejectIfRecovering(caller, request.store(), request.partition())) {
+        if (rejectIfRecovering(caller, request.partition())) {
             return;
         }
         coordinator.readPage(request, (page, failure) -> {

@@ -15,6 +15,7 @@ import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
 import io.dynamo.internal.operation.OperationLimit;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -22,6 +23,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * come from a removed member, or are too old. It also limits the queues of the {@linkplain Lane lanes}. Thread-safe.
  */
 final class RequestFilter {
+
+    /** Once a lane has been stuck for this long, other nodes learn that they need not wait for it. */
+    private static final long STUCK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final MembershipService membership;
     private final NodeStats stats;
@@ -51,11 +55,14 @@ final class RequestFilter {
         return true;
     }
 
-    /** Queues a request on its lane, unless the lane has too many tasks or all lanes hold too many bytes. */
+    /** Queues a request on its lane, unless that is stuck or has too many tasks, or all lanes hold too many bytes. */
     void offer(Lane lane, Caller caller, Message.Request request, Runnable task, int queueMax) {
         long bytes = valueBytes(request);
-        if (bytes == 0 ? !lane.offer(task, queueMax) : !offerCounted(lane, task, queueMax, bytes)) {
-            onLaneFull(caller, request, queueMax);
+        if (LaneWatchdog.isStuck(lane, STUCK_NANOS)) {
+            refuse(caller, request, Rejection.Reason.STUCK, LaneWatchdog.PROBLEM);
+        } else if (bytes == 0 ? !lane.offer(task, queueMax) : !offerCounted(lane, task, queueMax, bytes)) {
+            String detail = "a lane has " + queueMax + " waiting tasks (limits.lane-queue), or large ones";
+            refuse(caller, request, Rejection.Reason.OVERLOADED, detail);
         }
     }
 
@@ -95,19 +102,17 @@ final class RequestFilter {
     }
 
     /**
-     * Refuses a request because its lane is full. A read is rejected, so that its sender asks another replica. A write
+     * Refuses a request that its lane cannot take. A read is rejected, so that its sender asks another replica. A write
      * is dropped instead, and its sender resends it: a rejection would mean "not applied", but the network may have
      * delivered the write twice, and the other copy may be queued. Rejecting a batch only leaves its keys unconfirmed.
      */
-    private void onLaneFull(Caller caller, Message.Request request, int queueMax) {
+    private void refuse(Caller caller, Message.Request request, Rejection.Reason reason, String detail) {
         boolean isWrite = request instanceof PutReplicaRequest || request instanceof CoordinatePutRequest;
         if (isWrite || request instanceof ProbeRequest) {
             stats.dropped();
         } else {
             stats.shed();
-            caller.reject(
-                    Rejection.Reason.OVERLOADED,
-                    "a lane has " + queueMax + " waiting tasks (limits.lane-queue), or large ones");
+            caller.reject(reason, detail);
         }
     }
 }

@@ -9,8 +9,10 @@ import io.dynamo.core.replica.Replica;
 import io.dynamo.core.replica.StorePolicy;
 import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.runtime.NodeServices;
+import io.dynamo.core.runtime.TimeSlice;
 import io.dynamo.internal.runtime.NodeRuntime;
 import io.dynamo.spi.StorageEngine;
+import java.util.Iterator;
 import java.util.function.Function;
 
 /**
@@ -41,9 +43,20 @@ public record LaneServices(
         return policies.apply(store);
     }
 
-    /** Returns whether this node may lack data of a store, so that it rejects reads of a partition. */
-    public boolean isRecovering(String store, int partition) {
-        return primaries.isRecovering(recovery(), store, partition);
+    /** Begins a task that reads many records. */
+    public TimeSlice startSlice() {
+        return node.readLatency().startSlice();
+    }
+
+    /** Runs steps that read the disk. After each {@link TimeSlice}, the other tasks of the lane go first. */
+    public void runInSlices(Iterator<Runnable> steps) {
+        TimeSlice slice = startSlice();
+        while (steps.hasNext() && slice.hasTime()) {
+            steps.next().run();
+        }
+        if (steps.hasNext()) {
+            lane().executeLater(() -> runInSlices(steps));
+        }
     }
 
     /** Returns the state of a member's storage: the current one for this node, else that of the last heartbeat. */

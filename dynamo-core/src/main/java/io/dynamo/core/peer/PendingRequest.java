@@ -11,7 +11,7 @@ public abstract class PendingRequest {
     protected final PendingRequests requests;
 
     protected final long startNanos;
-    protected final long deadlineNanos;
+    protected long deadlineNanos;
     /** The id by which its responses are found; 0 until it is added to {@link #requests}. */
     protected long id;
     /** The time at which {@link #onWake} is to be called. */

@@ -1,6 +1,5 @@
 package io.dynamo.core.peer;
 
-import io.dynamo.core.datadir.RecoveryState;
 import io.dynamo.core.replica.OwnedKeys;
 import io.dynamo.core.replica.ReplicaRole;
 import io.dynamo.core.ring.StoredKey;
@@ -36,16 +35,6 @@ public final class ReplicaLookup implements OwnedKeys {
         return moving != null
                 && RoutingTable.ownRank(moving)
                         < table.movingQuorum(key.store()).n();
-    }
-
-    /**
-     * Returns whether this node may lack data of a store, so that it rejects reads of a partition. A node may be
-     * copying a partition only for the sake of other stores, for example one whose N has changed. If it has lost no
-     * data and is a current primary for this store, it can still serve the read.
-     */
-    public boolean isRecovering(RecoveryState recovery, String store, int partition) {
-        return recovery.isIncomplete(partition)
-                && (recovery.isAfterLoss() || !isCurrentPrimary(routing.get(), store, partition));
     }
 
     /** Returns whether this node is a current primary. This is a hot path, so it avoids looking up the store's N. */

@@ -5,11 +5,11 @@ import io.dynamo.core.replica.CommitParticipant;
 import io.dynamo.core.replica.Replica;
 import io.dynamo.core.replica.StoredRecord;
 import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.runtime.TimeSlice;
 import io.dynamo.core.tombstone.DueQueue.Due;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.spi.Durability;
 import io.dynamo.spi.StorageEngine;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,10 +56,16 @@ public final class ExpiringValues implements CommitParticipant {
      * @throws StorageException if the queue cannot be read
      */
     @Nullable
-    Due drop(int partition, long nowMillis, @Nullable Due after) {
-        List<Due> page = queue.readDue(partition, nowMillis, after, PAGE);
-        page.forEach(due -> drop(due, nowMillis));
-        return page.isEmpty() ? null : page.get(page.size() - 1);
+    Due drop(int partition, long nowMillis, @Nullable Due after, TimeSlice slice) {
+        Due last = null;
+        for (Due due : queue.readDue(partition, nowMillis, after, PAGE)) {
+            if (!slice.hasTime()) {
+                break;
+            }
+            drop(due, nowMillis);
+            last = due;
+        }
+        return last;
     }
 
     private void drop(Due due, long nowMillis) {

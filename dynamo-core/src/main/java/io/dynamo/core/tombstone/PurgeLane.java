@@ -192,7 +192,7 @@ public final class PurgeLane implements PartitionListener {
 
     private void expirePage(long nowMillis, int partition, @Nullable Due after, Runnable release) {
         try {
-            Due last = expiring.drop(partition, nowMillis, after);
+            Due last = expiring.drop(partition, nowMillis, after, services.startSlice());
             if (last != null) {
                 services.replica().whenCommitted(() -> {
                     release.run();
@@ -269,7 +269,7 @@ public final class PurgeLane implements PartitionListener {
     /** Returns a page of {@link Tombstones#readDuePage}; an empty one if the storage cannot be read. */
     Tombstones.Page readDuePage(int partition, long nowMillis, @Nullable Due after, int limit) {
         try {
-            return tombstones.readDuePage(partition, nowMillis, after, limit);
+            return tombstones.readDuePage(partition, nowMillis, after, limit, services.startSlice());
         } catch (StorageException e) {
             LOG.warn("cannot look for tombstones to purge in partition {}, will retry: {}", partition, e.getMessage());
             return new Tombstones.Page(List.of(), null);

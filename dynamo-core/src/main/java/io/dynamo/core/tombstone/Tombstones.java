@@ -14,6 +14,7 @@ import io.dynamo.core.replica.StoredRecord;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.runtime.NodeServices;
+import io.dynamo.core.runtime.TimeSlice;
 import io.dynamo.core.tombstone.DueQueue.Due;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.Incarnation;
@@ -167,10 +168,12 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
      * @param limit the maximum number of queue entries to look at
      * @throws StorageException if the queue cannot be read
      */
-    Page readDuePage(int partition, long nowMillis, @Nullable Due after, int limit) {
+    Page readDuePage(int partition, long nowMillis, @Nullable Due after, int limit, TimeSlice slice) {
         List<Due> entries = queue.readDue(partition, nowMillis, after, limit);
         Map<StoredKey, Candidate> due = new LinkedHashMap<>();
-        for (Due item : entries) {
+        int visited = 0;
+        while (visited < entries.size() && slice.hasTime()) {
+            Due item = entries.get(visited++);
             StoredKey key = item.key();
             StoredRecord record = readQueuedRecord(replica, engine, key);
             if (record == null) {
@@ -190,7 +193,8 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
                 queue.move(key, item.millis(), dueMillis(key, record.set()), replica.batch());
             }
         }
-        return new Page(List.copyOf(due.values()), entries.size() < limit ? null : entries.get(limit - 1));
+        boolean isLast = visited == entries.size() && visited < limit;
+        return new Page(List.copyOf(due.values()), isLast ? null : entries.get(visited - 1));
     }
 
     /** Returns false if no record of a partition is due at a time. Reads no storage. */

@@ -276,7 +276,9 @@ public final class ReplicaProtocol {
             /** The replica's hint storage is full; nothing was applied. */
             HINTS_FULL,
             /** The replica has lost data and is still copying it back; its state of the key is unknown. */
-            RECOVERING
+            RECOVERING,
+            /** The lane that serves the key is stuck, as in a disk read that hangs; nothing was applied. */
+            STUCK
         }
     }
 }

@@ -11,9 +11,18 @@ public final class TransferProtocol {
      * Reads the next records of a store in a partition, for a new primary (Dynamo §4.9, §6.2).
      *
      * @param from the application key with which the range begins; empty for the first range
+     * @param bytesMax the size limit of the range; a larger record is sent alone
      */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
-    public record RangeRequest(String store, int partition, byte[] from) implements Message.StoreRequest {}
+    public record RangeRequest(String store, int partition, byte[] from, int bytesMax) implements Message.StoreRequest {
+
+        /** The size limit of any range. */
+        public static final int BYTES_MAX = 256 << 10;
+
+        public RangeRequest {
+            bytesMax = bytesMax <= 0 ? BYTES_MAX : Math.min(bytesMax, BYTES_MAX);
+        }
+    }
 
     /**
      * Returns a range of records, tombstones included.

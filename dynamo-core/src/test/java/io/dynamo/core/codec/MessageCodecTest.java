@@ -356,7 +356,7 @@ class MessageCodecTest {
                 ofAMovedMember(),
                 new CompareTreesResponse(CompareTreesResponse.State.READY, List.of(), false, summary),
                 new CompareTreesRequest(255, 1, List.of(), true),
-                new RangeRequest("carts", 255, KEY),
+                new RangeRequest("carts", 255, KEY, 4_096),
                 new RangeResponse(List.of(new RangeResponse.Entry(KEY, SET)), new byte[] {1}),
                 new Greeting(new Address("host", 7101)),
                 new ComparePrimariesRequest(255),

@@ -1,6 +1,7 @@
 package io.dynamo.core.coordinator;
 
 import io.dynamo.core.peer.Peer;
+import io.dynamo.core.peer.TransferWindow;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
@@ -10,9 +11,9 @@ import java.util.List;
 /** A member that a test controls; it records the messages sent to it. */
 public final class FakePeer implements Peer {
 
-    final List<Message.Request> received = new ArrayList<>();
+    public final List<Message.Request> received = new ArrayList<>();
     /** The id of the last request, for a reply. */
-    long lastId;
+    public long lastId;
 
     boolean isSuspected;
     int asked;
@@ -20,10 +21,11 @@ public final class FakePeer implements Peer {
     int suspicions;
     boolean isLinked = true;
     /** The link seems to work, but the transport refuses messages: the node has just died. */
-    boolean isGone;
+    public boolean isGone;
 
     int dataGeneration;
     public double backgroundShare = 1;
+    private final TransferWindow transfers = new TransferWindow();
     private final String id;
     private final boolean isSelf;
 
@@ -85,6 +87,11 @@ public final class FakePeer implements Peer {
     @Override
     public long longestTripNanos() {
         return 0;
+    }
+
+    @Override
+    public TransferWindow transfers() {
+        return transfers;
     }
 
     @Override

@@ -293,6 +293,20 @@ class SloppyQuorumTest extends CoordinatorFixture {
     }
 
     @Test
+    void notFoundOfAFallback_besideADeadPrimary_waitsForASilentOne_forOverHalfOfTheTimeout() {
+        c.isLinked = false;
+        CompletableFuture<CoordinatedRead> result = get(READ);
+        runtime.advance(SECOND / 4);
+        answer(d, VersionSet.EMPTY);
+        runtime.advance(SECOND * 3 / 10);
+        assertThat(result).as("b may still answer").isNotDone();
+
+        runtime.advance(SECOND / 10);
+
+        assertThat(result).isCompleted();
+    }
+
+    @Test
     void notFoundOfFallbacks_doesNotCountIfAPrimaryFailed() {
         b.isSuspected = true;
         c.isSuspected = true;

@@ -62,10 +62,12 @@ class OwnershipChangeTest {
     void valueThatExpiresOnAFormerPrimary_isDroppedWhenItIsAPrimaryAgain() {
         onLane(() -> replica.stage(KEY, StoredRecord.NONE, StoredRecord.NONE.merge(value()), Durability.SYNC));
         isPrimary = false;
-        onLane(() -> data.expiring().drop(KEY.partition(), EXPIRES_MILLIS, null));
+        onLane(() -> data.expiring()
+                .drop(KEY.partition(), EXPIRES_MILLIS, null, node.readLatency().startSlice()));
         isPrimary = true;
         assertThat(replica.loadUncached(KEY).set().hasValue()).isTrue();
-        onLane(() -> data.expiring().drop(KEY.partition(), EXPIRES_MILLIS, null));
+        onLane(() -> data.expiring()
+                .drop(KEY.partition(), EXPIRES_MILLIS, null, node.readLatency().startSlice()));
         assertThat(replica.loadUncached(KEY).set().hasValue()).isFalse();
     }
 

@@ -5,6 +5,7 @@ import io.dynamo.spi.Address;
 import io.dynamo.spi.ClientService;
 import io.dynamo.spi.Durability;
 import io.dynamo.spi.Frame;
+import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.PluginConfig;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
@@ -16,6 +17,8 @@ import io.dynamo.transport.grpc.GrpcTransportProvider;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,6 +26,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -57,7 +61,9 @@ public final class FaultyMachine {
             .open();
     private final ExecutorService writer = Executors.newSingleThreadExecutor();
     private final CompletableFuture<Void> healed = new CompletableFuture<>();
+    private final AtomicReference<@Nullable String> hangingKey = new AtomicReference<>();
     private volatile @Nullable Fault fault;
+    private volatile long readNanos;
 
     private FaultyMachine() {}
 
@@ -77,6 +83,16 @@ public final class FaultyMachine {
     /** Starts the only fault in this machine's life. */
     void inject(Fault injected) {
         fault = injected;
+    }
+
+    /** Makes each read of a record take this long. */
+    void setReadTime(Duration time) {
+        readNanos = time.toNanos();
+    }
+
+    /** Makes the next read of a key that contains this text hang until the machine is healed. */
+    void hangNextRead(String keyPart) {
+        hangingKey.set(keyPart);
     }
 
     void heal() {
@@ -143,6 +159,22 @@ public final class FaultyMachine {
                 write((WriteBatch) arguments[0], (Durability) arguments[1], (Consumer<@Nullable StorageException>)
                         arguments[2]);
                 yield null;
+            }
+            case "get" -> {
+                if (arguments[0] == KeySpace.RECORDS) {
+                    if (readNanos > 0) {
+                        healed.copy()
+                                .completeOnTimeout(null, readNanos, TimeUnit.NANOSECONDS)
+                                .join();
+                    }
+                    String part = hangingKey.get();
+                    if (part != null
+                            && new String((byte[]) arguments[1], StandardCharsets.ISO_8859_1).contains(part)
+                            && hangingKey.compareAndSet(part, null)) {
+                        healed.join();
+                    }
+                }
+                yield method.invoke(data, arguments);
             }
             default -> method.invoke(data, arguments);
         });

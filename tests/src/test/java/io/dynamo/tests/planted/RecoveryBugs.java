@@ -11,7 +11,7 @@ final class RecoveryBugs {
             PlantedBug.named("a recovering node answers reads")
                     .in(
                             "ReplicaRequestHandler",
-                            "boolean isRecovering = services.isRecovering(store, partition);",
+                            "boolean isRecovering = services.recovery().hasLost(partition);",
                             "boolean isRecovering = false;")
                     .breaks("I6")
                     .inProfile("returns")

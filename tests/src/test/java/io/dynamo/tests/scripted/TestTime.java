@@ -34,7 +34,8 @@ public final class TestTime {
         while (!events.isEmpty() && events.peek().atNanos() <= until) {
             step();
         }
-        nowNanos = until;
+        // An event may itself have let time pass.
+        nowNanos = Math.max(nowNanos, until);
     }
 
     /** Lets time pass until a condition holds; fails if it never does. */

@@ -10,6 +10,7 @@ import io.dynamo.api.Reconciler;
 import io.dynamo.api.WriteResult;
 import io.dynamo.core.antientropy.ExchangeResult;
 import io.dynamo.core.codec.MessageFrame;
+import io.dynamo.core.peer.PendingRequests;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
@@ -295,11 +296,10 @@ final class Transcript {
         if (message instanceof CoordinatePutResponse put) {
             return put.failure() == CoordinatePutResponse.Failure.NONE ? "done" : "failed: " + put.failure();
         }
-        if (message instanceof ProbeRequest) {
-            return "probe";
-        }
-        if (message instanceof ProbeResponse) {
-            return "alive";
+        if (message instanceof ProbeRequest || message instanceof ProbeResponse) {
+            // Only those of the failure detector, which belong to no lane. A transfer sends one before each resend.
+            boolean isOfTransfer = PendingRequests.laneOf(request) != 0xff;
+            return isOfTransfer ? null : message instanceof ProbeRequest ? "probe" : "alive";
         }
         if (message instanceof Rejection rejection) {
             return "refused: " + rejection.reason();
