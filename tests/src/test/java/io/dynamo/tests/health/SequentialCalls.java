@@ -5,35 +5,46 @@ import io.dynamo.api.Codec;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.Reconciler;
-import io.dynamo.testkit.SimulatedCluster;
+import io.dynamo.testkit.internal.VirtualCluster;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An application whose calls on one key never overlap, so that each read has one right answer. Every write stores a
- * higher number than the writes before it. Half of the calls go through the faulty node.
+ * higher number than the writes before it, padded to a random size. Half of the calls go through a faulty node.
  */
 final class SequentialCalls {
-    private static final int KEYS = 400;
-    private static final Reconciler<String> HIGHEST =
-            (one, other) -> Long.parseLong(one) > Long.parseLong(other) ? one : other;
+    static final String STORE = "numbers";
 
-    /** A call that has failed, or has missed an acknowledged write. */
-    record Defect(boolean isFailure, boolean involvesFaultyNode, String description) {}
+    private static final int PADDING_MAX = 1_000;
+    private static final Reconciler<String> HIGHEST = (one, other) -> number(one) > number(other) ? one : other;
+
+    /** An acknowledged write. */
+    record Write(long number, String node, Duration start) {}
+
+    /** A call that has ended. {@code missed} is the last write of its region, if the call has read an older value. */
+    record Call(
+            String key,
+            String node,
+            Duration start,
+            Duration end,
+            @Nullable Throwable failure,
+            @Nullable Write missed) {}
 
     private static final class Key {
         final String name;
-        long acknowledged;
-        boolean wasWrittenOnFaultyNode;
+        final Map<String, Write> lastWriteByRegion = new HashMap<>();
 
         @Nullable
         ReadResult<String> lastRead;
@@ -43,23 +54,31 @@ final class SequentialCalls {
         }
     }
 
-    final List<Defect> defects = new ArrayList<>();
-    int started;
-    int ended;
+    final List<Call> ended = new ArrayList<>();
+    final List<String> faulty;
 
-    private final SimulatedCluster cluster;
-    private final String faulty;
+    private int started;
+    private final VirtualCluster cluster;
+    private final UnaryOperator<String> regionOfNode;
     private final RandomGenerator random;
+    // A node that hangs must not take all keys.
+    private final int openCallsMax;
+    private final Map<String, Integer> openCalls = new HashMap<>();
     private final Deque<Key> idle = new ArrayDeque<>();
     private final Map<DynamoNode, AsyncStore<String>> stores = new IdentityHashMap<>();
 
-    SequentialCalls(SimulatedCluster cluster, String faulty, RandomGenerator random) {
+    SequentialCalls(
+            VirtualCluster cluster,
+            List<String> faulty,
+            List<String> keys,
+            UnaryOperator<String> regionOfNode,
+            RandomGenerator random) {
         this.cluster = cluster;
         this.faulty = faulty;
+        this.regionOfNode = regionOfNode;
         this.random = random;
-        for (int i = 0; i < KEYS; i++) {
-            idle.add(new Key("key" + i));
-        }
+        this.openCallsMax = keys.size() / (faulty.size() + 1);
+        keys.forEach(key -> idle.add(new Key(key)));
     }
 
     /** Runs the cluster, and starts calls at random times. */
@@ -68,12 +87,13 @@ final class SequentialCalls {
         while (cluster.now().compareTo(end) < 0) {
             long leftNanos = end.minus(cluster.now()).toNanos();
             cluster.run(Duration.ofNanos(Math.min(leftNanos, random.nextLong(2_000_000_000L / callsPerSecond))));
-            List<String> ids = cluster.ids();
-            String id = random.nextBoolean() ? faulty : ids.get(random.nextInt(ids.size()));
+            List<String> ids = random.nextBoolean() ? faulty : cluster.ids();
+            String id = ids.get(random.nextInt(ids.size()));
             DynamoNode node = cluster.isRunning(id) ? cluster.node(id) : null;
             // The simulator returns a restarted node earlier than DynamoNode.open would.
             if (node != null
                     && !idle.isEmpty()
+                    && openCalls.getOrDefault(id, 0) < openCallsMax
                     && (stores.containsKey(node) || node.health().serving())) {
                 start(node, idle.remove());
             }
@@ -81,25 +101,21 @@ final class SequentialCalls {
     }
 
     private void start(DynamoNode node, Key key) {
-        boolean isFaulty = node.id().equals(faulty);
-        String where = key.name + " on " + node.id() + " at " + cluster.now().toMillis() + " ms";
-        long number = ++started;
-        long[] seen = {key.acknowledged};
-        boolean isWrite = key.acknowledged == 0 || random.nextInt(3) > 0;
+        Write write = new Write(++started, node.id(), cluster.now());
+        openCalls.merge(node.id(), 1, Integer::sum);
+        String region = regionOfNode.apply(node.id());
+        Write last = key.lastWriteByRegion.get(region);
+        long[] seen = {Long.MAX_VALUE};
+        boolean isWrite = last == null || random.nextInt(3) > 0;
         AsyncStore<String> store = stores.computeIfAbsent(
-                node, opened -> opened.store("numbers", Codec.utf8(), HIGHEST).async());
-        CompletionStage<?> call = isWrite ? write(store, key, number, seen) : read(store, key, seen);
+                node, opened -> opened.store(STORE, Codec.utf8(), HIGHEST).async());
+        CompletionStage<?> call = isWrite ? write(store, key, write.number(), seen) : read(store, key, seen);
         var unused = call.whenComplete((result, failure) -> {
-            ended++;
-            if (failure != null) {
-                defects.add(new Defect(true, isFaulty, where + ": " + failure));
-            } else if (seen[0] < key.acknowledged) {
-                String text = where + ": read " + seen[0] + " instead of " + key.acknowledged;
-                defects.add(new Defect(false, isFaulty || key.wasWrittenOnFaultyNode, text));
-            }
+            openCalls.merge(node.id(), -1, Integer::sum);
+            boolean isStale = failure == null && last != null && seen[0] < last.number();
+            ended.add(new Call(key.name, node.id(), write.start(), cluster.now(), failure, isStale ? last : null));
             if (failure == null && isWrite) {
-                key.acknowledged = number;
-                key.wasWrittenOnFaultyNode = isFaulty;
+                key.lastWriteByRegion.put(region, write);
             }
             // Some keys are used again at once, before handoff or read repair can help.
             if (random.nextInt(3) == 0) {
@@ -117,25 +133,26 @@ final class SequentialCalls {
                         .thenApply(all -> Optional.ofNullable(all.reads().get(key.name))
                                 .orElseThrow(() -> new IllegalStateException(all.toString())));
         return call.thenAccept(read -> {
-            seen[0] = number(read.value());
+            seen[0] = number(read.value().orElse("0"));
             key.lastRead = read;
         });
     }
 
     /** Puts with the context of a read that came directly before, and otherwise updates. */
-    private static CompletionStage<?> write(AsyncStore<String> store, Key key, long number, long[] seen) {
+    private CompletionStage<?> write(AsyncStore<String> store, Key key, long number, long[] seen) {
+        String value = number + " ".repeat(random.nextInt(PADDING_MAX));
         ReadResult<String> read = key.lastRead;
         key.lastRead = null;
         if (read != null) {
-            return store.put(key.name, Long.toString(number), read.context());
+            return store.put(key.name, value, read.context());
         }
         return store.update(key.name, old -> {
-            seen[0] = number(old);
-            return Optional.of(Long.toString(number));
+            seen[0] = number(old.orElse("0"));
+            return Optional.of(value);
         });
     }
 
-    private static long number(Optional<String> value) {
-        return value.map(Long::parseLong).orElse(0L);
+    private static long number(String value) {
+        return Long.parseLong(value.strip());
     }
 }

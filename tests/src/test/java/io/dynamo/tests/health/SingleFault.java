@@ -1,7 +1,8 @@
 package io.dynamo.tests.health;
 
-import io.dynamo.testkit.SimulatedCluster;
+import io.dynamo.testkit.internal.VirtualCluster;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
@@ -23,13 +24,25 @@ enum SingleFault {
     /** The network holds all messages to and from the node, and then delivers them at once. */
     CLOGGED,
     SLOW_NETWORK,
+    /** The node's connection carries 0.5 to 2 Mbit/s in each direction. */
+    LIMITED_BANDWIDTH,
     SLOW_DISK,
     HUNG_DISK,
     FULL_DISK,
+    /** One read does not return, and blocks its lane. */
+    HUNG_READ,
+    /** Each drain of a lane first waits 20 to 300 ms for the disk. */
+    LAGGING_LANES,
     WRONG_CLOCK;
 
+    /** Returns whether the node still runs all the time, and reaches the others as usual. */
+    boolean leavesNodeConnected() {
+        return EnumSet.of(SLOW_DISK, HUNG_DISK, FULL_DISK, HUNG_READ, LAGGING_LANES, WRONG_CLOCK)
+                .contains(this);
+    }
+
     /** Starts the fault, and schedules its end. */
-    void inject(SimulatedCluster cluster, String node, Duration length, RandomGenerator random) {
+    void inject(VirtualCluster cluster, String node, Duration length, RandomGenerator random) {
         List<String> others =
                 cluster.ids().stream().filter(id -> !id.equals(node)).toList();
         switch (this) {
@@ -55,13 +68,16 @@ enum SingleFault {
                 others.forEach(other -> cluster.clog(other, node, length));
             }
             case SLOW_NETWORK -> cluster.slow(node, random.nextInt(100, 1_000));
+            case LIMITED_BANDWIDTH -> cluster.limitBandwidth(node, random.nextInt(62_500, 250_000));
             case SLOW_DISK -> cluster.slowDisk(node, random.nextInt(100, 1_000));
             case HUNG_DISK -> cluster.hangDisk(node, true);
             case FULL_DISK -> cluster.fillDisk(node, true);
+            case HUNG_READ -> cluster.hangRead(node);
+            case LAGGING_LANES -> cluster.lagLanes(node, Duration.ofMillis(random.nextInt(20, 300)));
             case WRONG_CLOCK -> cluster.jumpClock(node, Duration.ofHours(random.nextBoolean() ? 1 : -1));
         }
         if (this != LINKS_RETURN_IN_TURN) {
-            cluster.after(length, cluster::endFaults);
+            cluster.after(length, cluster::heal);
             return;
         }
         for (String other : others) {

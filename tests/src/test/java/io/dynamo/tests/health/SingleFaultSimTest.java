@@ -3,13 +3,14 @@ package io.dynamo.tests.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.DynamoConfig;
-import io.dynamo.testkit.SimulatedCluster;
-import io.dynamo.tests.health.SequentialCalls.Defect;
+import io.dynamo.testkit.internal.VirtualCluster;
+import io.dynamo.tests.health.SequentialCalls.Call;
 import io.dynamo.testsupport.Tier;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * With default quorums and one faulty node of three or five, calls on the healthy nodes succeed, and each read sees the
  * last acknowledged write. Calls on the faulty node may fail. Clients use that node too, so its answers are checked.
+ * Unlike the law of {@link FaultMatrixSimTest}, this also holds before the fault has been detected, and while it ends.
  */
 @Tag("deep")
 @Tag("nightly")
@@ -27,27 +29,23 @@ class SingleFaultSimTest {
     private static final int BACKLOG_RATE = 50_000;
     private static final int SPARSE_RATE = 40;
     private static final Duration EDGE = Duration.ofMillis(200);
+    private static final List<String> KEYS =
+            IntStream.range(0, 400).mapToObj(i -> "key" + i).toList();
 
     @ParameterizedTest
     @EnumSource(SingleFault.class)
     void oneFaultyNode_isInvisible(SingleFault fault) {
-        List<Defect> defects = new ArrayList<>();
         List<String> violations = new ArrayList<>();
         int ended = 0;
         for (int seed = 1; seed <= SEEDS; seed++) {
             SequentialCalls calls = run(fault, seed);
-            ended += calls.ended;
-            defects.addAll(calls.defects);
-            for (Defect defect : calls.defects) {
-                if (!defect.involvesFaultyNode() || !defect.isFailure()) {
-                    violations.add("seed " + seed + ": " + defect);
+            ended += calls.ended.size();
+            for (Call call : calls.ended) {
+                if (call.missed() != null || (call.failure() != null && !calls.faulty.contains(call.node()))) {
+                    violations.add("seed " + seed + ": " + call);
                 }
             }
         }
-        long failed = defects.stream().filter(Defect::isFailure).count();
-        System.out.printf(
-                "%s: %d calls, %d failed, %d stale, %d violations%n",
-                fault, ended, failed, defects.size() - failed, violations.size());
         assertThat(ended).isGreaterThan(1_000 * SEEDS);
         assertThat(violations).isEmpty();
     }
@@ -59,9 +57,10 @@ class SingleFaultSimTest {
         Duration length = Duration.ofMillis(seed % 3 == 0 ? random.nextInt(500, 4_000) : random.nextInt(4_000, 14_000));
         DynamoConfig config =
                 DynamoConfig.empty().with("storage.engine", "rocksdb").with("cluster.partitions", 32);
-        SimulatedCluster cluster = SimulatedCluster.start(seed, nodes, config);
+        VirtualCluster cluster = VirtualCluster.start(seed, nodes, config);
+        cluster.network().stopTracing();
         String faulty = cluster.ids().get(random.nextInt(nodes));
-        SequentialCalls calls = new SequentialCalls(cluster, faulty, random);
+        SequentialCalls calls = new SequentialCalls(cluster, List.of(faulty), KEYS, node -> "", random);
 
         calls.run(Duration.ofMillis(random.nextInt(1_000, 2_000)), DENSE_RATE);
         Duration end = cluster.now().plus(length);
