@@ -235,7 +235,8 @@ abstract class QuorumRequest extends CoordinatedRequest {
             recordSendReason("hedge");
             askNext();
         }
-        if (hold.hasAwaitedPrimary() || nowNanos >= lateNanos()) {
+        // A fallback's answer may count only once a primary whose link has returned is asked too.
+        if (hold.hasAwaitedPrimary() || (nowNanos >= lateNanos() && quorum.anyCall(call -> !call.isPrimary))) {
             askRelinkedPrimaries();
         }
         int newlyOverdue = 0;
