@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the requests of one {@link Exchange} to its peer, and retries them. Gives up after three timeouts in a row,
- * or after one without a link. It
- * also tracks the memory that the exchange has reserved, so that {@link #stop} can release it.
+ * or after one without a link. It also tracks the memory that the exchange has reserved, so that {@link #stop} can
+ * release it.
  */
 final class ExchangeCalls {
 

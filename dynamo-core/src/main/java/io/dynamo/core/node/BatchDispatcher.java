@@ -75,8 +75,8 @@ public final class BatchDispatcher {
                         Outcome.UNKNOWN,
                         result -> {
                             // Check "dropping" first. A drop ends by raising the generation and then clearing
-                            // "dropping", so
-                            // with the opposite order, a drop that ends between the two checks would pass both.
+                            // "dropping", so with the opposite order, a drop that ends between the two checks would
+                            // pass both.
                             if (node.stores().dropping().contains(store)
                                     || node.stores().generation(store) != generation) {
                                 result.completeExceptionally(Coordinator.dropped(store));
