@@ -277,16 +277,17 @@ public final class PurgeLane implements PartitionListener {
     }
 
     /**
-     * Starts a {@link PurgeRound} with the next epoch (round number). {@code waiting} runs when the round begins to
-     * wait for old messages to expire, and {@code done} receives the members that did not agree to all of the batch.
+     * Starts a {@link PurgeRound} with the next epoch (round number). {@code done} receives the members that did not
+     * agree to all of the batch.
      */
-    void startRound(List<Candidate> batch, Runnable waiting, Consumer<List<String>> done) {
+    void startRound(
+            List<Candidate> batch, Consumer<List<Candidate>> defer, Runnable waiting, Consumer<List<String>> done) {
         int partition = batch.get(0).key().partition();
         epochs.merge(partition, tombstones.epoch(partition), Math::max);
         long epoch = epochs.merge(partition, 1L, Long::sum);
         int weight = PurgeLimits.weight(batch);
         limits.running.addAndGet(weight);
-        new PurgeRound(this, batch, epoch, services.routing().preferenceList(partition), waiting, ended -> {
+        new PurgeRound(this, batch, epoch, services.routing().preferenceList(partition), defer, waiting, ended -> {
                     limits.running.addAndGet(-weight);
                     epochs.merge(partition, ended.epoch(), Math::max);
                     done.accept(ended.blockedBy());

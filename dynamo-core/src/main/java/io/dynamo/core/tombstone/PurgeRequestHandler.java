@@ -7,6 +7,7 @@ import io.dynamo.core.peer.LaneServices;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.runtime.PerPartition;
+import io.dynamo.core.runtime.TimeSlice;
 import io.dynamo.core.tombstone.Tombstones.Candidate;
 import io.dynamo.core.versioning.Incarnation;
 import io.dynamo.core.wire.PurgeProtocol.PurgeRequest;
@@ -111,7 +112,8 @@ final class PurgeRequestHandler {
 
     /**
      * PREPARE: agrees to the items whose durable record is the same here. The records and the epoch are synced before
-     * the response, so if this node later starts with a lower epoch, its disk is known to be an old copy.
+     * the response, so if this node later starts with a lower epoch, its disk is known to be an old copy. On a slow disk,
+     * it agrees only to the items that it can check in one {@link TimeSlice}, which keeps the later steps short too.
      */
     private void prepare(
             Caller.Id caller, PurgeRequest request, List<Candidate> items, Consumer<@Nullable PurgeResponse> done) {
@@ -128,7 +130,8 @@ final class PurgeRequestHandler {
             done.accept(new PurgeResponse(knownEpoch, List.of()));
             return;
         }
-        List<Integer> agreed = indexesWhere(items, tombstones::agrees);
+        TimeSlice slice = services.startSlice();
+        List<Integer> agreed = indexesWhere(items, item -> slice.hasTime() && tombstones.agrees(item));
         prepared.put(partition, new Prepared(caller, request.epoch(), null));
         tombstones.syncEpoch(partition, request.epoch(), failure -> {
             if (failure == null) {

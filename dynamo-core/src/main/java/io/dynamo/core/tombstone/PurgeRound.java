@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -42,6 +43,7 @@ final class PurgeRound {
     private final String store;
     private final long epoch;
     private final Peer[] preferenceList;
+    private final Consumer<List<Candidate>> defer;
     private final Runnable waiting;
     private final Consumer<Ended> done;
     private final long startNanos;
@@ -60,6 +62,7 @@ final class PurgeRound {
     /**
      * @param batch the candidates, at least one, all of one store and partition
      * @param preferenceList the preference list of the partition, which contains all members
+     * @param defer receives the end of the batch if a primary has not reached it, for the next round
      * @param waiting called when the round begins to wait for old messages; the next round may start then
      */
     PurgeRound(
@@ -67,6 +70,7 @@ final class PurgeRound {
             List<Candidate> batch,
             long epoch,
             Peer[] preferenceList,
+            Consumer<List<Candidate>> defer,
             Runnable waiting,
             Consumer<Ended> done) {
         this.purgeLane = purgeLane;
@@ -74,6 +78,7 @@ final class PurgeRound {
         this.store = batch.get(0).key().store();
         this.epoch = epoch;
         this.preferenceList = preferenceList;
+        this.defer = defer;
         this.waiting = waiting;
         this.done = done;
         this.items = batch;
@@ -126,6 +131,14 @@ final class PurgeRound {
     }
 
     private void onPrepared(Map<String, PurgeResponse> answers) {
+        // A primary with a slow disk stops early, so the items after its last agreement are not refused yet.
+        for (PurgeResponse answer : answers.values()) {
+            int reached = answer.agreed().stream().max(Integer::compare).orElse(-1) + 1;
+            if (reached > 0 && reached < items.size()) {
+                defer.accept(List.copyOf(items.subList(reached, items.size())));
+                items = items.subList(0, reached);
+            }
+        }
         keepAgreed(primaries(), answers);
         long highest = epoch;
         for (PurgeResponse answer : answers.values()) {
@@ -144,13 +157,14 @@ final class PurgeRound {
         for (Peer member : members) {
             PurgeResponse answer = answers.get(member.id());
             List<Integer> indexes = answer == null ? List.of() : answer.agreed();
-            if (indexes.size() < items.size()) {
-                blockedBy.add(member.id());
-            }
-            agreed.retainAll(indexes.stream()
+            Set<Candidate> accepted = indexes.stream()
                     .filter(index -> index >= 0 && index < items.size())
                     .map(index -> items.get(index))
-                    .collect(Collectors.toCollection(LinkedHashSet::new)));
+                    .collect(Collectors.toCollection(LinkedHashSet::new));
+            if (accepted.size() < items.size()) {
+                blockedBy.add(member.id());
+            }
+            agreed.retainAll(accepted);
         }
         items = agreed;
     }

@@ -110,7 +110,7 @@ final class PurgeSweep {
 
         void start(List<Candidate> batch) {
             pending++;
-            purgeLane.startRound(batch, this::onWaiting, this::onEnded);
+            purgeLane.startRound(batch, batches::addFirst, this::onWaiting, this::onEnded);
         }
 
         private void onWaiting() {

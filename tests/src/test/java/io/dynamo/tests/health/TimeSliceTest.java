@@ -81,14 +81,16 @@ class TimeSliceTest {
         return future.join();
     }
 
-    @Test
-    void expiryAndPurge() {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void expiryAndPurge(int slowRank) {
         fill(Option.expiresAfter(ofSeconds(5)));
-        slowDown(0);
+        slowDown(slowRank);
 
         cluster.time.run(Duration.ofMinutes(4));
 
-        assertThat(cluster.engine(replicas.get(0)).entries(KeySpace.RECORDS)).isEmpty();
+        assertThat(cluster.engine(replicas.get(slowRank)).entries(KeySpace.RECORDS))
+                .isEmpty();
     }
 
     @Test
