@@ -74,11 +74,7 @@ public final class BatchDispatcher {
                         plan.isForClient(),
                         Outcome.UNKNOWN,
                         result -> {
-                            // Check "dropping" first. A drop ends by raising the generation and then clearing
-                            // "dropping", so with the opposite order, a drop that ends between the two checks would
-                            // pass both.
-                            if (node.stores().dropping().contains(store)
-                                    || node.stores().generation(store) != generation) {
+                            if (node.isDropped(store, generation)) {
                                 result.completeExceptionally(Coordinator.dropped(store));
                             } else {
                                 lane.coordinator().writeBatch(lane.services().policy(store), part, plan, result);
