@@ -131,7 +131,13 @@ final class PurgeRequestHandler {
             return;
         }
         TimeSlice slice = services.startSlice();
-        List<Integer> agreed = indexesWhere(items, item -> slice.hasTime() && tombstones.agrees(item));
+        List<Integer> agreed = new ArrayList<>();
+        // An empty answer refuses the whole batch, so it must not stop before its first agreement.
+        for (int index = 0; index < items.size() && (slice.hasTime() || agreed.isEmpty()); index++) {
+            if (tombstones.agrees(items.get(index))) {
+                agreed.add(index);
+            }
+        }
         prepared.put(partition, new Prepared(caller, request.epoch(), null));
         tombstones.syncEpoch(partition, request.epoch(), failure -> {
             if (failure == null) {

@@ -33,8 +33,9 @@ final class PurgeSweep {
     private final SortedSet<String> blockedBy = new TreeSet<>();
     // The queue entry after which the next page begins; null before the first page and after the last one.
     private @Nullable Due last;
-    // Whether to read another page. Set only when the members agree to part of the current page: if they refuse all of
-    // it, they would probably refuse the next one too.
+    // The candidates read since the members last agreed to any. If they refuse as many as fit into a full page, they
+    // would probably refuse the next ones too. Pages are much shorter on a slow disk.
+    private int readSinceAgreement;
     private boolean wantsPage = true;
     // The number of running rounds, plus one while the sweep is still starting new ones.
     private int pending = 1;
@@ -77,7 +78,8 @@ final class PurgeSweep {
     private boolean readPage() {
         Tombstones.Page page = purgeLane.readDuePage(partition, dueMillis, last, PurgeRequest.ITEMS_MAX);
         last = page.last();
-        wantsPage = false;
+        readSinceAgreement += page.candidates().size();
+        wantsPage = last != null && readSinceAgreement < PurgeRequest.ITEMS_MAX;
         List<Candidate> batch = new ArrayList<>();
         int bytes = 0;
         for (Candidate candidate : page.candidates().stream()
@@ -115,6 +117,7 @@ final class PurgeSweep {
 
         private void onWaiting() {
             hasWaited = true;
+            readSinceAgreement = 0;
             wantsPage = last != null;
             startNextRound();
         }

@@ -10,6 +10,7 @@ import io.dynamo.api.admin.MembershipChange;
 import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.tests.scripted.TestCluster;
+import io.dynamo.tests.scripted.TestEngine;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -91,6 +92,22 @@ class TimeSliceTest {
 
         assertThat(cluster.engine(replicas.get(slowRank)).entries(KeySpace.RECORDS))
                 .isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void refusedTombstones_doNotBlockLaterOnes(int slowRank) {
+        fill();
+        TestEngine beforeDeletes = cluster.engine(replicas.get(1)).copy();
+        KEYS.subList(0, 60).forEach(notes::delete);
+        cluster.time.run(ofSeconds(2));
+        cluster.engine(replicas.get(1)).restoreRecords(beforeDeletes);
+        KEYS.subList(60, KEYS.size()).forEach(notes::delete);
+        slowDown(slowRank);
+
+        cluster.time.run(Duration.ofMinutes(4));
+
+        assertThat(cluster.engine(replicas.get(0)).entries(KeySpace.RECORDS)).hasSize(60);
     }
 
     @Test
