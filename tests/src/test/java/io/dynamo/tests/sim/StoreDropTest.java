@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.Semaphore;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,6 +38,9 @@ class StoreDropTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final String OLD = "before the drop";
     private static final int KEYS = 12;
+    /** Further puts would be queued. Those that are sent after the drop create the store anew, like any later put. */
+    private static final int OPEN_PUTS_MAX = 16;
+
     private static final DynamoConfig CONFIG = DynamoConfig.of(
             Map.of("storage.engine", "rocksdb", "cluster.partitions", "8", "anti-entropy.interval", "2s"));
 
@@ -74,7 +78,7 @@ class StoreDropTest {
         cluster.snapshotDisk("c");
         cluster.reconnectAll();
         isLoaded = true;
-        cluster.ids().forEach(id -> load(siblings(id, "doomed"), id, random));
+        cluster.ids().forEach(id -> load(siblings(id, "doomed"), id, random, new Semaphore(OPEN_PUTS_MAX)));
         cluster.run(Duration.ofMillis(random.nextInt(300)));
 
         leave(absence, random);
@@ -135,13 +139,18 @@ class StoreDropTest {
     }
 
     /** Reads and writes through a node until it has heard of the drop, so that requests are pending at that moment. */
-    private void load(Store<String> store, String id, Random random) {
+    private void load(Store<String> store, String id, Random random, Semaphore puts) {
         if (isLoaded
                 && cluster.core(id) != null
                 && cluster.core(id).stores().of("doomed").generation() == 0) {
             store.async().get("k" + random.nextInt(KEYS), Option.askAll());
-            store.async().put("p" + random.nextLong(), OLD, Context.none(), Option.timeout(Duration.ofSeconds(8)));
-            cluster.after(Duration.ofMillis(random.nextInt(60)), () -> load(store, id, random));
+            String key = "p" + random.nextLong();
+            if (puts.tryAcquire()) {
+                store.async()
+                        .put(key, OLD, Context.none(), Option.timeout(Duration.ofSeconds(8)))
+                        .whenComplete((result, failure) -> puts.release());
+            }
+            cluster.after(Duration.ofMillis(random.nextInt(60)), () -> load(store, id, random, puts));
         }
     }
 
