@@ -228,8 +228,8 @@ public final class CallChecker {
     private boolean isExtendedBesideDelete(CallEvent removal, CallEvent read, long mark) {
         return removal.isDelete()
                 && updatesThatFound(mark, read.shown())
-                        .anyMatch(update ->
-                                update.beganNanos <= removal.endedNanos && !update.isAcknowledgedBefore(removal))
+                        .filter(update -> update.beganNanos <= removal.endedNanos)
+                        .anyMatch(update -> mayBeUnseen(update, removal))
                 && evidence.mayBeExtended(mark, removal.endedNanos);
     }
 
@@ -239,8 +239,12 @@ public final class CallChecker {
                 && put.isPut()
                 && Stream.concat(updatesThatFound(mark, read.shown()), unansweredUpdates(mark, read.shown()))
                         .filter(update -> update.beganNanos <= put.endedNanos || missesExpiry(update, put, mark))
-                        .anyMatch(update -> !update.isAcknowledgedBefore(put) || !put.mustSee(update, update.adds))
+                        .anyMatch(update -> mayBeUnseen(update, put))
                 && evidence.mayBeExtended(mark, put.endedNanos);
+    }
+
+    private static boolean mayBeUnseen(CallEvent update, CallEvent removal) {
+        return !update.isAcknowledgedBefore(removal) || !removal.mustSee(update, update.adds);
     }
 
     /**

@@ -110,15 +110,21 @@ class CallCheckerTest implements CallChecker.Evidence {
 
     @ParameterizedTest
     @CsvSource({
-        "true, true, true, 5, 0",
-        "false, true, true, 5, 1",
-        "true, false, true, 5, 1",
-        "true, true, false, 5, 1",
-        "true, true, true, 4, 1"
+        "true, true, true, MAJORITY, 5, 0",
+        "false, true, true, MAJORITY, 5, 1",
+        "true, false, true, MAJORITY, 5, 1",
+        "true, true, false, MAJORITY, 5, 2",
+        "true, true, false, SLOPPY, 5, 0",
+        "true, true, true, MAJORITY, 4, 1"
     })
-    void addThatHadExpiredAtItsDelete_returnsOnlyInAConcurrentUpdateThatIsExtended(
-            boolean hadExpired, boolean isExtended, boolean isConcurrent, long updated, int violations) {
-        CallEvent update = call(SLOPPY, 0).writes(8, 0).returned(new Content(0, updated, 0));
+    void addThatHadExpiredAtItsDelete_returnsOnlyInAnUnseenUpdateThatIsExtended(
+            boolean hadExpired,
+            boolean isExtended,
+            boolean isConcurrent,
+            Consistency ofUpdate,
+            long updated,
+            int violations) {
+        CallEvent update = call(ofUpdate, 0).writes(8, 0).returned(new Content(0, updated, 0));
         delete();
         if (isConcurrent) {
             update.ended(Outcome.OK, nowNanos);
