@@ -15,7 +15,8 @@ final class DocumentBugs {
 
     static final List<PlantedBug> ALL = List.of(
             named("a writer keeps its actor after a stale read")
-                    .in("Document", " && previous.equals(stored.lastDot(previous.actor))", ""),
+                    .in("Document", " && previous.equals(stored.lastDot(previous.actor))", "")
+                    .failsTest("LowWatermarkTest", "add_afterAReadThatMissedTheWritersLastAdd_losesNeither"),
             named("a writer of a document starts an actor for each update")
                     .in("Document", "previous != null && canReuseActor(", "false && canReuseActor("),
             named("a writer of a document keeps an actor from below the low watermark")

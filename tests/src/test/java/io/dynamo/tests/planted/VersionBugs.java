@@ -96,7 +96,8 @@ final class VersionBugs {
             PlantedBug.named("an expired value is read until it is overwritten")
                     .in("NodeByteStore", "visible.asOf(node.clock().earliestMillis())", "visible")
                     .breaks("I5")
-                    .inProfile("swarm"),
+                    .inProfile("swarm")
+                    .failsTest("ExpiryTest", "value_isFoundUntilItExpires"),
             PlantedBug.named("a replica extends the lifetime of a version that it stores")
                     .in("Replica", "record.merge(received)", """
                         record.merge(VersionSet.of(received.context(), received.versions().stream()

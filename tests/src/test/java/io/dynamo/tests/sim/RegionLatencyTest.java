@@ -183,7 +183,9 @@ class RegionLatencyTest {
         AtomicInteger copies = countCrossingCopies();
         assertRequestsTake(trip);
 
-        assertThat(copies).hasValue(2 * keys * 2);
+        // The write of an update can overtake the hedge of its own read, which then repairs a replica. That happens
+        // only in the first update of a region, whose node has not measured the others yet.
+        assertThat(copies).hasValueBetween(2 * keys * 2, 2 * keys * 2 + THREE.size());
     }
 
     @ParameterizedTest

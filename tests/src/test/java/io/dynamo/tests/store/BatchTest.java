@@ -227,15 +227,14 @@ class BatchTest {
     void batch_withoutAQuorum_leavesTheOutcomeUnknown() {
         cluster.network.lose(sent -> isBatchWrite(sent) || sent.is(Message.KeyRequest.class));
 
-        assertThat(catchThrowableOfType(BulkWriteException.class, () -> store.putAll(entries(1, "v")))
-                        .failures()
-                        .values())
-                .singleElement()
-                .satisfies(failure -> {
-                    assertThat(failure.outcome()).isEqualTo(Outcome.UNKNOWN);
-                    assertThat(failure.writeId())
-                            .contains(cluster.held("a", "k0").versions().get(0).writeId());
-                });
+        BulkWriteException thrown = catchThrowableOfType(BulkWriteException.class, () -> store.putAll(entries(1, "v")));
+
+        assertThat(thrown).isNotNull();
+        assertThat(thrown.failures().values()).singleElement().satisfies(failure -> {
+            assertThat(failure.outcome()).isEqualTo(Outcome.UNKNOWN);
+            assertThat(failure.writeId())
+                    .contains(cluster.held("a", "k0").versions().get(0).writeId());
+        });
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.dynamo.api.Store;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteIdException;
 import io.dynamo.api.document.Document;
+import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.metrics.NodeMetrics;
 import io.dynamo.tests.scripted.TestCluster;
 import io.dynamo.tests.scripted.TestEngine;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -180,6 +182,29 @@ class LowWatermarkTest {
         add("BB");
 
         assertThat(add("Aa").uncompacted()).isOne();
+    }
+
+    @Test
+    void add_afterAReadThatMissedTheWritersLastAdd_losesNeither() {
+        String key = IntStream.range(0, 100)
+                .mapToObj(i -> "k" + i)
+                .filter(candidate -> cluster.preferenceList(candidate).indexOf("a") == 3)
+                .findFirst()
+                .orElseThrow();
+        add(key, Option.w(3));
+        cluster.network.lose(sent -> sent.touches("c") || sent.touches("d") || sent.is(PutReplicaRequest.class));
+        add(key, Option.r(1), Option.w(1), Option.pw(1));
+        cluster.network.heal();
+        cluster.network.lose(sent -> sent.touches("b"));
+
+        assertThat(add(key).sum("/n")).isEqualTo(2);
+
+        cluster.network.heal();
+        assertThat(store.get(key, Option.r(3), Option.pr(3))
+                        .value()
+                        .orElseThrow()
+                        .sum("/n"))
+                .isEqualTo(3);
     }
 
     @Test

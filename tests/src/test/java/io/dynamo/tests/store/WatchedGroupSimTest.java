@@ -120,7 +120,7 @@ class WatchedGroupSimTest {
         assertThat(calls).hasSize(22_000);
         assertThat(watch.problem()).isEmpty();
         assertThat(watch)
-                .extracting("loop.keys.deleted", "loop.keys.active", "shown", "pending")
+                .extracting("loop.keys.deleted", "loop.keys.active", "deliveredHashes", "pending")
                 .map(table -> ((Map<?, ?>) table).size())
                 .containsExactly(10_000, 0, 0, 0);
     }
