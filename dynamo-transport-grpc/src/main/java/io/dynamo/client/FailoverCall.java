@@ -34,9 +34,9 @@ import org.jspecify.annotations.Nullable;
  *       the failover delay (at most 500 ms). Then the earlier attempt stays open (hedging), and the first answer wins.
  *   <li><b>Overload.</b> The request keeps waiting if its node still answers other calls, or if all remaining nodes are
  *       down. More attempts would only add to the load. A refusal is final if another node is overloaded too.
- *   <li><b>Pauses.</b> If the route offers several primary replicas, the request avoids one that has paused recently,
- *       for example for garbage collection ({@link SlowNodes}). If its node pauses now, a get asks a second replica
- *       early. A write does not: a retried write first reads all replicas, so it would wait for the paused one anyway.
+ *   <li><b>Pauses.</b> If its node pauses, for example for garbage collection, the request reports that to
+ *       {@link SlowNodes}, and a get asks a second replica early. A write does not: a retried write first reads all
+ *       replicas, so it would wait for the paused one anyway.
  *   <li><b>Writes.</b> If a write may have reached a node, the next node receives it marked as a retry, so that it is
  *       not applied twice. If the call then fails, its outcome is unknown, even if the last node has refused the write.
  * </ul>
@@ -122,8 +122,6 @@ final class FailoverCall<Q, A> {
     CompletableFuture<Answered<A>> start() {
         if (nodes.isEmpty()) {
             result.completeExceptionally(finalException());
-        } else if (choices > 1) {
-            channels.slowNodes.demoteFirstIfSlow(nodes.subList(0, choices), startNanos);
         }
         tryNext();
         return result;
@@ -139,7 +137,7 @@ final class FailoverCall<Q, A> {
             attempt = new Try(nodes.get(next++));
             openAttempts.add(attempt);
             request = operation.request().apply(mayHaveArrived);
-            if (next == 1 && choices > 1) {
+            if (next == 1 && choices > 0) {
                 watchForPause(channels.slowNodes.overdueNanos(operation.id() != null), startNanos);
             } else {
                 setTimer(failoverDelayNanos());
@@ -168,7 +166,7 @@ final class FailoverCall<Q, A> {
             watchForPause(overdueNanos, now);
             return;
         }
-        channels.slowNodes.markSlow(nodes.get(0), now);
+        channels.markSlow(nodes.get(0));
         setTimer(startNanos + failoverDelayNanos() - now);
         if (operation.id() == null) {
             // This extra attempt is not added to openAttempts, so its failure is ignored.
@@ -250,7 +248,7 @@ final class FailoverCall<Q, A> {
     private void onSuccess(Try attempt, A answer) {
         long nanos = System.nanoTime() - attempt.beganNanos;
         channels.recordAnswer(attempt.node);
-        if (result.complete(new Answered<>(answer, attempt.node)) && choices > 1) {
+        if (result.complete(new Answered<>(answer, attempt.node)) && choices > 0) {
             channels.slowNodes.addLatency(operation.id() != null, nanos);
         }
         cancelOtherAttempts(attempt);

@@ -48,7 +48,7 @@ final class RingCache {
     /** The time between fetches while a member is down: it may be back at a new IP address, which a fetch reports. */
     private static final long IP_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** The length of a turn: the period for which gets prefer one primary replica. Taking turns spreads the load. */
+    /** The length of a turn: the period for which calls prefer one primary replica. Taking turns spreads the load. */
     private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** A random offset, so that clients that share a clock do not all prefer the same primary at once. */
@@ -324,10 +324,11 @@ final class RingCache {
 
     /**
      * Returns the nodes to ask for a key: its {@linkplain io.dynamo.api primaries}, then the other nodes, and
-     * unreachable ones last. Within each of these parts, the client's zone comes first.
+     * unreachable ones last. Within each of these parts, the client's zone comes first. A primary that
+     * {@linkplain SlowNodes keeps pausing} follows the other primaries, even those in other zones.
      *
-     * @param takesTurns whether the nearest primaries take turns at coming first, as for a get. During a turn, all keys
-     *     prefer the same nodes, so that concurrent gets can be batched into one message
+     * @param takesTurns whether the nearest primaries take turns at coming first, except for a slow one. During a turn,
+     *     all keys prefer the same nodes, so that concurrent calls can be batched into one message
      */
     List<Address> nodesFor(String store, String key, boolean takesTurns) {
         return route(store, key, takesTurns).nodes();
@@ -343,10 +344,11 @@ final class RingCache {
         ClientRing known = currentRing();
         List<Address> nodes = new ArrayList<>(known.preferenceList(key));
         int primaries = Math.min(nodes.size(), replicasOf(store));
-        int localPrimaries = known.moveLocalFirst(nodes.subList(0, primaries));
+        int steady = demoteThoseThatKeepPausing(nodes.subList(0, primaries));
+        int localPrimaries = known.moveLocalFirst(nodes.subList(0, steady));
         known.moveLocalFirst(nodes.subList(primaries, nodes.size()));
         // The nearest primaries are those in the client's zone, or all primaries if it has none.
-        int nearest = localPrimaries > 0 ? localPrimaries : primaries;
+        int nearest = localPrimaries > 0 ? localPrimaries : steady;
         long turn = turnOffset + System.nanoTime() / TURN_NANOS;
         for (int i = 1; takesTurns && i < nearest; i++) {
             if (rank(nodes.get(i), turn) < rank(nodes.get(0), turn)) {
@@ -361,7 +363,33 @@ final class RingCache {
                 && !channels.isDown(ordered.get(choices))) {
             choices++;
         }
+        if (takesTurns && choices > 1) {
+            channels.slowNodes.demoteFirstIfSlow(ordered.subList(0, choices), System.nanoTime());
+        }
         return new Route(ordered, choices);
+    }
+
+    private int demoteThoseThatKeepPausing(List<Address> nodes) {
+        return channels.slowNodes.demoteThoseThatKeepPausing(nodes, channels::isDown, System.nanoTime());
+    }
+
+    /** Returns whether the usual coordinator of a key has had a long pause, so that clients may be using others. */
+    boolean hasPausedCoordinator(String store, String key) {
+        if (channels.slowNodes.isEmpty() || !settings.followsRing()) {
+            return false;
+        }
+        ClientRing known = currentRing();
+        List<Address> primaries = new ArrayList<>(
+                known.preferenceList(key).stream().limit(replicasOf(store)).toList());
+        known.moveLocalFirst(primaries);
+        for (Address primary : primaries.subList(0, Math.max(0, primaries.size() - 1))) {
+            if (channels.slowNodes.hasLongPause(primary, System.nanoTime())) {
+                return true;
+            } else if (!channels.isDown(primary)) {
+                return false;
+            }
+        }
+        return false;
     }
 
     int replicasOf(String store) {
@@ -378,7 +406,7 @@ final class RingCache {
     List<Address> anyNodes() {
         List<Address> nodes = new ArrayList<>(currentRing().members());
         Collections.shuffle(nodes, ThreadLocalRandom.current());
-        currentRing().moveLocalFirst(nodes);
+        currentRing().moveLocalFirst(nodes.subList(0, demoteThoseThatKeepPausing(nodes)));
         return reachableFirst(nodes);
     }
 

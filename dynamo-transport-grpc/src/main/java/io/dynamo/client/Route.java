@@ -6,9 +6,13 @@ import java.util.List;
 /**
  * Lists the nodes that a request tries, in order.
  *
- * @param choices how many of the first nodes are equally good primary replicas, so that a slow one may be skipped
+ * @param choices how many of the first nodes are equally good primary replicas, which a get may ask if one pauses
  */
 record Route(List<Address> nodes, int choices) {
-    /** The value of {@code choices} for a route on which slow nodes are not avoided. */
+    /** The value of {@code choices} for a request that may take long, so that it shows no pause. */
     static final int FIXED_ORDER = 0;
+
+    Route inFixedOrder() {
+        return new Route(nodes, FIXED_ORDER);
+    }
 }

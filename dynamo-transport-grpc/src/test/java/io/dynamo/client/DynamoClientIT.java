@@ -59,7 +59,7 @@ class DynamoClientIT {
 
     @BeforeAll
     static void open() {
-        nodes = Clusters.open(5, "stores.last.mode", "lww");
+        nodes = Clusters.open(5, "stores.last.mode", "lww", "stores.strict.blind-put", "refuse");
         client = Clusters.connect(nodes.seed("a"), nodes.seed("b"));
     }
 
@@ -71,6 +71,19 @@ class DynamoClientIT {
 
     private static Store<String> texts(String name) {
         return client.store(name, Codec.utf8(), Reconciler.siblings());
+    }
+
+    @Test
+    void blindPut_isRefusedIfConfigured_alsoWhileItWouldReadFirst() {
+        try (DynamoClient own = Clusters.connect(nodes.seed("a"))) {
+            Store<String> strict = own.store("strict", Codec.utf8(), Reconciler.lastWriteWins());
+            strict.put("k", "v");
+            Address first = own.ring().nodesFor("strict", "k", false).get(0);
+            own.ring().channels.slowNodes.markSlow(first, System.nanoTime());
+            own.ring().channels.slowNodes.recordLongPause(first, System.nanoTime(), true);
+
+            assertThatThrownBy(() -> strict.put("k", "blind", Context.none())).hasMessageContaining("blind-put");
+        }
     }
 
     @Test

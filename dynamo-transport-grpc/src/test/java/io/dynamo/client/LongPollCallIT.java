@@ -11,6 +11,7 @@ import io.dynamo.api.Reconciler;
 import io.dynamo.api.RequestOptions;
 import io.dynamo.api.Store;
 import io.dynamo.api.UnavailableException;
+import io.dynamo.client.proto.OpenResponse;
 import io.dynamo.proto.Mode;
 import io.dynamo.testsupport.ChildProcess;
 import java.io.IOException;
@@ -72,8 +73,8 @@ class LongPollCallIT {
 
     @Test
     void groupWait_goesToTheNodeOfItsRank() {
-        var wait =
-                new RemoteByteStore(connection, "s", Mode.MODE_SIBLINGS, 0, "").awaitGroup("{g}", 1, 0, LONG.toNanos());
+        var wait = new RemoteByteStore(connection, "s", Mode.MODE_SIBLINGS, OpenResponse.getDefaultInstance())
+                .awaitGroup("{g}", 1, 0, LONG.toNanos());
 
         patiently("the long poll").until(() -> second.asked() == 1);
         assertThat(first.asked()).isZero();
@@ -86,7 +87,7 @@ class LongPollCallIT {
             Store<String> store = node.cluster().node("a").store("s", Codec.utf8(), Reconciler.siblings());
             Connection client = connect(node.port("a"));
             try {
-                var remote = new RemoteByteStore(client, "s", Mode.MODE_SIBLINGS, 0, "");
+                var remote = new RemoteByteStore(client, "s", Mode.MODE_SIBLINGS, OpenResponse.getDefaultInstance());
                 long nanos = Duration.ofSeconds(100).toNanos();
                 var start = remote.awaitGroup("{g}", 1, 0, nanos).join();
                 assertThat(start.isReset()).isTrue();
@@ -157,14 +158,15 @@ class LongPollCallIT {
     }
 
     private static CompletableFuture<Context> held(Clusters node, Connection client, Context seen) {
-        CompletableFuture<Context> wait = new RemoteByteStore(client, "s", Mode.MODE_SIBLINGS, 0, "")
+        CompletableFuture<Context> wait = new RemoteByteStore(
+                        client, "s", Mode.MODE_SIBLINGS, OpenResponse.getDefaultInstance())
                 .awaitChange("k", seen, BEFORE_THE_END.plusSeconds(9).toNanos());
         patiently("the wait").until(() -> node.waits() == 1);
         return wait;
     }
 
     private CompletableFuture<Context> await(Duration time) {
-        return new RemoteByteStore(connection, "s", Mode.MODE_SIBLINGS, 0, "")
+        return new RemoteByteStore(connection, "s", Mode.MODE_SIBLINGS, OpenResponse.getDefaultInstance())
                 .awaitChange("k", Context.none(), time.toNanos());
     }
 

@@ -1,11 +1,13 @@
 package io.dynamo.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoConfig;
+import io.dynamo.api.DynamoException;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.client.ScriptedNode.Answer;
@@ -87,7 +89,7 @@ class SlowNodeIT {
         store.update("k", old -> Optional.of("updated"));
 
         assertThat(nodes.get(0).asked()).isZero();
-        assertThat(nodes.get(1).puts()).hasSize(2);
+        assertThat(nodes.get(1).puts().size() + nodes.get(2).puts().size()).isEqualTo(2);
     }
 
     @Test
@@ -99,6 +101,106 @@ class SlowNodeIT {
         last.update("k", old -> Optional.of("updated"));
 
         assertThat(nodes.get(0).puts()).hasSize(2);
+    }
+
+    private void pauseTwice(int node) {
+        markForGood(node);
+        long laterNanos = System.nanoTime() + Duration.ofHours(1).toNanos();
+        channels.slowNodes.recordLongPause(address(node), laterNanos, true);
+        channels.slowNodes.recordLongPause(address(node), laterNanos, true);
+    }
+
+    private Address first(boolean takesTurns) {
+        return client.ring().nodesFor("s", "k", takesTurns).get(0);
+    }
+
+    @Test
+    void probes_findTwoLongPauses_withoutACall() {
+        channels.slowNodes.addLatency(false, 1);
+        nodes.get(0).answer(Answer.FROZEN);
+        channels.markSlow(address(0));
+        settles(() -> channels.slowNodes.hasLongPause(address(0), System.nanoTime()));
+        assertThat(first(false)).isEqualTo(address(0));
+        nodes.get(0).answer(Answer.WELL);
+        settles(() -> nodes.get(0).answeredProbes() > 1);
+
+        nodes.get(0).answer(Answer.FROZEN);
+
+        settles(() -> first(false).equals(address(1)));
+        assertThat(asked()).isZero();
+    }
+
+    @Test
+    @Tag("deep")
+    void distantNode_recovers() {
+        channels.slowNodes.addLatency(false, 1);
+        nodes.get(0).delayProbes(110);
+
+        channels.markSlow(address(0));
+
+        settles(() -> nodes.get(0).answeredProbes() > 1 && !channels.slowNodes.isSlow(address(0), System.nanoTime()));
+    }
+
+    @Test
+    void nodeThatHasLeft_isNotProbed() {
+        channels.keepOnly(List.of(address(1)));
+
+        channels.suspect(address(0));
+
+        assertThat(channels.slowNodes.isEmpty()).isTrue();
+    }
+
+    @Test
+    void blindPut_readsFirst_alsoIfTheFirstPrimaryIsDownAndTheSecondPauses() {
+        pauseTwice(1);
+        assertThat(client.ring().hasPausedCoordinator("s", "k")).isFalse();
+
+        nodes.get(0).answer(Answer.FROZEN);
+        channels.suspect(address(0));
+
+        assertThat(client.ring().hasPausedCoordinator("s", "k")).isTrue();
+    }
+
+    @Test
+    void blindPut_thatHasMoved_carriesTheContextOfARead() {
+        Store<String> last = client.store("last", Codec.utf8(), Reconciler.lastWriteWins());
+        pauseTwice(0);
+
+        last.put("k", "blind", Context.none());
+
+        assertThat(nodes.get(0).asked()).isZero();
+        assertThat(nodes.get(1).puts())
+                .singleElement()
+                .matches(put -> put.getSeen().getContext().toStringUtf8().equals("seen"));
+    }
+
+    @Test
+    void blindPut_whoseReadFails_isStillWritten() {
+        Store<String> last = client.store("last", Codec.utf8(), Reconciler.lastWriteWins());
+        pauseTwice(0);
+        nodes.forEach(node -> node.answer(Answer.LIMIT));
+        nodes.get(1).answerOnce(Answer.NOT_APPLIED);
+
+        assertThatThrownBy(() -> last.put("k", "blind", Context.none())).isInstanceOf(DynamoException.class);
+
+        assertThat(nodes.get(1).puts()).hasSize(1);
+    }
+
+    @Test
+    void zone_isLeftOnlyIfItHasNoHealthyPrimary() {
+        pauseTwice(0);
+        pauseTwice(1);
+        assertThat(List.of(first(true), first(false))).containsOnly(address(2));
+
+        try (DynamoClient inUs = DynamoClient.connect(
+                Clusters.clientConfig("127.0.0.1:" + nodes.get(0).port()).with("client.zone", "us"))) {
+            channels = inUs.ring().channels;
+            markForGood(3);
+            assertThat(inUs.ring().nodesFor("s", "k", true)).startsWith(address(3));
+            pauseTwice(3);
+            assertThat(inUs.ring().nodesFor("s", "k", true)).endsWith(address(3));
+            assertThat(inUs.ring().anyNodes()).endsWith(address(3));
+        }
     }
 
     @Test
@@ -117,11 +219,12 @@ class SlowNodeIT {
     @Test
     @Tag("deep")
     void overdueWrite_marksItsNode_andIsNotRetried() {
-        store.put("first", "v", Context.none());
+        Store<String> last = client.store("last", Codec.utf8(), Reconciler.lastWriteWins());
+        last.put("first", "v", Context.none());
         settles(() -> channels.slowNodes.overdueNanos(true) < Long.MAX_VALUE);
         nodes.get(0).answer(Answer.SILENCE);
 
-        var unused = store.async().put("k", "v", Context.none());
+        var unused = last.async().put("k", "v", Context.none());
 
         settles(() -> channels.slowNodes.isSlow(address(0), System.nanoTime()) && asked() == 2);
     }

@@ -40,6 +40,50 @@ class SlowNodesTest {
         assertThat(order(2, A, C)).startsWith(C);
     }
 
+    private void longPause(Address node, long millis) {
+        slow.markSlow(node, millis * MS);
+        slow.recordLongPause(node, millis * MS, true);
+    }
+
+    private List<Address> orderOfAllCalls(long millis, Address... down) {
+        List<Address> order = new ArrayList<>(List.of(A, B, C));
+        slow.demoteThoseThatKeepPausing(order, List.of(down)::contains, millis * MS);
+        return order;
+    }
+
+    @Test
+    void secondLongPause_movesAllCalls_whichReturnBeforeTheNodeIsForgotten() {
+        longPause(A, 0);
+        longPause(A, 19_000);
+
+        assertThat(orderOfAllCalls(35_999)).containsExactly(B, C, A);
+        assertThat(orderOfAllCalls(36_000)).containsExactly(A, B, C);
+        assertThat(slow.forgetIfRecovered(A, 38_999 * MS)).isFalse();
+        assertThat(slow.forgetIfRecovered(A, 39_000 * MS)).isTrue();
+    }
+
+    @Test
+    void singlePause_howeverLong_andPausesFarApart_doNotMoveAllCalls() {
+        longPause(A, 0);
+        slow.recordLongPause(A, 9_000 * MS, false);
+        assertThat(orderOfAllCalls(9_000)).startsWith(A);
+
+        longPause(A, 29_000);
+        assertThat(orderOfAllCalls(29_000)).startsWith(A);
+    }
+
+    @Test
+    void nodeThatKeepsPausing_isNotAvoided_ifOnlyOneWouldBeLeft() {
+        longPause(A, 0);
+        longPause(A, 1);
+        assertThat(orderOfAllCalls(1, A)).startsWith(B);
+        assertThat(orderOfAllCalls(1, B)).startsWith(A);
+
+        longPause(B, 0);
+        longPause(B, 1);
+        assertThat(orderOfAllCalls(1)).containsExactly(A, B, C);
+    }
+
     @Test
     void overdue_followsReadsAndWritesSeparately_fromTenMilliseconds() {
         slow.addLatency(false, MS);

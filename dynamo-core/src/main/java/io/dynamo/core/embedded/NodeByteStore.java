@@ -111,6 +111,11 @@ final class NodeByteStore implements ByteStore {
     }
 
     @Override
+    public boolean refusesBlindPuts() {
+        return !settings.store(store).blindPut();
+    }
+
+    @Override
     public long generation() {
         return openedGeneration;
     }

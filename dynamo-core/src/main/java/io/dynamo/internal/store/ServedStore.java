@@ -32,6 +32,11 @@ record ServedStore(Environment environment, ByteStore bytes, String name, Execut
     }
 
     @Override
+    public boolean refusesBlindPuts() {
+        return bytes.refusesBlindPuts();
+    }
+
+    @Override
     public long generation() {
         return bytes.generation();
     }

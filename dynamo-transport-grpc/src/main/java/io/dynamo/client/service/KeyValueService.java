@@ -62,6 +62,7 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
                     return CompletableFuture.completedFuture(OpenResponse.newBuilder()
                             .setGeneration(store.generation())
                             .setReconciler(store.reconciler())
+                            .setRefusesBlindPuts(store.refusesBlindPuts())
                             .build());
                 });
     }
