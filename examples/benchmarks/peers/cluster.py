@@ -105,7 +105,7 @@ class Cluster(contextlib.AbstractContextManager):
 
     def warm_up(self, cases, seconds):
         """Runs all cases in turns. Every other round has few threads, which leaves the compilers a larger share of the cores."""
-        full = [replace(case, rate=0, pauses=False, command=False, threads=min(case.threads, 32)) for case in cases]
+        full = [replace(case, rate=0, pauses=(), lead=0, command=False, threads=min(case.threads, 32)) for case in cases]
         light = [replace(case, threads=2) for case in full]
         for case in itertools.islice(itertools.cycle(full + light), seconds):
             self.run(case, 1)
@@ -116,8 +116,11 @@ class Cluster(contextlib.AbstractContextManager):
             return self._ask(case.job, case.table, self._keys(case), case.value_bytes)
         if case.command:
             return self._time_command()
-        with self._pausing_a_member() if case.pauses else contextlib.nullcontext():
-            return self._ask("run", case.table, self._keys(case), case.value_bytes, case.read_share, case.threads, case.rate, int(seconds * 1000))
+        load = "run", case.table, self._keys(case), case.value_bytes, case.read_share, case.threads, case.rate
+        with self._pausing_a_member(*case.pauses) if case.pauses else contextlib.nullcontext():
+            if case.lead:
+                self._ask(*load, case.lead * 1000)
+            return self._ask(*load, int(seconds * 1000))
 
     def measure(self, case, seconds):
         """Runs the case, and adds its cost. That includes the work that it leaves behind, such as a compaction."""
@@ -174,14 +177,14 @@ class Cluster(contextlib.AbstractContextManager):
         return total
 
     @contextlib.contextmanager
-    def _pausing_a_member(self):
-        """Stops the second member for 100 ms and lets it run for 20 ms, again and again."""
+    def _pausing_a_member(self, stop_seconds, run_seconds):
+        """Stops the second member and lets it run, again and again."""
         member, done = self.processes[1], threading.Event()
 
         def pause():
-            while not done.wait(0.02):
+            while not done.wait(run_seconds):
                 member.send_signal(signal.SIGSTOP)
-                time.sleep(0.1)
+                time.sleep(stop_seconds)
                 member.send_signal(signal.SIGCONT)
 
         thread = threading.Thread(target=pause)

@@ -16,7 +16,7 @@ from cluster import Cluster, library_of
 SAMPLES = 10
 STUDENT_T = 2.262  # 95 %, for ten samples
 PEERS = {peer.name: peer for group in plan.GROUPS for peer in group if peer.store == "Dynamo"}
-CASES = [plan.A, plan.C]
+CASES = {case.name: case for case in (plan.A, plan.C, plan.RECORD, plan.COUNTER)}
 
 
 def turn(cluster, case):
@@ -50,18 +50,19 @@ def main():
     parser.add_argument("before", type=Path, help="a packaged checkout")
     parser.add_argument("after", type=Path, help="another one")
     parser.add_argument("--peer", choices=PEERS, default="dynamo-embedded")
+    parser.add_argument("--cases", nargs="+", choices=CASES, default=["A", "C"])
     parser.add_argument("--warm", type=int, default=90, help="seconds of load for each cluster before the turns")
     parser.add_argument("--turns", type=int, default=8, help="turns of each cluster in each of the ten samples")
     options = parser.parse_args()
-    peer = PEERS[options.peer]
+    peer, cases = PEERS[options.peer], [CASES[name] for name in options.cases]
     with contextlib.ExitStack() as stack:
         clusters = [stack.enter_context(Cluster(replace(peer, name=f"{side}-{peer.name}"), library_of(checkout.resolve())))
                     for side, checkout in (("before", options.before), ("after", options.after))]
         for cluster in clusters:
             cluster.start()
-            cluster.fill(CASES)
-            cluster.warm_up(CASES, options.warm)
-        for case in CASES:
+            cluster.fill(cases)
+            cluster.warm_up(cases, options.warm)
+        for case in cases:
             compare(clusters, case, options.turns)
 
 

@@ -32,7 +32,8 @@ class Case:
     value_bytes: int = 1024
     threads: int = 32
     rate: int = 0  # operations per second; 0 is as many as the threads can do
-    pauses: bool = False  # whether one member is stopped for 100 ms again and again
+    pauses: tuple = ()  # for how many seconds one member stops, and then runs, again and again
+    lead: int = 0  # seconds of load before the measurement
     copies: bool = False  # whether the copies of a value on all heaps are counted
     command: bool = False  # whether `dynamo get` runs in place of the load
     samples: int = 1
@@ -60,8 +61,10 @@ C_R1 = replace(C, name="C-r1", table="values/r1")
 # With the same callers on more connections, fewer messages would share a send.
 LOAD_BY_SIZE = {nodes: [replace(case, name=f"{case.name}-{nodes}", threads=32 * nodes // 3) for case in (A, C)] for nodes in BY_SIZE}
 PACED = Case("paced", 0.5, threads=128, rate=1000)
-PAUSES = replace(PACED, name="pauses", pauses=True)
+PAUSES = replace(PACED, name="pauses", pauses=(0.1, 0.02))
 PAUSES_RECORDS = replace(PAUSES, name="pauses-records", table="records", keys=1000, value_bytes=75, rate=500)  # An update is two requests.
+LONG_PAUSES = Case("long-pauses", 0.7, "mixed", keys=1000, threads=128, rate=150, pauses=(0.9, 0.1), lead=4, length=8)
+ONE_CALLER = [replace(case, name=f"{case.name}-1", threads=1) for case in (A, C)]
 COMMAND = Case("command", 1, keys=1000, command=True)
 RING = replace(PACED, name="ring", rate=500, samples=2, length=2)
 ANY = replace(RING, name="any", table="values/any")
@@ -99,6 +102,7 @@ SUITES = {
     "basics": [
         ([A, C], [DYNAMO_EMBEDDED, DYNAMO_UPDATE, HAZELCAST_EMBEDDED, DYNAMO_BUFFERED, IGNITE, DYNAMO, HAZELCAST, CASSANDRA]),
         ([C_R1], [DYNAMO]),
+        (ONE_CALLER, [DYNAMO, HAZELCAST]),
         ([PACED], [DYNAMO, HAZELCAST, CASSANDRA]),
     ],
     "questions": [
@@ -114,7 +118,7 @@ SUITES = {
         (COPIES, [DYNAMO]),
         ([FILL, PUT_ALL_COLD, PUT_ALL, GET_ALL], [DYNAMO, HAZELCAST]),
         ([BACKUP, RESTORE], [DYNAMO]),
-        ([PAUSES, PAUSES_RECORDS], [DYNAMO, HAZELCAST]),
+        ([PAUSES, PAUSES_RECORDS, LONG_PAUSES], [DYNAMO, HAZELCAST]),
         ([COMMAND], [DYNAMO]),
     ],
 }

@@ -44,12 +44,12 @@ class Results:
     def per_second(self, peer, case):
         return self.cell(peer, case, lambda sample: f"{sample['per_second']:,.0f}")
 
-    def latencies(self, peer, case, figures=PERCENTILES):
-        """Returns a cell for reads and one for writes, in milliseconds."""
+    def latencies(self, peer, case, figures=PERCENTILES, kinds=("read", "write")):
+        """Returns a cell for each kind of operation, in milliseconds."""
         def show(micros):
             return " / ".join(f"{micros[figure] / 1000:.{2 if micros[figure] < 10_000 else 0}f}" for figure in figures)
 
-        return [self.cell(peer, case, lambda sample: show(sample[kind])) for kind in ("read", "write")]
+        return [self.cell(peer, case, lambda sample: show(sample[kind])) for kind in kinds]
 
     def ratio(self, ours, our_case, theirs, their_case, figure="cpu_micros"):
         costs = [[sample[figure] for sample in self.samples(*cell)] for cell in ((ours, our_case), (theirs, their_case))]
@@ -69,7 +69,9 @@ def print_basics(results):
     table(["CPU for each operation, with the same quorum", "A", "C"],
           [["`DynamoClient`, R = 1 ÷ Hazelcast's client", "", results.ratio(DYNAMO, C_R1, HAZELCAST, C)],
            ["`DynamoClient`, R = W = 2 ÷ Cassandra's driver", *ratios(DYNAMO, plan.CASSANDRA)]])
-    table(["we read two copies, and they read one", "A", "C"], [[title, *ratios(ours, theirs)] for title, ours, theirs in STRONGER])
+    table(["we read two copies, and they read one", "A", "C"],
+          [*([title, *ratios(ours, theirs)] for title, ours, theirs in STRONGER),
+           ["the clients with one caller", *(results.ratio(DYNAMO, case, HAZELCAST, case) for case in plan.ONE_CALLER)]])
 
     _, peers = plan.SUITES["basics"][0]
     rows = [[peer.name, results.cpu(peer, A), results.cpu(peer, C), results.per_second(peer, A), results.per_second(peer, C)] for peer in peers]
@@ -134,6 +136,8 @@ def print_pauses(results):
     titles = {plan.PAUSES: "values, last write wins: Dynamo's puts stay with the first primary", plan.PAUSES_RECORDS: "records, at half the rate: its updates move"}
     table(["while a member pauses: p50 / p99 / p99.9, ms", "Dynamo: reads", "writes", "Hazelcast: reads", "writes"],
           [[title, *results.latencies(DYNAMO, case), *results.latencies(HAZELCAST, case)] for case, title in titles.items()])
+    table(["all calls: p50 / p99 / p99.9, ms", "Dynamo", "Hazelcast"],
+          [["a member stops for 900 ms of each second", *(results.latencies(peer, plan.LONG_PAUSES, kinds=["all"])[0] for peer in (DYNAMO, HAZELCAST))]])
 
 
 def print_command(results):

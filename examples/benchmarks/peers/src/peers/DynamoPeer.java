@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Dynamo over gRPC, with N = 3 and R = W = 2. System properties that begin with "dynamo." are settings of the nodes. */
 final class DynamoPeer implements Peer {
@@ -60,9 +61,10 @@ final class DynamoPeer implements Peer {
     @Override
     public Table table(String name) {
         return switch (name) {
-            case "values" -> Boolean.getBoolean("siblings") ? siblings() : lastWriteWins(dynamo);
+            case "values" -> Boolean.getBoolean("siblings") ? siblings("values") : lastWriteWins(dynamo);
             case "values/r1" -> lastWriteWins(dynamo, Option.r(1));
             case "values/any" -> lastWriteWins(DynamoClient.connect(clientConfig.with("client.routing", "any")));
+            case "mixed" -> mixed(lastWriteWins(dynamo), siblings("siblings"));
             case "records" -> records();
             case "counters" -> counters();
             default -> throw new IllegalArgumentException("Dynamo has no table " + name);
@@ -101,8 +103,16 @@ final class DynamoPeer implements Peer {
                 (key, value) -> store.put(key, value, Context.none()));
     }
 
-    private Table siblings() {
-        Store<byte[]> store = dynamo.store("values", Codec.bytes(), (first, second) -> first);
+    /** Keeps half of the keys in each of two tables. */
+    private static Table mixed(Table even, Table odd) {
+        Function<String, Table> tableOf = key -> key.hashCode() % 2 == 0 ? even : odd;
+        return new Table(
+                key -> tableOf.apply(key).read().test(key),
+                (key, value) -> tableOf.apply(key).write().accept(key, value));
+    }
+
+    private Table siblings(String name) {
+        Store<byte[]> store = dynamo.store(name, Codec.bytes(), (first, second) -> first);
         return new Table(
                 key -> store.get(key).value().isPresent(),
                 (key, value) -> store.update(key, old -> Optional.of(value)));

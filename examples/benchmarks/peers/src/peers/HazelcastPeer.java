@@ -53,7 +53,7 @@ final class HazelcastPeer implements Peer {
     @Override
     public Table table(String name) {
         return switch (name) {
-            case "values" -> values();
+            case "values", "mixed" -> values();
             case "records" -> records();
             case "counters" -> counters();
             default -> throw new IllegalArgumentException("Hazelcast has no table " + name);

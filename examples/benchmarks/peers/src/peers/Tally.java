@@ -35,14 +35,17 @@ final class Tally {
     }
 
     String toJson() {
+        Histogram allMicros = readMicros.copy();
+        allMicros.add(writeMicros);
         return String.format(
                 Locale.ROOT,
-                "{\"operations\": %d, \"errors\": %d, \"misses\": %d, \"read\": %s, \"write\": %s}",
-                readMicros.getTotalCount() + writeMicros.getTotalCount(),
+                "{\"operations\": %d, \"errors\": %d, \"misses\": %d, \"read\": %s, \"write\": %s, \"all\": %s}",
+                allMicros.getTotalCount(),
                 errors,
                 misses,
                 toJson(readMicros),
-                toJson(writeMicros));
+                toJson(writeMicros),
+                toJson(allMicros));
     }
 
     private static String toJson(Histogram micros) {
