@@ -9,9 +9,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Probes a {@linkplain SlowNodes slow node} every 50 ms until it has recovered, so that no call of the application has
- * to find its next pause. It measures a pause in its own ticks, so a pause of the client is not blamed on the node.
- * Confined to the event loop.
+ * Measures the pause of a {@linkplain SlowNodes slow node}. After a long one, it probes the node every 50 ms until it has
+ * recovered, so that no call of the application has to find the next pause. It measures in its own ticks, so a pause of
+ * the client is not blamed on the node. Confined to the event loop.
  */
 final class PauseProbe implements StreamObserver<HealthResponse> {
 
@@ -25,6 +25,7 @@ final class PauseProbe implements StreamObserver<HealthResponse> {
     private final Address node;
     private boolean isOpen;
     private long sentNanos;
+    private long endedNanos = System.nanoTime() - TimeUnit.SECONDS.toNanos(1);
     // The round trip of the fastest probe, so that distance is no pause; 0 before the first answer.
     private long fastestNanos;
     private int overdueTicks;
@@ -49,14 +50,16 @@ final class PauseProbe implements StreamObserver<HealthResponse> {
             return;
         }
         scheduleTick();
-        if (!isOpen) {
+        // A short pause gets only one probe, because the many clients of a busy node all see such pauses.
+        if (!isOpen && (slowNodes.hasLongPause(node, now) || slowNodes.nanosSincePause(node, endedNanos) < 0)) {
             isOpen = true;
             sentNanos = now;
             AdminGrpc.newStub(channels.channelTo(node))
                     .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                     .health(HealthRequest.getDefaultInstance(), this);
-        } else if (now - sentNanos - fastestNanos
-                >= Math.min(slowNodes.overdueNanos(false), slowNodes.overdueNanos(true))) {
+        } else if (isOpen
+                && now - sentNanos - fastestNanos
+                        >= Math.min(slowNodes.overdueNanos(false), slowNodes.overdueNanos(true))) {
             slowNodes.markSlow(node, now);
             if (++overdueTicks >= LONG_PAUSE_TICKS) {
                 slowNodes.recordLongPause(node, now, /* isNew= */ overdueTicks == LONG_PAUSE_TICKS);
@@ -73,11 +76,12 @@ final class PauseProbe implements StreamObserver<HealthResponse> {
 
     @Override
     public void onError(Throwable thrown) {
-        isOpen = false;
+        onCompleted();
     }
 
     @Override
     public void onCompleted() {
         isOpen = false;
+        endedNanos = System.nanoTime();
     }
 }

@@ -134,7 +134,8 @@ final class SlowNodes {
         }
     }
 
-    private long nanosSincePause(Address node, long nowNanos) {
+    /** Returns the time from the last pause of a node to the given time; {@code Long.MAX_VALUE} if it has none. */
+    long nanosSincePause(Address node, long nowNanos) {
         Pauses known = pauses.get(node);
         return known == null ? Long.MAX_VALUE : nowNanos - known.lastNanos;
     }

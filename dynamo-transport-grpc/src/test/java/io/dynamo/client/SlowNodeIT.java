@@ -132,13 +132,13 @@ class SlowNodeIT {
 
     @Test
     @Tag("deep")
-    void distantNode_recovers() {
+    void distantNode_recovers_afterOneProbe() {
         channels.slowNodes.addLatency(false, 1);
         nodes.get(0).delayProbes(110);
 
         channels.markSlow(address(0));
 
-        settles(() -> nodes.get(0).answeredProbes() > 1 && !channels.slowNodes.isSlow(address(0), System.nanoTime()));
+        settles(() -> nodes.get(0).answeredProbes() == 1 && !channels.slowNodes.isSlow(address(0), System.nanoTime()));
     }
 
     @Test
