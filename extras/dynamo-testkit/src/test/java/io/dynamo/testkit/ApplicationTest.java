@@ -34,6 +34,12 @@ class ApplicationTest {
     }
 
     @Test
+    void join_afterTheLetterZ_returnsAnIdThatARealNodeCouldHave() {
+        assertThat(SimulatedCluster.start(1, 26, ON_DISK.with("cluster.partitions", 32)).join())
+                .isEqualTo("z27");
+    }
+
+    @Test
     void settings_ofTheApplication_hold_alsoOnANodeThatJoins() {
         SimulatedCluster cluster = SimulatedCluster.start(1, 3, ON_DISK.with("limits.value", "10B"));
 

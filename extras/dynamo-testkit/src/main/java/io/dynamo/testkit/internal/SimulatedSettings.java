@@ -63,12 +63,13 @@ public final class SimulatedSettings {
         return new NodeSettings.Member(idOf(port), new Address("virtual", port), /* weight= */ 1, zone);
     }
 
-    /** Returns the id of the node on a port: {@code a} for port 1, {@code b} for port 2, and so on. */
+    /** Returns the id of the node on a port: {@code a} for port 1, {@code z} for port 26, and then {@code z27}. */
     public static String idOf(int port) {
-        return String.valueOf((char) ('a' + port % PORT_STEP - 1));
+        int number = port % PORT_STEP;
+        return number <= 26 ? String.valueOf((char) ('a' + number - 1)) : "z" + number;
     }
 
-    /** Returns all possible node ids, {@code a} to {@code z}. */
+    /** Returns the ids that a cluster can start with, {@code a} to {@code z}. */
     public static List<String> everyId() {
         return IntStream.rangeClosed(1, 26).mapToObj(SimulatedSettings::idOf).toList();
     }
