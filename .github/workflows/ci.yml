@@ -30,7 +30,7 @@ jobs:
           "run deep -Dit.test=*IT,!io/dynamo/server/**/*IT"]'
           || '["setup && .ci/check-release", "nightly library",
           "nightly storage", "nightly network", "nightly simulation", "nightly processes", "nightly examples",
-          "nightly upgrade", "nightly compatibility", "nightly portability", "nightly coverage",
+          "nightly upgrade", "nightly compatibility", "nightly portability", "nightly virtual-threads", "nightly coverage",
           "nightly network -Dgrpc.version=1.85.1"]') }}
     runs-on: ubuntu-latest
     timeout-minutes: ${{ github.event_name == 'schedule' && 60 || 40 }}
@@ -56,11 +56,14 @@ jobs:
         with:
           path: ${{ env.MAVEN_REPOSITORY }}
           key: maven-${{ matrix.script == 'run lint' && 'lint' || 'test' }}-${{ hashFiles('**/pom.xml') }}
-      - if: matrix.script == 'nightly portability'
+      - if: matrix.script == 'nightly portability' || matrix.script == 'nightly virtual-threads'
         uses: actions/setup-java@v4
         with:
           distribution: temurin
-          java-version: 25
+          # The last one becomes the default.
+          java-version: |
+            21
+            25
       - if: matrix.script == 'nightly compatibility'
         uses: gradle/actions/setup-gradle@v4
         with:

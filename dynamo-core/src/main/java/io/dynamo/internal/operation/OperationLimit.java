@@ -10,16 +10,19 @@ import java.util.function.LongPredicate;
 /**
  * Limits the operations in flight on a node or client, and with them all the work that they queue. Thread-safe.
  *
- * <p>It counts the operations, and also the bytes of the values that asynchronous writes hold, because a few large
- * values can exhaust the heap. An operation that exceeds either limit is rejected at once, since waiting would hold the
- * same memory. A value always fits if no other is counted, so that a small heap does not rule out large values.
+ * <p>It counts the operations, and also the bytes of the values that pending writes hold, because a few large values can
+ * exhaust the heap. An operation that exceeds either limit is rejected at once, since waiting would hold the same
+ * memory. A value always fits if no other is counted, so that a small heap does not rule out large values.
+ *
+ * <p>As many writes again may be queued in the {@link WriteWindow}. They are counted separately, so that a burst of
+ * writes leaves room for reads.
  */
 public final class OperationLimit {
 
     /** How long a rejected caller should wait before it retries. */
     public static final Duration RETRY_AFTER = Duration.ofMillis(100);
 
-    /** The most bytes in pending asynchronous or remote writes. It is low because each value is copied repeatedly. */
+    /** The most bytes in pending writes. It is low because each value is copied repeatedly. */
     public static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 16;
 
     public static final String BYTES_REFUSAL =
@@ -29,6 +32,7 @@ public final class OperationLimit {
     private final String setting;
     private final Runnable onRejected;
     private final AtomicInteger inFlight = new AtomicInteger();
+    private final AtomicInteger queued = new AtomicInteger();
     private final AtomicLong reservedBytes = new AtomicLong();
     private final StackReserve stack = new StackReserve();
 
@@ -53,7 +57,7 @@ public final class OperationLimit {
     public boolean enter() {
         int now = inFlight.get();
         // Do not increment and undo: that would reject others while there is room.
-        while (now < operationsMax) {
+        while (now - queued.get() < operationsMax) {
             if (inFlight.compareAndSet(now, now + 1)) {
                 return true;
             }
@@ -100,8 +104,13 @@ public final class OperationLimit {
         return inFlight.get();
     }
 
-    boolean isOverHalfFull() {
-        return inFlight.get() > operationsMax / 2;
+    /** Counts an operation as queued ({@code change} is 1), or as running again (-1). */
+    void countQueued(int change) {
+        queued.addAndGet(change);
+    }
+
+    boolean isQueueFull() {
+        return queued.get() >= operationsMax;
     }
 
     public String refusalMessage() {

@@ -75,7 +75,7 @@ record ServedStore(Environment environment, ByteStore bytes, String name, Execut
         Operation<WriteResult> put = new Operation<>(environment, bytes, name, verb, key, options) {
             @Override
             protected boolean needsWindow() {
-                return false; // skips the queue for asynchronous writes, as the transport has admitted this one
+                return false; // skips the queue of writes, as the transport has admitted this one
             }
         };
         put.holdValue(write.value() == null ? 0 : write.value().length);

@@ -41,21 +41,21 @@ final class CoalescingPut extends QueuedOperation<WriteResult> {
     /** The versions that this put's write replaces. */
     private Context replaced = Context.none();
     /** The request of this put's write, once it is sent. */
-    private @Nullable CompletableFuture<WriteResult> sent;
+    private volatile @Nullable CompletableFuture<WriteResult> sent;
 
     CoalescingPut(StoreWriter<?> writer, String key, RequestOptions options) {
         super(writer, Verb.REPLACE, key, options);
     }
 
     Step<WriteResult> firstStep(Supplier<Step<WriteResult>> readAndWrite) {
-        return inTurnWithoutPermit(() -> run(readAndWrite));
+        return inTurn(() -> run(readAndWrite));
     }
 
     private Step<WriteResult> run(Supplier<Step<WriteResult>> readAndWrite) {
         CoalescingPut lastPut = Objects.requireNonNullElseGet(lastOfGroup, this::startGroup);
         boolean isOverwritten = lastPut != this;
         if (!isOverwritten) {
-            return withPermit(readAndWrite);
+            return readAndWrite.get();
         }
         return Step.await(withinTimeout(lastPut.outcome), later -> {
             if (later.isPresent()) {

@@ -9,6 +9,7 @@ import io.dynamo.api.WriteResult;
 import io.dynamo.internal.operation.Failures;
 import io.dynamo.internal.operation.Step;
 import io.dynamo.internal.update.CoalescedWrite.End;
+import io.dynamo.spi.ByteStore.Siblings;
 import io.dynamo.spi.ByteStore.Write;
 import java.util.List;
 import java.util.Objects;
@@ -101,9 +102,9 @@ final class CoalescingUpdate<V> extends Update<V> {
     }
 
     @Override
-    Step<Optional<V>> read() {
+    CompletableFuture<Siblings> get(long leftNanos) {
         arrivalsBeforeRead = writer.queue.arrivals();
-        return super.read();
+        return super.get(leftNanos);
     }
 
     @Override

@@ -142,9 +142,13 @@ public final class StoreWriter<V> {
 
     private Step<WriteResult> readContext(
             QueuedOperation<WriteResult> write, Function<Context, Step<WriteResult>> then) {
-        return Step.await(
-                store.bytes().get(write.key, write.options, write.timeForRequest()),
-                read -> then.apply(DocumentContext.of(read)));
+        return write.readBeforeWriting(
+                leftNanos -> store.bytes().get(write.key, write.options, leftNanos),
+                write.timeForRequest(),
+                read -> then.apply(DocumentContext.of(read)),
+                failure -> {
+                    throw failure;
+                });
     }
 
     private Step<WriteResult> sendPut(

@@ -35,7 +35,8 @@ class ApplicationTest {
 
     @Test
     void join_afterTheLetterZ_returnsAnIdThatARealNodeCouldHave() {
-        assertThat(SimulatedCluster.start(1, 26, ON_DISK.with("cluster.partitions", 32)).join())
+        assertThat(SimulatedCluster.start(1, 26, ON_DISK.with("cluster.partitions", 32))
+                        .join())
                 .isEqualTo("z27");
     }
 

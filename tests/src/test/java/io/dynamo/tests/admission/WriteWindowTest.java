@@ -7,21 +7,24 @@ import io.dynamo.api.AsyncStore;
 import io.dynamo.api.Context;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.OverloadedException;
+import io.dynamo.api.Store;
 import io.dynamo.api.WriteResult;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
 import io.dynamo.internal.operation.WriteWindow;
 import io.dynamo.tests.scripted.TestCluster;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Asynchronous writes wait in a bounded queue. */
+/** Writes wait in a bounded queue. {@code VirtualThreadsIT} tests it with real threads. */
 class WriteWindowTest {
 
     private static List<CompletableFuture<WriteResult>> puts(TestCluster cluster, boolean reads, int from, int to) {
@@ -48,14 +51,47 @@ class WriteWindowTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     @Tag("deep")
-    void burst_succeedsUpToHalfOfTheOperationLimit_andLeavesRoomForReads(boolean reads) {
-        try (TestCluster cluster = TestCluster.of(3, "limits.in-flight", "2000")) {
+    void burst_succeedsUpToTheOperationLimit_andLeavesRoomForReads(boolean reads) {
+        try (TestCluster cluster = TestCluster.of(3, "limits.in-flight", "1000")) {
             var admitted = puts(cluster, reads, 0, 1_000);
-            puts(cluster, reads, 1_000, 2_000).forEach(WriteWindowTest::assertRefused);
+            puts(cluster, reads, 1_000, 2_000).subList(100, 1_000).forEach(WriteWindowTest::assertRefused);
 
             assertThat(cluster.text("a").get("other").value()).isEmpty();
             assertThat(admitted.get(999)).isNotDone();
             assertSucceed(cluster, admitted);
+        }
+    }
+
+    @Test
+    void blockingWrites_waitInTheSameQueue() {
+        for (Consumer<Store<String>> write : List.<Consumer<Store<String>>>of(
+                store -> store.put("k", "v", Context.none()),
+                store -> store.put("k", "v"),
+                store -> store.delete("k"),
+                store -> store.update("k", old -> Optional.of("v")))) {
+            try (TestCluster cluster = TestCluster.of(3)) {
+                cluster.network.lose(message -> true);
+                puts(cluster, false, 0, WriteWindow.WRITES_MIN);
+
+                assertRefused(CompletableFuture.runAsync(() -> write.accept(cluster.text("a")), Runnable::run));
+            }
+        }
+    }
+
+    @ParameterizedTest(name = "round trips of {0} ms")
+    @ValueSource(ints = {80, 200, 375})
+    void newProcess_servesManyCallersAcrossRegions(int millis) {
+        try (TestCluster cluster = TestCluster.of(3, "request.timeout", "3s")) {
+            cluster.network.slow(message -> true, Duration.ofMillis(millis).toNanos() / 2);
+            AsyncStore<String> store = cluster.text("a").async();
+            var callers = IntStream.range(0, 300)
+                    .mapToObj(i -> store.put("k" + i, "first")
+                            .thenCompose(done -> store.put("k" + i, "second"))
+                            .toCompletableFuture())
+                    .toList();
+
+            cluster.time.run(Duration.ofSeconds(3));
+            assertSucceed(cluster, callers);
         }
     }
 
@@ -94,15 +130,16 @@ class WriteWindowTest {
     }
 
     @Test
-    void newProcess_readsFewKeysThatItCannotWriteYet() {
+    void stalledWrites_stopTheReadsOfFurtherOnes() {
         try (TestCluster cluster = TestCluster.of(3)) {
             cluster.network.lose(message -> message.is(PutReplicaResponse.class));
             cluster.engine("a").recordsRead = 0;
-            var all = puts(cluster, true, 0, 250);
+            var all = puts(cluster, true, 0, 3_000);
             cluster.time.run(Duration.ofMillis(100));
 
             assertThat(all).noneMatch(CompletableFuture::isDone);
-            assertThat(cluster.engine("a").recordsRead).isStrictlyBetween(16, 100);
+            // A window of writes reads its keys three times, and a window of reads waits behind it.
+            assertThat(cluster.engine("a").recordsRead).isStrictlyBetween(16, 5 * WriteWindow.WRITES_MIN);
         }
     }
 

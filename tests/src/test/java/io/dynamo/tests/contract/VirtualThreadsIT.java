@@ -1,0 +1,179 @@
+package io.dynamo.tests.contract;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.dynamo.api.Codec;
+import io.dynamo.api.Context;
+import io.dynamo.api.Dynamo;
+import io.dynamo.api.DynamoException;
+import io.dynamo.api.Option;
+import io.dynamo.api.Reconciler;
+import io.dynamo.api.Store;
+import io.dynamo.client.DynamoClient;
+import io.dynamo.json.Records;
+import io.dynamo.json.Sum;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntConsumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * An application gives each task a thread, and makes blocking calls. On JDK 17 these are platform threads, and there
+ * are fewer of them. {@code .ci/virtual-threads} runs this test on later JDKs.
+ */
+@Tag("deep")
+class VirtualThreadsIT {
+    private static final boolean IS_VIRTUAL = Runtime.version().feature() >= 21;
+    private static final int BURST = IS_VIRTUAL ? 10_000 : 1_500;
+    private static final String OK = "ok";
+
+    private final GrpcCluster nodes =
+            GrpcCluster.open(3, "transport.type", "grpc", "request.timeout", "60s", "write-id.retention", "10m");
+    private final Dynamo embedded = nodes.cluster().node("a");
+
+    record Job(String title, @Sum long minutes) {
+        Job longer() {
+            return new Job(title, minutes + 1);
+        }
+    }
+
+    @AfterEach
+    void close() {
+        nodes.close();
+    }
+
+    @ParameterizedTest(name = "from a client: {0}")
+    @ValueSource(booleans = {false, true})
+    void burst_succeedsIfItFitsTheTimeout_andIsOtherwisePartlyRefused(boolean isClient) throws Exception {
+        try (DynamoClient client = nodes.connect("60s")) {
+            Records<Job> jobs = jobs(isClient ? client : embedded);
+            assertThat(inThreads(BURST, i -> jobs.update("first" + i, Job::longer)))
+                    .containsOnlyKeys(OK);
+
+            Option timeout = Option.timeout(Duration.ofSeconds(3));
+            Map<String, Integer> results = inThreads(BURST, i -> jobs.update("second" + i, Job::longer, timeout));
+            assertThat(results.keySet()).contains(OK).isSubsetOf(OK, "OverloadedException NOT_APPLIED");
+            assertThat(jobs.scan("second")).hasSize(results.get(OK));
+        }
+    }
+
+    @Test
+    void functions_thatWaitForEachOther_andUpdateOtherKeys_allRun() throws Exception {
+        Records<Job> jobs = jobs(embedded);
+        CountDownLatch running = new CountDownLatch(600);
+
+        var results = inThreads(
+                600,
+                i -> jobs.update("outer" + i, job -> {
+                    running.countDown();
+                    awaitZero(running);
+                    return jobs.update("inner" + i, Job::longer);
+                }));
+
+        assertThat(results).containsOnlyKeys(OK);
+    }
+
+    /** On JDK 21, the callers that hold a monitor pin all carrier threads while they are queued. */
+    @Test
+    void updatesOfDifferentKeys_insideMonitors_doNotStallTheOthers() throws Exception {
+        Records<Job> jobs = jobs(embedded);
+        Map<Integer, Job> cache = new ConcurrentHashMap<>(1 << 14);
+
+        var results = inThreads(1_500, i -> {
+            var unused = i % 10 == 0 && i > 600
+                    ? cache.computeIfAbsent(i, same -> jobs.update("k" + i, Job::longer))
+                    : jobs.update("k" + i, Job::longer);
+        });
+
+        assertThat(results).containsOnlyKeys(OK);
+    }
+
+    @Test
+    void callers_thatAreInterruptedInTheQueue_keepNoPermits() throws Exception {
+        Store<String> store = embedded.store("texts", Codec.utf8(), Reconciler.siblings());
+        for (int round = 0; round < 3; round++) {
+            ExecutorService threads = newThreads();
+            AtomicInteger calls = new AtomicInteger();
+            for (int i = 0; i < 800; i++) {
+                String key = round + "-" + i;
+                boolean reads = i % 2 == 0;
+                var unused = threads.submit(() -> {
+                    for (int n = 0; ; n++) {
+                        calls.incrementAndGet();
+                        var ignored = reads
+                                ? store.update(key, old -> Optional.of("v"))
+                                : store.put(key + "-" + n, "v", Context.none());
+                    }
+                });
+            }
+            await().atMost(60, SECONDS).until(() -> calls.get() > 1_000);
+            threads.shutdownNow();
+            assertThat(threads.awaitTermination(60, SECONDS)).isTrue();
+        }
+
+        assertThat(inThreads(300, i -> store.put("last" + i, "v"))).containsOnlyKeys(OK);
+    }
+
+    private static Records<Job> jobs(Dynamo dynamo) {
+        return Records.open(dynamo, "jobs", new Job("", 0));
+    }
+
+    /** Runs all tasks at once, and counts how they have ended. */
+    private static Map<String, Integer> inThreads(int tasks, IntConsumer task) throws Exception {
+        Map<String, Integer> results = new ConcurrentSkipListMap<>();
+        ExecutorService threads = newThreads();
+        // Platform threads start too slowly to make a burst by themselves.
+        CountDownLatch started = new CountDownLatch(IS_VIRTUAL ? 0 : tasks);
+        for (int i = 0; i < tasks; i++) {
+            int number = i;
+            threads.execute(() -> {
+                started.countDown();
+                awaitZero(started);
+                results.merge(resultOf(() -> task.accept(number)), 1, Integer::sum);
+            });
+        }
+        threads.shutdown();
+        assertThat(threads.awaitTermination(90, SECONDS)).as("all tasks ended").isTrue();
+        return results;
+    }
+
+    private static String resultOf(Runnable call) {
+        try {
+            call.run();
+            return OK;
+        } catch (DynamoException e) {
+            return e.getClass().getSimpleName() + " " + e.outcome();
+        } catch (RuntimeException | AssertionError e) {
+            return e.toString();
+        }
+    }
+
+    private static void awaitZero(CountDownLatch latch) {
+        try {
+            assertThat(latch.await(60, SECONDS)).isTrue();
+        } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static ExecutorService newThreads() throws ReflectiveOperationException {
+        return IS_VIRTUAL
+                ? (ExecutorService) Executors.class
+                        .getMethod("newVirtualThreadPerTaskExecutor")
+                        .invoke(null)
+                : Executors.newCachedThreadPool();
+    }
+}
