@@ -1,8 +1,10 @@
 package io.dynamo.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
+import io.dynamo.api.ValueException;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.document.Document;
 import java.time.DayOfWeek;
@@ -10,6 +12,7 @@ import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -126,6 +129,46 @@ class AddedFieldTest {
         assertThat(Writers.mapperOf(new Newer(initial, Optional.of(initial), List.of(), initial))
                         .read("k", document))
                 .isEqualTo(new Newer(rome, Optional.of(rome), List.of(rome), initial));
+    }
+
+    @Test
+    void addedField_thatMustNotBeNull_isNamedAsTheCause() {
+        record Strict(String item, List<String> notes, String language) {
+            Strict {
+                Objects.requireNonNull(language);
+            }
+        }
+        record InField(Strict field) {}
+        record InList(List<Strict> list) {}
+        record InSet(Set<Strict> set) {}
+        record InWhole(@Whole Strict whole) {}
+        record A(InField lines) {}
+        record B(InList lines) {}
+        record C(InSet lines) {}
+        record D(InWhole lines) {}
+
+        for (Record initial : List.of(new A(null), new B(null), new C(null), new D(null))) {
+            assertThatThrownBy(() -> Writers.mapperOf(initial).read("k", stored))
+                    .isInstanceOf(ValueException.class)
+                    .hasMessageContainingAll("Strict", "lacks [language]", "intact", "nullable")
+                    .hasMessageNotContainingAny("concurrent", "put", "delete", "@Whole", "tea");
+        }
+    }
+
+    @Test
+    void addedField_whenTheConstructorFailsAnotherCheck_isNamedBesideAMerge() {
+        record Strict(String item, int quantity) {
+            Strict {
+                if (quantity < 1) {
+                    throw new IllegalArgumentException();
+                }
+            }
+        }
+        record Lines(Strict field) {}
+        record Newer(Lines lines) {}
+
+        assertThatThrownBy(() -> Writers.mapperOf(new Newer(null)).read("k", stored))
+                .hasMessageContainingAll("lacks [quantity]", "intact", "concurrent changes");
     }
 
     @Test
