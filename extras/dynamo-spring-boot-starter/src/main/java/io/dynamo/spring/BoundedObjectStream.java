@@ -29,13 +29,15 @@ import org.springframework.util.ReflectionUtils;
 final class BoundedObjectStream extends ConfigurableObjectInputStream {
     private static final long OBJECTS_PER_BYTE_MAX = 50;
     private static final long SECONDS_MAX = 2;
+    private static final String KOTLIN_BUILDERS = "kotlin.collections.builders.";
+    private static final StackWalker CALLERS = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
 
     /** The time limit applies only above this much estimated work, so a JVM pause cannot fail a harmless read. */
     private static final long UNTIMED_STEPS = 100_000_000;
 
     private final IdentityHashMap<Object, Long> expandedSizes = new IdentityHashMap<>();
 
-    /** Objects that a JDK or Spring object referred to before they were fully read, which indicates a cycle. */
+    /** Objects that a JDK, Kotlin or Spring object referred to before they were fully read, which indicates a cycle. */
     private final Set<Object> unfinished = Collections.newSetFromMap(new IdentityHashMap<>());
 
     private final long startNanos = System.nanoTime();
@@ -69,7 +71,9 @@ final class BoundedObjectStream extends ConfigurableObjectInputStream {
         for (Object part : referencesOf(object)) {
             size += expandedSizes.getOrDefault(part, 1L);
             if (!expandedSizes.containsKey(part)
-                    && (type.startsWith("java.") || type.startsWith("org.springframework."))) {
+                    && (type.startsWith("java.")
+                            || type.startsWith("kotlin.")
+                            || type.startsWith("org.springframework."))) {
                 unfinished.add(part);
             }
         }
@@ -79,6 +83,16 @@ final class BoundedObjectStream extends ConfigurableObjectInputStream {
         checkSize(size);
         expandedSizes.put(object, size);
         return object;
+    }
+
+    /** Checks the size of a collection of Kotlin's builders, which allocate their arrays without asking the filter. */
+    @Override
+    public int readInt() throws IOException {
+        int value = super.readInt();
+        if (value > sizeMax && CALLERS.getCallerClass().getName().startsWith(KOTLIN_BUILDERS)) {
+            checkSize(value);
+        }
+        return value;
     }
 
     private void checkSize(long size) {
@@ -111,10 +125,12 @@ final class BoundedObjectStream extends ConfigurableObjectInputStream {
             Collections.addAll(parts, array);
         } else if (object instanceof Map.Entry<?, ?> entry) {
             Collections.addAll(parts, entry.getKey(), entry.getValue());
-        } else if (Map.class.isAssignableFrom(type)) {
+        } else if (Map.class.isAssignableFrom(type)
+                || object.getClass().getName().equals(KOTLIN_BUILDERS + "MapBuilder")) {
             ((Map<?, ?>) object).forEach((key, value) -> Collections.addAll(parts, key, value));
         } else if (Collection.class.isAssignableFrom(type)) {
-            parts.addAll((Collection<?>) object);
+            // Not addAll, which would allocate whatever size a forged collection claims to have.
+            ((Collection<?>) object).forEach(parts::add);
         }
         return parts;
     }

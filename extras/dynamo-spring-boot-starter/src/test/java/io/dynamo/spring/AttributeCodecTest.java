@@ -36,6 +36,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
+import kotlin.Triple;
+import kotlin.collections.CollectionsKt;
+import kotlin.collections.MapsKt;
+import kotlin.collections.SetsKt;
+import kotlin.jvm.internal.Ref;
 import net.minidev.json.JSONObject;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -75,8 +80,20 @@ class AttributeCodecTest {
                         "shared"));
     }
 
+    static Stream<Object> kotlinValues() {
+        return Stream.of(
+                CollectionsKt.drop(List.of("a"), 1),
+                SetsKt.emptySet(),
+                MapsKt.emptyMap(),
+                buildList(1, CollectionsKt.emptyList(), CollectionsKt.emptyList()),
+                buildList(IntStream.range(0, 20_000).boxed().toArray()),
+                buildSet("a", "b"),
+                buildMap("a", Duration.ofNanos(999_999_999)),
+                new kotlin.Pair<>("a", new Triple<>(1, null, 3)));
+    }
+
     @ParameterizedTest(name = "{index}")
-    @MethodSource("everydayValues")
+    @MethodSource({"everydayValues", "kotlinValues"})
     void everydayValue_isReadBack(Object value) {
         assertThat(codec.decode(codec.serializeAndVerify(value))).isEqualTo(value);
     }
@@ -119,6 +136,9 @@ class AttributeCodecTest {
                 part -> List.of(part, part),
                 part -> Map.of(1, part, 2, part),
                 part -> new Pair(part, part),
+                part -> new kotlin.Pair<>(part, part),
+                part -> buildList(part, part),
+                part -> buildMap(part, part),
                 part -> new TestingAuthenticationToken(part, part));
     }
 
@@ -148,6 +168,30 @@ class AttributeCodecTest {
     }
 
     @Test
+    void kotlinCollection_farLongerThanItsBytes_isNotAllocated() {
+        for (Object empty : List.of(buildList(), buildSet(), buildMap())) {
+            byte[] bytes = SerializationUtils.serialize(empty);
+            // The size is followed only by the marker that ends the object.
+            ByteBuffer.wrap(bytes).putInt(bytes.length - 5, 999_999);
+
+            assertRefused(bytes, "expands");
+        }
+    }
+
+    @Test
+    void list_thatContainsItselfInAKotlinPair_isRefused() {
+        List<Object> outer = new ArrayList<>();
+        outer.add(new kotlin.Pair<>(1, outer));
+
+        assertRefused(SerializationUtils.serialize(outer), "contains itself");
+    }
+
+    @Test
+    void kotlinClass_thatIsNoValueOrCollection_isRefused() {
+        assertRefused(SerializationUtils.serialize(new Ref.ObjectRef<>()), "allowed-classes");
+    }
+
+    @Test
     @Tag("deep")
     void largePart_thatIsHashedAgainAndAgain_isCutOff() {
         List<Object> part = new ArrayList<>();
@@ -156,6 +200,24 @@ class AttributeCodecTest {
         part.addAll(Collections.nCopies(2_000, new ArrayList<>(Collections.nCopies(2_000, "x"))));
 
         assertRefused(SerializationUtils.serialize(sets), "to read");
+    }
+
+    private static List<Object> buildList(Object... elements) {
+        List<Object> list = CollectionsKt.createListBuilder();
+        Collections.addAll(list, elements);
+        return CollectionsKt.build(list);
+    }
+
+    private static Set<Object> buildSet(Object... elements) {
+        Set<Object> set = SetsKt.createSetBuilder();
+        Collections.addAll(set, elements);
+        return SetsKt.build(set);
+    }
+
+    private static Map<Object, Object> buildMap(Object... values) {
+        Map<Object, Object> map = MapsKt.createMapBuilder();
+        Stream.of(values).forEach(value -> map.put(map.size(), value));
+        return MapsKt.build(map);
     }
 
     private void assertRefused(byte[] bytes, String reason) {
