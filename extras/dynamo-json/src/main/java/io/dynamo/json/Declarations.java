@@ -3,6 +3,7 @@ package io.dynamo.json;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -38,6 +39,22 @@ record Declarations(SerializationContext context, Set<String> visited) {
         }
     }
 
+    /** Refuses a field with the name of an inherited one, because Jackson keeps only one field per name. */
+    static void checkShadowing(Field field) {
+        Class<?> owner = field.getDeclaringClass();
+        // A collection is stored by its elements, and a library's implementation cannot be changed.
+        if (!Collection.class.isAssignableFrom(owner) && !Map.class.isAssignableFrom(owner)) {
+            Shapes.allFields(owner)
+                    .filter(other -> other.getName().equals(field.getName()) && !other.equals(field))
+                    .filter(Inventory::isState)
+                    .forEach(other -> {
+                        throw new IllegalArgumentException(owner.getSimpleName() + "." + field.getName() + " shadows "
+                                + other.getDeclaringClass().getSimpleName() + "." + other.getName()
+                                + ", which would be lost: rename or remove one of them");
+                    });
+        }
+    }
+
     private static void refuseIf(boolean isIgnored, Field field, Class<?> kind, String allowed) {
         if (isIgnored) {
             throw new IllegalArgumentException(
@@ -56,9 +73,12 @@ record Declarations(SerializationContext context, Set<String> visited) {
             return;
         }
         var annotations = context.getAnnotationIntrospector();
+        // Looking up deserializers refuses Jackson 2's JsonDeserialize now, instead of at the first read.
+        annotations.findDeserializer(context.getConfig(), context.introspectClassAnnotations(type));
         Set<String> names = new HashSet<>();
         context.findValueSerializer(type).properties().forEachRemaining(part -> {
             names.add(part.getName());
+            annotations.findDeserializer(context.getConfig(), part.getMember());
             if (annotations.findSerializer(context.getConfig(), part.getMember()) == null) {
                 visit(part.getType(), mayMerge && type.isRecordType());
             }

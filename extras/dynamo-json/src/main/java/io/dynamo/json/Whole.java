@@ -15,7 +15,8 @@ import java.lang.annotation.Target;
  * <p>The value may have any type that Jackson can map. A sealed type needs no further annotation: the simple name of
  * the value's class is stored as {@code "@type"}. Jackson's annotations apply to classes and interfaces. A record with
  * this annotation honours {@code JsonValue}, {@code JsonCreator}, {@code JsonSerialize} and {@code JsonDeserialize}.
- * The private and final fields of a class are stored too, unless they are {@code transient}.
+ * The fields of a class are stored, including private and final ones, unless they are {@code transient}. A getter or
+ * setter is called only if a Jackson annotation asks for it.
  */
 @Documented
 @Inherited
