@@ -15,8 +15,10 @@ public final class Json {
     /** Caches a codec per class. It is nested, so that Jackson is initialized only after its version was checked. */
     private static final class Codecs extends ClassValue<Codec<?>> {
         static final Codecs ALL = new Codecs();
-        private static final JsonMapper ANNOTATED =
-                Jackson.builder().annotationIntrospector(new Annotations()).build();
+        private static final JsonMapper ANNOTATED = Jackson.builder()
+                .annotationIntrospector(new Annotations())
+                .addModule(StrictNumbers.module())
+                .build();
 
         @Override
         protected Codec<?> computeValue(Class<?> type) {
@@ -47,18 +49,20 @@ public final class Json {
 
     /**
      * Returns a JSON codec for an ordinary store, in which each write replaces the whole value. The codec sorts
-     * property names and set elements, so that equal values encode to equal bytes. It honours Jackson annotations and
-     * ignores unknown properties. Nothing is merged, so {@link Sum} and {@link Id} apply only in {@link Records}.
+     * property names and set elements, so that equal values encode to equal bytes. It honours Jackson 3's annotations
+     * and ignores unknown properties. Nothing is merged, so {@link Sum} and {@link Id} apply only in {@link Records}.
      *
-     * <p>Private and final fields are stored too; mark a field {@code transient} to leave it out. Encoding throws
-     * {@link IllegalArgumentException} for a value that would be read back differently. Examples are a subclass of a
-     * type that is not sealed, a set with a comparator, a {@code Timestamp} with nanoseconds, and a record in a field
-     * whose type is {@code Object} or an unbound type variable.
+     * <p>It stores the fields of a class, including private and final ones, unless they are {@code transient}. It calls
+     * a getter or setter only if a Jackson annotation asks for it. Encoding throws {@link IllegalArgumentException} for
+     * a value that would be read back differently. Examples are a subclass of a type that is not sealed, a set with a
+     * comparator, a {@code Timestamp} with nanoseconds, and a record in a field whose type is {@code Object} or an
+     * unbound type variable. Decoding fails for a number that its field would alter, such as 200 in a {@code byte}.
      *
      * @param type a record, a sealed type, or any other class that Jackson can read and write
      * @return the same object for the same class
-     * @throws IllegalArgumentException if two subtypes have the same stored name, or if {@link StoredAs} or
-     *     {@link Whole} is on a field that is not a record component
+     * @throws IllegalArgumentException if two subtypes have the same stored name, if a field shadows an inherited one,
+     *     if an annotation of Jackson 2's databind lacks its twin of Jackson 3, or if {@link StoredAs} or {@link Whole}
+     *     is on a field that is not a record component
      */
     @SuppressWarnings("unchecked") // it decodes this type
     public static <V> Codec<V> codec(Class<V> type) {
