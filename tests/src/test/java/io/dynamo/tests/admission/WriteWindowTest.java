@@ -22,6 +22,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Writes wait in a bounded queue. {@code VirtualThreadsIT} tests it with real threads. */
@@ -78,19 +79,19 @@ class WriteWindowTest {
         }
     }
 
-    @ParameterizedTest(name = "round trips of {0} ms")
-    @ValueSource(ints = {80, 200, 375})
-    void newProcess_servesManyCallersAcrossRegions(int millis) {
-        try (TestCluster cluster = TestCluster.of(3, "request.timeout", "3s")) {
+    @ParameterizedTest(name = "{0} callers, round trips of {1} ms, timeout {2}")
+    @CsvSource({"300, 80, 3s", "300, 200, 3s", "300, 375, 3s", "300, 1100, 8s"})
+    void newProcess_servesManyCallersAcrossRegions(int threads, int millis, String timeout) {
+        try (TestCluster cluster = TestCluster.of(3, "request.timeout", timeout, "write-id.retention", "1m")) {
             cluster.network.slow(message -> true, Duration.ofMillis(millis).toNanos() / 2);
             AsyncStore<String> store = cluster.text("a").async();
-            var callers = IntStream.range(0, 300)
+            var callers = IntStream.range(0, threads)
                     .mapToObj(i -> store.put("k" + i, "first")
                             .thenCompose(done -> store.put("k" + i, "second"))
                             .toCompletableFuture())
                     .toList();
 
-            cluster.time.run(Duration.ofSeconds(3));
+            cluster.time.run(Duration.ofMillis(8L * millis + 1_000));
             assertSucceed(cluster, callers);
         }
     }
@@ -113,6 +114,19 @@ class WriteWindowTest {
             cluster.time.run(TestCluster.SECOND);
             assertThat(cluster.text("a").get("k599").value()).isEmpty();
             assertSucceed(cluster, puts(cluster, reads, 600, 900));
+        }
+    }
+
+    @Test
+    void longTimeout_letsUpdatesUseItsLastQuarter() {
+        try (TestCluster cluster = TestCluster.of(3, "request.timeout", "8s", "write-id.retention", "1m")) {
+            cluster.network.slow(message -> true, Duration.ofMillis(100).toNanos());
+            var all = puts(cluster, true, 0, 16 * WriteWindow.WRITES_MIN);
+
+            cluster.time.run(Duration.ofSeconds(6));
+            assertThat(all.get(all.size() - 1)).isNotDone();
+            cluster.time.run(TestCluster.SECOND);
+            assertSucceed(cluster, all);
         }
     }
 

@@ -3,6 +3,7 @@ package io.dynamo.tests.contract;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
@@ -12,11 +13,14 @@ import io.dynamo.api.Option;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.client.DynamoClient;
+import io.dynamo.core.runtime.Lane;
+import io.dynamo.internal.runtime.SystemRuntime;
 import io.dynamo.json.Records;
 import io.dynamo.json.Sum;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CountDownLatch;
@@ -99,6 +103,22 @@ class VirtualThreadsIT {
         });
 
         assertThat(results).containsOnlyKeys(OK);
+    }
+
+    @Test
+    void virtualThread_neverRunsTheTasksOfALane() throws Exception {
+        assumeTrue(IS_VIRTUAL);
+        try (SystemRuntime runtime = new SystemRuntime("a")) {
+            Lane lane = new Lane(runtime, () -> {}, failure -> {});
+            CompletableFuture<String> thread = new CompletableFuture<>();
+
+            inThreads(
+                    1,
+                    i -> lane.executeFromApplication(
+                            () -> thread.complete(Thread.currentThread().getName())));
+
+            assertThat(thread.get(60, SECONDS)).startsWith("dynamo-a-");
+        }
     }
 
     @Test
