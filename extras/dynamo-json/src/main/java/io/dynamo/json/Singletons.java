@@ -2,6 +2,7 @@ package io.dynamo.json;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
@@ -10,6 +11,7 @@ import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
+import tools.jackson.databind.util.ClassUtil;
 
 /** Reads a singleton, such as a Kotlin {@code object}, as its one instance. Stored fields never change that instance. */
 @SuppressWarnings("serial") // never serialized
@@ -21,10 +23,9 @@ final class Singletons extends ValueDeserializerModifier {
         // The instance of a companion object is in the outer class, under the companion's name.
         return Stream.concat(Stream.of(type), Stream.ofNullable(type.getDeclaringClass()))
                 .flatMap(owner -> Stream.of(owner.getDeclaredFields()))
+                .filter(field -> field.getType() == type && Modifier.isStatic(field.getModifiers()))
                 .filter(field ->
-                        field.getName().equals("INSTANCE") || field.getName().equals(type.getSimpleName()))
-                .filter(field ->
-                        field.getType() == type && Modifier.isStatic(field.getModifiers()) && isSingleton(type))
+                        List.of("INSTANCE", type.getSimpleName()).contains(field.getName()) && isSingleton(type))
                 .<ValueDeserializer<?>>map(Reader::new)
                 .findFirst()
                 .orElse(reader);
@@ -34,7 +35,8 @@ final class Singletons extends ValueDeserializerModifier {
     private static boolean isSingleton(Class<?> type) {
         boolean isKotlin = Stream.of(type.getAnnotations())
                 .anyMatch(each -> each.annotationType().getName().equals("kotlin.Metadata"));
-        return Stream.of(type.getDeclaredConstructors())
+        return ClassUtil.isConcrete(type)
+                && Stream.of(type.getDeclaredConstructors())
                         .allMatch(each -> each.isSynthetic()
                                 || (Modifier.isPrivate(each.getModifiers()) && each.getParameterCount() == 0))
                 && Shapes.allFields(type)

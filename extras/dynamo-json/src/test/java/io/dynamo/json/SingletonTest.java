@@ -2,6 +2,8 @@ package io.dynamo.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
 import io.dynamo.api.Codec;
 import io.dynamo.api.document.Document;
 import java.nio.charset.StandardCharsets;
@@ -87,6 +89,23 @@ class SingletonTest {
 
         assertThat(Json.codec(Access.class).decode(stored)).isSameAs(Open.INSTANCE);
         assertThat(Open.INSTANCE.code).isEqualTo(1);
+    }
+
+    interface Unit {
+        Unit INSTANCE = of("piece");
+
+        @JsonCreator
+        static Unit of(String name) {
+            return new NamedUnit(name);
+        }
+    }
+
+    record NamedUnit(@JsonValue String name) implements Unit {}
+
+    @Test
+    void interface_thatHasAConstantNamedInstance_isNotASingleton() {
+        assertThat(Json.codec(Unit.class).decode("\"kg\"".getBytes(StandardCharsets.UTF_8)))
+                .isEqualTo(Unit.of("kg"));
     }
 
     @Test
