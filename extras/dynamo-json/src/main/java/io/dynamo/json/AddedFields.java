@@ -28,12 +28,13 @@ final class AddedFields extends ValueDeserializerModifier {
                         DeserializationContext context, SettableBeanProperty[] fields, PropertyValueBuffer values) {
                     List<String> missing = new ArrayList<>();
                     for (SettableBeanProperty field : fields) {
-                        if (!values.hasParameter(field)
-                                && bean.isRecordType()
-                                && field.getType().isContainerType()) {
+                        if (values.hasParameter(field)) {
+                            continue;
+                        }
+                        if (bean.isRecordType() && field.getType().isContainerType()) {
                             String empty = field.getType().isMapLikeType() ? "{}" : "[]";
                             values.assignParameter(field, Jackson.MAPPER.readValue(empty, field.getType()));
-                        } else if (!values.hasParameter(field)) {
+                        } else {
                             missing.add(field.getName());
                         }
                     }

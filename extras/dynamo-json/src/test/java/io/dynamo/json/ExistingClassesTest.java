@@ -178,6 +178,31 @@ class ExistingClassesTest {
         }
     }
 
+    /** Not a builder, despite the name of its method. */
+    static class Query extends Audited {
+        public String build() {
+            return "query";
+        }
+    }
+
+    @JsonDeserialize(builder = Plain.Builder.class)
+    static class Plain implements Bean {
+        private String name;
+
+        static class Builder {
+            private final Plain built = new Plain();
+
+            public Builder withName(String name) {
+                built.name = name;
+                return this;
+            }
+
+            public Plain build() {
+                return built;
+            }
+        }
+    }
+
     /** Its annotated getters convert or wrap their fields, and lose nothing. */
     static class Converting implements Bean {
         private URI link;
@@ -266,6 +291,8 @@ class ExistingClassesTest {
                 fill(new Account()),
                 fill(new Inherited()),
                 fill(new Audited()),
+                fill(new Query()),
+                fill(new Plain()),
                 fill(new Prefixed()),
                 fill(new RenamedField()),
                 fill(new NotShadowing()),
