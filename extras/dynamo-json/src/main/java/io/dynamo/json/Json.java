@@ -17,7 +17,7 @@ public final class Json {
         static final Codecs ALL = new Codecs();
         private static final JsonMapper ANNOTATED = Jackson.builder()
                 .annotationIntrospector(new Annotations())
-                .addModule(StrictNumbers.module())
+                .addModule(StrictNumbers.module(/* isCodec= */ true))
                 .build();
 
         @Override

@@ -2,16 +2,17 @@ package io.dynamo.json;
 
 import java.lang.reflect.Array;
 import java.math.BigDecimal;
+import java.time.Instant;
 import java.time.ZonedDateTime;
 import java.util.Calendar;
 import java.util.Date;
-import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.IntStream;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 import tools.jackson.databind.BeanDescription.Supplier;
 import tools.jackson.databind.BeanProperty;
 import tools.jackson.databind.DeserializationConfig;
@@ -40,12 +41,26 @@ import tools.jackson.databind.util.ClassUtil;
 @SuppressWarnings("serial") // never serialized
 final class StrictNumbers extends ValueDeserializerModifier {
     private static final String MISMATCH = "the stored value would be read as another value of this type";
-    private static final Set<Class<?>> OTHERS =
+    private static final Set<Class<?>> CHECKED_IN_RECORDS =
             Set.of(boolean.class, Boolean.class, Date.class, Calendar.class, UUID.class);
+    private static final Set<Class<?>> WHOLE_NUMBERS = Set.of(int.class, Integer.class, long.class, Long.class);
+
+    /** A number as Java prints it. Other spellings of a map key, such as 007 and 1.10, could collide with it. */
+    private static final Pattern NUMBER_KEY =
+            Pattern.compile("0|-?[1-9]\\d*|-?(0|[1-9]\\d*)\\.(0|\\d*[1-9])(E-?\\d+)?");
+
+    /** The zeros after a fraction of a second, in which Date, Instant and OffsetDateTime differ. */
+    private static final Pattern PADDING = Pattern.compile("(?<=:\\d\\d)(?:\\.0+|(\\.\\d*[1-9])0+)(?!\\d)");
+
+    private final boolean isCodec;
+
+    private StrictNumbers(boolean isCodec) {
+        this.isCodec = isCodec;
+    }
 
     @SuppressWarnings({"unchecked", "rawtypes"}) // a reader returns what the one that it wraps returns
-    static SimpleModule module() {
-        SimpleModule module = new SimpleModule("strict numbers").setDeserializerModifier(new StrictNumbers());
+    static SimpleModule module(boolean isCodec) {
+        SimpleModule module = new SimpleModule("strict numbers").setDeserializerModifier(new StrictNumbers(isCodec));
         // Jackson applies no modifier to these.
         Stream.of(new OptionalIntDeserializer(), new OptionalLongDeserializer(), new OptionalDoubleDeserializer())
                 .forEach(reader -> module.addDeserializer((Class) reader.handledType(), new Reader(reader)));
@@ -56,11 +71,10 @@ final class StrictNumbers extends ValueDeserializerModifier {
     public ValueDeserializer<?> modifyDeserializer(
             DeserializationConfig config, Supplier bean, ValueDeserializer<?> reader) {
         Class<?> type = bean.getBeanClass();
-        boolean isChecked = (OTHERS.contains(type) || type.getPackageName().equals("java.time"))
-                ? config.getAnnotationIntrospector() instanceof Annotations.OfRecords
-                : type.isPrimitive()
-                        || type == Character.class
-                        || (Number.class.isAssignableFrom(type) && ClassUtil.isJDKClass(type));
+        boolean isTimeOrFlag =
+                CHECKED_IN_RECORDS.contains(type) || type.getPackageName().equals("java.time");
+        boolean isNumber = Number.class.isAssignableFrom(type) && ClassUtil.isJDKClass(type);
+        boolean isChecked = isTimeOrFlag ? !isCodec : (isNumber || ClassUtil.primitiveType(type) != null);
         return isChecked ? new Reader(reader) : reader;
     }
 
@@ -79,8 +93,9 @@ final class StrictNumbers extends ValueDeserializerModifier {
             @Override
             public Object deserializeKey(String text, DeserializationContext context) {
                 Object key = reader.deserializeKey(text, context);
-                boolean hasFraction = key instanceof Double || key instanceof Float;
-                return isSame(text, hasFraction, key) ? key : context.reportInputMismatch(type, MISMATCH);
+                boolean isSame = isPrintedAs(key, text)
+                        || isWrittenAs(key, text, NUMBER_KEY.matcher(text).matches());
+                return isSame ? key : context.reportInputMismatch(type, MISMATCH);
             }
         };
     }
@@ -88,27 +103,39 @@ final class StrictNumbers extends ValueDeserializerModifier {
     @Override
     public ValueDeserializer<?> modifyEnumDeserializer(
             DeserializationConfig config, JavaType type, Supplier bean, ValueDeserializer<?> reader) {
-        boolean isChecked = config.getAnnotationIntrospector() instanceof Annotations.OfRecords;
-        return isChecked && !Shapes.isWhole(type.getRawClass()) ? new Reader(reader) : reader; // @Whole may convert
+        return isCodec || Shapes.isWhole(type.getRawClass()) ? reader : new Reader(reader); // @Whole may convert
     }
 
-    private static boolean isSame(String text, boolean isNumber, Object value) {
-        // The offset of a ZonedDateTime changes with the rules of its zone.
-        if (text.equals(value.toString()) || (value instanceof ZonedDateTime && text.contains("T"))) {
-            return true;
+    /** Accepts most values without the cost of writing them. */
+    private static boolean isPrintedAs(Object value, String text) {
+        if (value instanceof Instant) {
+            return text.endsWith("Z"); // It can lose only an offset, and is slow to print.
         }
+        String printed = value.toString();
+        return text.equals(printed) || text.equals(printed + ":00"); // A time does not print zero seconds.
+    }
+
+    /** Returns whether a value would be written as the stored text or, if that is a number, as the same number. */
+    private static boolean isWrittenAs(Object value, String text, boolean isNumber) {
         JsonNode written = Jackson.MAPPER.valueToTree(value);
-        if (!isNumber || !written.isNumber() || (written instanceof NumericNode number && number.isNaN())) {
-            return !written.isNull() && written.asString().equals(text);
+        if (isNumber && written instanceof NumericNode number && !number.isNaN()) {
+            // Versions of Java print a double with different digits, so it must only agree as far as digits are stored.
+            BigDecimal read = number.isFloat() || number.isDouble()
+                    ? new BigDecimal(number.doubleValue())
+                    : number.decimalValue();
+            BigDecimal stored = new BigDecimal(text);
+            return read.subtract(stored).abs().compareTo(stored.ulp()) < 0;
         }
-        // Versions of Java print a double with different digits, so it must only agree as far as digits are stored.
-        BigDecimal read = value instanceof Float number
-                ? new BigDecimal(number)
-                : value instanceof Double || value instanceof OptionalDouble
-                        ? new BigDecimal(written.doubleValue())
-                        : written.decimalValue();
-        BigDecimal stored = new BigDecimal(text);
-        return read.subtract(stored).abs().compareTo(stored.ulp()) < 0;
+        // The offset of a ZonedDateTime changes with the rules of its zone.
+        return value instanceof ZonedDateTime
+                ? text.contains("T")
+                : !written.isNull()
+                        && (written.asString().equals(text)
+                                || unpadded(written.asString()).equals(unpadded(text)));
+    }
+
+    private static String unpadded(String time) {
+        return PADDING.matcher(time).replaceFirst("$1");
     }
 
     private static final class Reader extends DelegatingDeserializer {
@@ -132,21 +159,32 @@ final class StrictNumbers extends ValueDeserializerModifier {
 
         @Override
         public Object deserialize(JsonParser in, DeserializationContext context) {
-            Class<?> element = handledType().getComponentType();
-            if (element != null && in.isExpectedStartArrayToken()) {
-                // Jackson's readers of primitive arrays would bypass the check of each element.
-                Object[] all = (Object[])
-                        context.readValue(in, ClassUtil.wrapperType(element).arrayType());
-                Object array = Array.newInstance(element, all.length);
-                IntStream.range(0, all.length).filter(i -> all[i] != null).forEach(i -> Array.set(array, i, all[i]));
-                return array;
+            JsonToken token = in.currentToken();
+            if (handledType().isArray()) {
+                return token == JsonToken.START_ARRAY ? readArray(in, context) : super.deserialize(in, context);
+            }
+            // Jackson itself refuses a whole number that is too large for these types.
+            if (token == JsonToken.VALUE_NUMBER_INT && WHOLE_NUMBERS.contains(handledType())) {
+                return super.deserialize(in, context);
             }
             String text = in.getString();
-            boolean isNumber = in.currentToken().isNumeric();
             Object value = super.deserialize(in, context);
-            return value != null && (element != null || isSame(text, isNumber, value))
-                    ? value
-                    : context.reportInputMismatch(this, MISMATCH);
+            boolean isSame = value != null && (isPrintedAs(value, text) || isWrittenAs(value, text, token.isNumeric()));
+            return isSame ? value : context.reportInputMismatch(this, MISMATCH);
+        }
+
+        /** Reads boxed elements, because Jackson's readers of primitive arrays would bypass the check of each one. */
+        private Object readArray(JsonParser in, DeserializationContext context) {
+            Class<?> element = handledType().getComponentType();
+            Object[] boxed = (Object[])
+                    context.readValue(in, ClassUtil.wrapperType(element).arrayType());
+            Object array = Array.newInstance(element, boxed.length);
+            for (int i = 0; i < boxed.length; i++) {
+                if (boxed[i] != null) {
+                    Array.set(array, i, boxed[i]);
+                }
+            }
+            return array;
         }
     }
 }

@@ -4,29 +4,40 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import com.fasterxml.jackson.annotation.JsonFormat;
+import io.dynamo.api.Codec;
 import io.dynamo.api.ValueException;
 import io.dynamo.api.document.Document;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.MathContext;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
+import java.time.Month;
+import java.time.OffsetDateTime;
+import java.time.Year;
 import java.time.ZonedDateTime;
+import java.util.ArrayList;
 import java.util.Date;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.Random;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamWriteFeature;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Checks that a stored value is never read as another value after its field has changed its type. */
 class ChangedTypeTest {
@@ -64,6 +75,12 @@ class ChangedTypeTest {
 
     record AsByteKeys(Map<Byte, Integer> value) {}
 
+    record AsDoubleKeys(Map<Double, Integer> value) {}
+
+    record AsDecimalKeys(Map<BigDecimal, Integer> value) {}
+
+    record AsOffset(OffsetDateTime value) {}
+
     record AsFlag(Boolean value) {}
 
     record AsDay(LocalDate value) {}
@@ -85,6 +102,8 @@ class ChangedTypeTest {
                 arguments(new AsInt(0), "'007'"),
                 arguments(new AsInt(0), "''"),
                 arguments(new AsInt(0), "1.5"),
+                arguments(new AsInt(0), "2147483648"),
+                arguments(new AsLong(null), "9223372036854775808"),
                 arguments(new AsLong(null), "'+4917'"),
                 arguments(new AsLong(null), "' 7'"),
                 arguments(new AsLong(null), "''"),
@@ -107,6 +126,8 @@ class ChangedTypeTest {
                 arguments(new AsInts(null), "['007']"),
                 arguments(new AsFloats(null), "[16777217]"),
                 arguments(new AsKeys(null), "{'007':1,'7':2}"),
+                arguments(new AsDoubleKeys(null), "{'007':1,'7':2}"),
+                arguments(new AsDoubleKeys(null), "{'1.10':1,'1.1':2}"),
                 arguments(new AsByteKeys(null), "{'200':1}"));
     }
 
@@ -151,6 +172,18 @@ class ChangedTypeTest {
                 arguments(new AsOptional(OptionalInt.empty()), "7", new AsOptional(OptionalInt.of(7))),
                 arguments(new AsBytes(null), "[1,-1]", new AsBytes(new byte[] {1, -1})),
                 arguments(new AsKeys(null), "{'-7':1}", new AsKeys(Map.of(-7, 1))),
+                arguments(new AsDoubleKeys(null), "{'7':1}", new AsDoubleKeys(Map.of(7.0, 1))),
+                arguments(
+                        new AsDecimalKeys(null),
+                        "{'1.0E10':1}",
+                        new AsDecimalKeys(Map.of(new BigDecimal("1.0E10"), 1))),
+                // Date, Instant and OffsetDateTime pad the fraction of a second differently.
+                arguments(new AsInstant(null), "'1970-01-01T00:00:00.000Z'", new AsInstant(Instant.EPOCH)),
+                arguments(new AsDate(null), "'1970-01-01T00:00:00Z'", new AsDate(new Date(0))),
+                arguments(
+                        new AsOffset(null),
+                        "'1970-01-01T00:00:00.120Z'",
+                        new AsOffset(OffsetDateTime.parse("1970-01-01T00:00:00.12Z"))),
                 // The rules of a time zone can change after a value was stored.
                 arguments(
                         new AsZoned(null),
@@ -167,7 +200,7 @@ class ChangedTypeTest {
 
     @Test
     void codec_timeInTheFormOfAnotherLanguage_isRead() {
-        assertThat(decode(new AsInstant(null), "'1970-01-01T00:00:00.000Z'")).isEqualTo(new AsInstant(Instant.EPOCH));
+        assertThat(decode(new AsInstant(null), "'1970-01-01T00:00:00+00:00'")).isEqualTo(new AsInstant(Instant.EPOCH));
     }
 
     @Test
@@ -182,6 +215,106 @@ class ChangedTypeTest {
                                         .round(new MathContext(17))
                                         .toString()))
                         .isEqualTo(new AsDouble(number)));
+    }
+
+    record Numbers<A, B, C>(List<A> whole, List<B> single, List<C> precise, Map<B, C> keys) {}
+
+    record Narrow(Numbers<Integer, Float, Double> numbers, int[] ints, float[] floats) {}
+
+    record Wider(Numbers<Long, Double, Double> numbers, long[] ints, double[] floats) {}
+
+    record Widest(Numbers<Double, BigDecimal, BigDecimal> numbers, double[] ints, List<BigDecimal> floats) {}
+
+    @Test
+    void anyNumber_isReadByItsOwnTypeAndByWiderOnes() {
+        Random random = new Random(1);
+        int[] ints = random.ints(Integer.getInteger("numbers", 2_000)).toArray();
+        float[] floats = new float[ints.length];
+        List<Float> singles = new ArrayList<>();
+        List<Double> doubles = new ArrayList<>();
+        for (int i = 0; i < ints.length; i++) {
+            // Powers of two are where the versions of Java print different digits.
+            floats[i] = Math.scalb(i % 4 == 0 ? 1 : random.nextFloat(-1, 1), random.nextInt(-149, 128));
+            singles.add(floats[i]);
+            doubles.add(Math.scalb(i % 4 == 0 ? 1 : random.nextDouble(-1, 1), random.nextInt(-1074, 1024)));
+        }
+        Map<Float, Double> keys = new HashMap<>();
+        singles.stream().limit(300).filter(key -> key != 0).forEach(key -> keys.put(key, 0.1));
+        var numbers = new Numbers<>(IntStream.of(ints).boxed().toList(), singles, doubles, keys);
+        Narrow narrow = new Narrow(numbers, ints, floats);
+
+        for (boolean isShortest : new boolean[] {false, true}) {
+            byte[] stored = JsonMapper.builder()
+                    .configure(StreamWriteFeature.USE_FAST_DOUBLE_WRITER, isShortest)
+                    .build()
+                    .writeValueAsBytes(narrow);
+            Narrow same = Json.codec(Narrow.class).decode(stored);
+            assertThat(same.numbers).isEqualTo(numbers);
+            assertThat(same.floats).isEqualTo(floats);
+            assertThat(Json.codec(Wider.class).decode(stored).floats).hasSameSizeAs(floats);
+            assertThat(Json.codec(Widest.class).decode(stored).floats).hasSameSizeAs(floats);
+        }
+    }
+
+    static class Formatted {
+        @JsonFormat(pattern = "dd.MM.yyyy")
+        List<LocalDate> days = List.of(LocalDate.EPOCH);
+
+        @JsonFormat(shape = JsonFormat.Shape.STRING)
+        long[] ids = {7};
+
+        @JsonFormat(shape = JsonFormat.Shape.NUMBER)
+        boolean flag = true;
+    }
+
+    record Unusual(
+            double[] doubles,
+            List<Float> floats,
+            OptionalDouble optional,
+            List<BigDecimal> decimals,
+            Map<Double, UUID> keys,
+            byte[] bytes,
+            char[] chars,
+            char blank,
+            LocalDateTime local,
+            OffsetDateTime offset,
+            Instant instant,
+            Duration duration,
+            Year year,
+            Month month,
+            Date date,
+            @Whole Formatted formatted) {}
+
+    @Test
+    void unusualValues_areReadByTheClassThatWroteThem() {
+        Unusual value = new Unusual(
+                new double[] {Double.NaN, Double.NEGATIVE_INFINITY, Double.MIN_VALUE, Double.MAX_VALUE, 2e23},
+                List.of(Float.NaN, Float.MIN_VALUE, Float.MAX_VALUE, 1e10f, 0.1f),
+                OptionalDouble.of(2e23),
+                List.of(new BigDecimal("1.10"), new BigDecimal("1e-400"), new BigDecimal("0e9")),
+                Map.of(Double.NaN, new UUID(0, 0), 1e23, new UUID(-1, 7)),
+                new byte[] {-56, 0},
+                new char[] {'0', '7'},
+                ' ',
+                LocalDateTime.MIN,
+                OffsetDateTime.parse("2026-01-01T10:30-00:30"),
+                Instant.ofEpochMilli(-120),
+                Duration.ofMillis(-1),
+                Year.of(7),
+                Month.MAY,
+                new Date(0),
+                new Formatted());
+        Codec<Unusual> codec = Json.codec(Unusual.class);
+        record Holder(Unusual value) {}
+        Writers writers = new Writers();
+        Document stored = writers.put(Document.EMPTY, new Holder(null), new Holder(value));
+
+        assertThat(List.of(codec.decode(codec.encode(value)), writers.read(stored, new Holder(null)).value))
+                .allSatisfy(read -> assertThat(read)
+                        .usingRecursiveComparison()
+                        .withEqualsForType(Double::equals, Double.class)
+                        .withEqualsForType(Float::equals, Float.class)
+                        .isEqualTo(value));
     }
 
     private static Record read(Record initial, String stored) {
