@@ -6,6 +6,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
+import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
@@ -21,6 +22,7 @@ import java.math.RoundingMode;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.LocalDate;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -283,8 +285,22 @@ class ExistingClassesTest {
         String title;
     }
 
+    @JsonAutoDetect(fieldVisibility = Visibility.NONE)
+    static class OnlyMethods implements Bean {
+        private String name;
+
+        public String getName() {
+            return name;
+        }
+
+        public void setName(String name) {
+            this.name = name;
+        }
+    }
+
     static Stream<Object> stored() {
         return Stream.of(
+                fill(new OnlyMethods()),
                 fill(new Subscription()),
                 fill(new Blog()),
                 fill(new Profile()),
@@ -375,8 +391,13 @@ class ExistingClassesTest {
         }
     }
 
+    static class Order implements Bean {
+        private final List<Order> related = new ArrayList<>(List.of(this));
+    }
+
     static Stream<Arguments> refused() {
         return Stream.of(
+                arguments(new Order(), "Infinite recursion"),
                 arguments(fill(new AnnotatedFilter()), "posts"),
                 arguments(fill(new AnnotatedFlag()), "active"),
                 arguments(fill(new AnnotatedDate()), "birthday"),
