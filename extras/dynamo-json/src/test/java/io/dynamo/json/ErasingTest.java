@@ -14,6 +14,7 @@ import io.dynamo.api.document.Document;
 import io.dynamo.api.inspect.NodeInspector;
 import io.dynamo.internal.operation.TombstoneMetadata;
 import io.dynamo.testkit.SimulatedCluster;
+import io.dynamo.testsupport.Tier;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,9 @@ class ErasingTest {
     record Home(String street, int floor, @Sum long visits) {}
 
     record Profile(String name, @Sum long coins, Set<String> friends, Map<String, Home> homes) {}
+
+    /** Several times what a purge and a compaction wait for, which is less than three minutes. */
+    private static final Duration LONG = Duration.ofMinutes(Tier.size(10, 60));
 
     private static final Profile NEW = new Profile("", 0, Set.of(), Map.of());
     private static final Profile FULL = new Profile(
@@ -148,6 +152,7 @@ class ErasingTest {
 
     @Test
     @Tag("deep")
+    @Tag("nightly")
     void updateBeyondALongCut_thatNobodyReadsForLong_losesToTheDelete() {
         String primary = NodeInspector.of(cluster.open("a"))
                 .place("profiles", "k")
@@ -156,10 +161,10 @@ class ErasingTest {
         cluster.isolate(primary);
         cluster.run(Duration.ofSeconds(10));
         profiles(primary.equals("a") ? "b" : "a").delete("k");
-        cluster.run(Duration.ofHours(1));
+        cluster.run(LONG);
         profiles(primary).update("k", ErasingTest::change, Option.r(1), Option.w(1));
         cluster.reconnectAll();
-        cluster.run(Duration.ofHours(1));
+        cluster.run(LONG);
 
         assertGone();
     }

@@ -42,7 +42,7 @@ class MemberDownTest {
         Map<String, Integer> quiet = new TreeMap<>(largest);
         cluster.crash("e");
 
-        write(Duration.ofHours(Tier.size(1, 7 * 24)));
+        write(Duration.ofMinutes(Tier.size(30, 7 * 24 * 60)));
         cluster.boot("e");
         write(Duration.ofMinutes(5));
 

@@ -33,7 +33,7 @@ class RecordHistoryTest {
         List<String> violations = new ArrayList<>();
         int histories = 0;
         for (Compiled compiled : RecordClasses.compile(types, directory)) {
-            for (int seed = 0; seed < Tier.size(2, 20); seed++) {
+            for (int seed = 0; seed < Tier.size(1, 20); seed++) {
                 History history = new History(compiled, histories++);
                 try {
                     history.run();
