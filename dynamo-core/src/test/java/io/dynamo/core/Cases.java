@@ -19,15 +19,15 @@ public final class Cases {
     }
 
     /**
-     * Checks a slow law, in a test tagged {@code sampled}: a tenth of the cases in the first tier, up to a third in the
+     * Checks a slow law, in a test tagged {@code sampled}: a tenth of the cases in the first tier, up to a fifth in the
      * deep tier, and at night the rest and as many new ones.
      */
     public static void sample(int count, Consumer<SplittableRandom> law) {
         int tenth = Math.max(1, count / 10);
-        int third = Math.max(tenth + 1, count / 3);
+        int fifth = Math.max(tenth + 1, count / 5);
         switch (System.getProperty("test.tier", "fast")) {
-            case "deep" -> check(tenth, third, law);
-            case "nightly" -> check(third, 2L * count, law);
+            case "deep" -> check(tenth, fifth, law);
+            case "nightly" -> check(fifth, 2L * count, law);
             default -> check(0, tenth, law);
         }
     }

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class OperatorsTest {
 
     static LongStream seeds() {
-        return LongStream.range(0, System.getProperty("test.tier", "fast").equals("fast") ? 1 : Tier.size(15, 200));
+        return LongStream.range(0, System.getProperty("test.tier", "fast").equals("fast") ? 1 : Tier.size(8, 200));
     }
 
     @ParameterizedTest

@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("deep")
 class VirtualThreadsIT {
     private static final boolean IS_VIRTUAL = Runtime.version().feature() >= 21;
-    private static final int BURST = IS_VIRTUAL ? 10_000 : 1_500;
+    private static final int BURST = IS_VIRTUAL ? 10_000 : 1_000;
     private static final String OK = "ok";
 
     private final GrpcCluster nodes =

@@ -39,7 +39,7 @@ class FaultMatrixSimTest {
         boolean isWriting = Boolean.getBoolean("golden.write");
         String selected = System.getProperty("fault.cells");
         List<FaultMatrixCell> all = FaultMatrixCell.all();
-        int step = isWriting || selected != null ? 1 : Tier.size(47, 1);
+        int step = isWriting || selected != null ? 1 : Tier.size(94, 1);
         List<FaultMatrixCell> cells = IntStream.range(0, all.size())
                 .filter(index -> index % step == 0)
                 .mapToObj(all::get)

@@ -23,7 +23,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("deep")
 @Tag("nightly")
 class SingleFaultSimTest {
-    private static final int SEEDS = Integer.getInteger("fault.seeds", Tier.size(4, 40));
+    // Seed 11 has five nodes and a long fault; seed 12 has three nodes and a short one.
+    private static final int FIRST_SEED = Tier.size(11, 1);
+    private static final int SEEDS = Integer.getInteger("fault.seeds", Tier.size(2, 40));
     private static final int DENSE_RATE = 500;
     // The calls that have piled up in front of the node arrive at once when the fault ends.
     private static final int BACKLOG_RATE = 50_000;
@@ -37,7 +39,7 @@ class SingleFaultSimTest {
     void oneFaultyNode_isInvisible(SingleFault fault) {
         List<String> violations = new ArrayList<>();
         int ended = 0;
-        for (int seed = 1; seed <= SEEDS; seed++) {
+        for (int seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
             SequentialCalls calls = run(fault, seed);
             ended += calls.ended.size();
             for (Call call : calls.ended) {

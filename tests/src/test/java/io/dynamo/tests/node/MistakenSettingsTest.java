@@ -9,9 +9,12 @@ import io.dynamo.api.DynamoNode;
 import io.dynamo.client.DynamoClient;
 import io.dynamo.spi.SettingDeclaration;
 import io.dynamo.tests.repository.Typo;
+import io.dynamo.testsupport.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,14 +23,19 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Settings that could be read in a way that their author did not mean are refused. */
 class MistakenSettingsTest {
+    /** The deep tier tries each typo with one of the three selections, in turn. */
     @ParameterizedTest
     @Tag("deep")
-    @CsvSource({"node.id, a", "storage.engine, memory", "transport.type, grpc"})
-    void everyTypo_isRefusedByANode_whicheverPlugInsAreSelected(String name, String value) {
+    @Tag("nightly")
+    @CsvSource({"node.id, a, 0", "storage.engine, memory, 1", "transport.type, grpc, 2"})
+    void everyTypo_isRefusedByANode_whicheverPlugInsAreSelected(String name, String value, int turn) {
+        List<Typo> typos = Typo.all();
+        assertThat(typos).hasSizeGreaterThan(1_500);
         DynamoConfig config = DynamoConfig.empty().with(name, value).with("transport.grpc.port", 0);
 
-        assertThat(Typo.all())
-                .hasSizeGreaterThan(1_500)
+        assertThat(IntStream.range(0, typos.size())
+                        .filter(i -> (i + turn) % Tier.size(3, 1) == 0)
+                        .mapToObj(typos::get))
                 .allMatch(typo -> Typo.isRefused(
                         "my.conf",
                         () -> DynamoNode.open(config.with(typo.written(), "1", "my.conf"))

@@ -14,6 +14,7 @@ import io.dynamo.spi.KeySpace;
 import io.dynamo.testkit.internal.SimulationProfile;
 import io.dynamo.testkit.internal.SimulationProfile.Shape;
 import io.dynamo.testkit.internal.VirtualCluster;
+import io.dynamo.testsupport.Tier;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ForwardedWriteTest {
 
     private static final Duration SOON = Duration.ofSeconds(20);
-    private static final int SEEDS = 4;
+    private static final int SEEDS = Tier.size(1, 4);
     private static final Shape ONE_PRIMARY = new Shape(2, 1, 1, 1, 1, true, 0);
 
     @ParameterizedTest
@@ -43,6 +44,7 @@ class ForwardedWriteTest {
         "latest, 1, 9000",
     })
     @Tag("deep")
+    @Tag("nightly")
     void pausedCoordinator_resurrectsNoReplacedValue(String store, int w, int millis) {
         assertTakesEffectOnce(
                 store, w, (cluster, client, primary) -> cluster.pause(primary, Duration.ofMillis(millis)));
@@ -51,6 +53,7 @@ class ForwardedWriteTest {
     @ParameterizedTest
     @CsvSource({"things, 1, 500", "things, 2, 1500", "latest, 1, 500", "latest, 2, 1500"})
     @Tag("deep")
+    @Tag("nightly")
     void lateFrame_resurrectsNoReplacedValue(String store, int w, int millis) {
         assertTakesEffectOnce(
                 store, w, (cluster, client, primary) -> cluster.clog(client, primary, Duration.ofMillis(millis)));
@@ -59,6 +62,7 @@ class ForwardedWriteTest {
     @ParameterizedTest
     @CsvSource({"things, 1", "things, 2", "latest, 1", "latest, 2"})
     @Tag("deep")
+    @Tag("nightly")
     void isolatedCoordinator_resurrectsNoReplacedValue(String store, int w) {
         assertTakesEffectOnce(store, w, (cluster, client, primary) -> {
             for (String other : cluster.ids()) {
@@ -73,6 +77,7 @@ class ForwardedWriteTest {
     /** The late copy has the timestamp of the write, not of the moment when its coordinator woke. */
     @Test
     @Tag("deep")
+    @Tag("nightly")
     void lateCopy_doesNotWinOverANewerBlindWrite() {
         Shape shape = new Shape(5, 3, 2, 2, 4, true, 0);
         List<String> primaries = FirstPrimaries.of(shape, VirtualCluster.LWW_STORE, "k");

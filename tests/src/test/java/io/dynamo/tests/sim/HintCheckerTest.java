@@ -16,6 +16,7 @@ import io.dynamo.testkit.internal.SimulatedSettings;
 import io.dynamo.testkit.internal.SimulationProfile;
 import io.dynamo.testkit.internal.VirtualCluster;
 import io.dynamo.testkit.internal.VirtualDisk;
+import io.dynamo.testsupport.Tier;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -32,7 +33,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the checker for hints, and the delivery of hints from an earlier incarnation while requests fail at random. */
 class HintCheckerTest {
 
-    private static final int SEEDS = 40;
+    private static final int SEEDS = Tier.size(10, 40);
     private static final int HINTS = 30;
     private static final SimulationProfile.Shape SHAPE = new SimulationProfile.Shape(5, 3, 2, 2, 2, true, 0);
     private static final SimulationProfile CALM = SimulationProfile.calm().with(SHAPE);
@@ -103,6 +104,7 @@ class HintCheckerTest {
 
     @Test
     @Tag("deep")
+    @Tag("nightly")
     void hints_underNetworkDiskAndNodeFaults_reachTheirTargets() {
         for (int seed = 1; seed <= SEEDS; seed++) {
             VirtualCluster cluster = new VirtualCluster(seed, ROUGH);

@@ -48,7 +48,7 @@ class ScanModelTest extends GrowingCluster {
     private int scansDuringMoves;
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(1, Tier.size(4, 20));
+        return LongStream.rangeClosed(1, Tier.size(2, 20));
     }
 
     @Tag("deep")

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 @Tag("nightly")
 class SimDeterminismTest {
 
-    private static final int SEEDS = Tier.size(2, 25);
+    private static final int SEEDS = Tier.size(1, 25);
     private static final List<String> EXPECTED = hashes(SEEDS);
 
     @Test

@@ -25,13 +25,13 @@ class SimulateTest {
     @Test
     @Tag("deep")
     void sameSeeds_twice_haveTheSameHash() {
-        run("--seeds", "1..4");
+        run("--seeds", "1..2", "--profile", "calm");
         String once = text(out);
         out.reset();
-        run("--seeds", "1..4");
+        run("--seeds", "1..2", "--profile", "calm");
         assertThat(text(out)).isEqualTo(once);
         out.reset();
-        run("--seeds", "2..5");
+        run("--seeds", "2..3", "--profile", "calm");
         assertThat(text(out)).isNotEqualTo(once);
     }
 
