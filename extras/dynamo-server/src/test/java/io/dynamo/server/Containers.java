@@ -9,8 +9,10 @@ import com.github.dockerjava.api.model.ContainerNetwork;
 import com.github.dockerjava.api.model.Mount;
 import com.github.dockerjava.api.model.MountType;
 import io.dynamo.testsupport.ChildProcess;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.file.Path;
+import java.io.UncheckedIOException;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -25,12 +28,14 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.testcontainers.DockerClientFactory;
 import org.testcontainers.containers.Container.ExecResult;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.Network;
 import org.testcontainers.containers.wait.strategy.Wait;
 import org.testcontainers.images.builder.ImageFromDockerfile;
+import org.testcontainers.utility.MountableFile;
 
 /** Runs the pods of {@code deploy/kubernetes/base} as containers on a private network. A volume outlives its container. */
 final class Containers implements Cluster, AutoCloseable {
@@ -43,15 +48,11 @@ final class Containers implements Cluster, AutoCloseable {
     private static final int PORT = 7101;
     private static final int HTTP_PORT = 7180;
 
-    /** Newest first. */
-    private final Deque<String> images = new ConcurrentLinkedDeque<>(List.of(new ImageFromDockerfile()
-            .withFileFromPath("Dockerfile", Path.of("Dockerfile"))
-            .withFileFromPath("deploy", Path.of("deploy"))
-            .withFileFromPath("target/lib", Path.of("target", "lib"))
-            .withFileFromPath("target/dynamo.jar", Path.of("target", "dynamo.jar"))
-            .get()));
-
     private final DockerClient docker = DockerClientFactory.instance().client();
+
+    /** Newest first. */
+    private final Deque<String> images = new ConcurrentLinkedDeque<>(List.of(buildImage()));
+
     private final Network network = privateNetwork();
     private final Network island = privateNetwork();
     private final Map<String, Pod> running = new ConcurrentSkipListMap<>();
@@ -97,6 +98,26 @@ final class Containers implements Cluster, AutoCloseable {
             assertThat(result.getExitCode()).as(result.toString()).isZero();
             return result.getStdout();
         }
+    }
+
+    /** {@link ImageFromDockerfile} would spend ten seconds on compressing the jars. */
+    private String buildImage() {
+        String name = "localhost/dynamo-test:" + UUID.randomUUID();
+        ByteArrayOutputStream context = new ByteArrayOutputStream();
+        try (TarArchiveOutputStream tar = new TarArchiveOutputStream(context)) {
+            tar.setLongFileMode(TarArchiveOutputStream.LONGFILE_POSIX);
+            tar.setBigNumberMode(TarArchiveOutputStream.BIGNUMBER_POSIX);
+            for (String file : List.of("Dockerfile", "deploy", "target/lib", "target/dynamo.jar")) {
+                MountableFile.forHostPath(file).transferTo(tar, file);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        docker.buildImageCmd(new ByteArrayInputStream(context.toByteArray()))
+                .withTags(Set.of(name))
+                .start()
+                .awaitImageId();
+        return name;
     }
 
     /** Fills in fields of the pod, and earlier variables, as Kubernetes does. */
