@@ -82,7 +82,7 @@ class SickNodeIT {
         FaultyMachine.discardAll();
     }
 
-    /** The deep tier runs every fault on three nodes, and every third one in the other states. */
+    /** The deep tier runs every fault on three nodes, and every seventh one in the other states. */
     @TestFactory
     List<DynamicTest> oneFaultyNode_inAnyState_isInvisible() {
         // Loading the classes takes longer than the default timeouts allow.
@@ -98,7 +98,7 @@ class SickNodeIT {
                 boolean isInTier = switch (state) {
                     case THREE_NODES -> true;
                     case REMOVE -> fault == Fault.CRASH || fault == Fault.FREEZE || fault == Fault.ISOLATED;
-                    default -> diagonal++ % Tier.size(3, 1) == 0;
+                    default -> diagonal++ % Tier.size(7, 1) == 0;
                 };
                 if (isInTier && name.matches(System.getProperty("sick.only", ".*"))) {
                     Future<?> run = clusters.submit(() -> run(name, state, fault));

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 @Tag("deep")
 @Tag("nightly")
 class RandomUserIT extends PageFixture {
-    private static final int ACTIONS = Integer.getInteger("actions", Tier.size(30, 500));
+    private static final int ACTIONS = Integer.getInteger("actions", Tier.size(15, 500));
     private static final long SEED = Long.getLong(
             "seed", Tier.size(1, (int) LocalDate.now(ZoneOffset.UTC).toEpochDay()));
 

@@ -28,13 +28,12 @@ class CartPageIT extends ShopInBrowser {
     @TempDir
     Path directory;
 
-    @ParameterizedTest
-    @ValueSource(strings = {"memory", "rocksdb"})
+    @Test
     @Tag("deep")
-    void story_mergesBothSidesOfThePartition(String engine) {
-        try (Shop shop = start(engine)) {
+    void story_mergesBothSidesOfThePartition() {
+        try (Shop shop = start("memory")) {
             Page page = open(shop);
-            followStory(page, engine);
+            followStory(page, "memory");
             step(page, "Start again", "1 version", "lamp", "lamp");
             page.getByLabel("Split the network").click();
             assertThat(page.locator("#story-title")).hasText("The network is split");

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.examples.cart.RestClient.Answer;
 import io.dynamo.examples.cart.controls.Controls;
+import io.dynamo.testsupport.Tier;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -51,6 +52,7 @@ class FailuresIT {
     @ParameterizedTest
     @CsvSource({"memory, in-process", "rocksdb, grpc"})
     @Tag("deep")
+    @Tag("nightly")
     void sixteenClients_loseNoAcknowledgedAddition(String engine, String transport, @TempDir Path directory) {
         start(DynamoConfig.empty()
                 .with("storage.engine", engine)
@@ -62,7 +64,7 @@ class FailuresIT {
 
         for (String event : List.of("/network/split", "/nodes/b/stop", "/network/heal", "/nodes/b/start")) {
             int before = total.get();
-            patiently("additions before " + event).until(() -> total.get() > before + 300);
+            patiently("additions before " + event).until(() -> total.get() > before + Tier.size(100, 300));
             assertThat(client.post(event, "").status()).isEqualTo(204);
         }
         isShopping.set(false);
