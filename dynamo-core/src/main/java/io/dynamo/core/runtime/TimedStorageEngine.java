@@ -1,17 +1,26 @@
 package io.dynamo.core.runtime;
 
-import io.dynamo.spi.Durability;
+import io.dynamo.spi.ForwardingStorageEngine;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageEngine;
-import io.dynamo.spi.StorageException;
-import io.dynamo.spi.WriteBatch;
 import java.util.Map;
-import java.util.Optional;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Reports every get and scan of a storage engine to {@link ReadLatency}. Thread-safe. */
-record TimedStorageEngine(StorageEngine engine, ReadLatency latency) implements StorageEngine {
+final class TimedStorageEngine extends ForwardingStorageEngine {
+
+    private final StorageEngine engine;
+    private final ReadLatency latency;
+
+    TimedStorageEngine(StorageEngine engine, ReadLatency latency) {
+        this.engine = engine;
+        this.latency = latency;
+    }
+
+    @Override
+    protected StorageEngine delegate() {
+        return engine;
+    }
 
     @Override
     public byte @Nullable [] get(KeySpace space, byte[] key) {
@@ -32,76 +41,6 @@ record TimedStorageEngine(StorageEngine engine, ReadLatency latency) implements 
             latency.end(startNanos);
             throw e;
         }
-    }
-
-    @Override
-    public void write(WriteBatch batch, Durability durability, Consumer<@Nullable StorageException> completion) {
-        engine.write(batch, durability, completion);
-    }
-
-    @Override
-    public double writeQueueFill() {
-        return engine.writeQueueFill();
-    }
-
-    @Override
-    public boolean isInMemory() {
-        return engine.isInMemory();
-    }
-
-    @Override
-    public boolean isFull() {
-        return engine.isFull();
-    }
-
-    @Override
-    public String fullReason() {
-        return engine.fullReason();
-    }
-
-    @Override
-    public long remainingTombstoneCapacity() {
-        return engine.remainingTombstoneCapacity();
-    }
-
-    @Override
-    public long freeBytes() {
-        return engine.freeBytes();
-    }
-
-    @Override
-    public long durableSequence() {
-        return engine.durableSequence();
-    }
-
-    @Override
-    public Optional<String> detectedRollback() {
-        return engine.detectedRollback();
-    }
-
-    @Override
-    public void acknowledgeRollback() {
-        engine.acknowledgeRollback();
-    }
-
-    @Override
-    public void onDamage(Consumer<StorageException> listener) {
-        engine.onDamage(listener);
-    }
-
-    @Override
-    public void rebuild(Consumer<Sink> content, Consumer<@Nullable StorageException> completion) {
-        engine.rebuild(content, completion);
-    }
-
-    @Override
-    public Map<String, Long> statistics() {
-        return engine.statistics();
-    }
-
-    @Override
-    public void close() {
-        engine.close();
     }
 
     /**

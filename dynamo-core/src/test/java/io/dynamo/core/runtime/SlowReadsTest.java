@@ -10,18 +10,19 @@ import io.dynamo.core.datadir.IncarnationStore;
 import io.dynamo.core.recovery.DataDirectoryRegistry;
 import io.dynamo.core.storage.MemoryStorageProvider;
 import io.dynamo.internal.runtime.SystemRuntime;
+import io.dynamo.spi.ForwardingStorageEngine;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.PluginConfig;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
 import io.dynamo.spi.WriteBatch;
-import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -157,11 +158,6 @@ class SlowReadsTest {
     }
 
     @Test
-    void timedEngine_forwardsEveryMethod() {
-        assertThat(TimedStorageEngine.class.getMethods()).noneMatch(method -> method.isDefault());
-    }
-
-    @Test
     void close_endsTheDiskThreads() throws Exception {
         CompletableFuture<Thread> started = new CompletableFuture<>();
         try (SystemRuntime system = new SystemRuntime("a")) {
@@ -186,13 +182,29 @@ class SlowReadsTest {
         StorageEngine memory = new MemoryStorageProvider()
                 .configure(new PluginConfig("storage.memory", Map.of()))
                 .open();
-        StorageEngine disk = (StorageEngine) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {StorageEngine.class}, (proxy, method, arguments) -> {
-                    if (List.of("get", "scan").contains(method.getName())) {
-                        onRead.run();
-                    }
-                    return method.getName().equals("isInMemory") ? Boolean.FALSE : method.invoke(memory, arguments);
-                });
+        StorageEngine disk = new ForwardingStorageEngine() {
+            @Override
+            protected StorageEngine delegate() {
+                return memory;
+            }
+
+            @Override
+            public byte @Nullable [] get(KeySpace space, byte[] key) {
+                onRead.run();
+                return memory.get(space, key);
+            }
+
+            @Override
+            public Scan scan(KeySpace space, byte[] from, byte @Nullable [] to) {
+                onRead.run();
+                return memory.scan(space, from, to);
+            }
+
+            @Override
+            public boolean isInMemory() {
+                return false;
+            }
+        };
         return NodeServices.of(
                 SettingsReader.read(DynamoConfig.empty()).require(List.of()),
                 runtime,

@@ -4,6 +4,7 @@ import io.dynamo.core.storage.MemoryStorageProvider;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.ClientService;
 import io.dynamo.spi.Durability;
+import io.dynamo.spi.ForwardingStorageEngine;
 import io.dynamo.spi.Frame;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.PluginConfig;
@@ -150,34 +151,49 @@ public final class FaultyMachine {
         });
     }
 
-    @SuppressWarnings("unchecked") // the parameter of StorageEngine.write
     private StorageEngine openDisk() {
-        return proxy(StorageEngine.class, (method, arguments) -> switch (method.getName()) {
-            case "isInMemory" -> false;
-            case "close" -> null;
-            case "write" -> {
-                write((WriteBatch) arguments[0], (Durability) arguments[1], (Consumer<@Nullable StorageException>)
-                        arguments[2]);
-                yield null;
+        return new ForwardingStorageEngine() {
+            @Override
+            protected StorageEngine delegate() {
+                return data;
             }
-            case "get" -> {
-                if (arguments[0] == KeySpace.RECORDS) {
-                    if (readNanos > 0) {
-                        healed.copy()
-                                .completeOnTimeout(null, readNanos, TimeUnit.NANOSECONDS)
-                                .join();
-                    }
-                    String part = hangingKey.get();
-                    if (part != null
-                            && new String((byte[]) arguments[1], StandardCharsets.ISO_8859_1).contains(part)
-                            && hangingKey.compareAndSet(part, null)) {
-                        healed.join();
-                    }
+
+            @Override
+            public boolean isInMemory() {
+                return false;
+            }
+
+            @Override
+            public byte @Nullable [] get(KeySpace space, byte[] key) {
+                if (space == KeySpace.RECORDS) {
+                    delayRead(key);
                 }
-                yield method.invoke(data, arguments);
+                return data.get(space, key);
             }
-            default -> method.invoke(data, arguments);
-        });
+
+            @Override
+            public void write(
+                    WriteBatch batch, Durability durability, Consumer<@Nullable StorageException> completion) {
+                FaultyMachine.this.write(batch, durability, completion);
+            }
+
+            @Override
+            public void close() {}
+        };
+    }
+
+    private void delayRead(byte[] key) {
+        if (readNanos > 0) {
+            healed.copy()
+                    .completeOnTimeout(null, readNanos, TimeUnit.NANOSECONDS)
+                    .join();
+        }
+        String part = hangingKey.get();
+        if (part != null
+                && new String(key, StandardCharsets.ISO_8859_1).contains(part)
+                && hangingKey.compareAndSet(part, null)) {
+            healed.join();
+        }
     }
 
     private void write(WriteBatch batch, Durability durability, Consumer<@Nullable StorageException> completion) {

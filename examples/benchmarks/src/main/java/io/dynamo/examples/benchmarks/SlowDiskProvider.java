@@ -1,17 +1,15 @@
 package io.dynamo.examples.benchmarks;
 
 import io.dynamo.spi.Durability;
+import io.dynamo.spi.ForwardingStorageEngine;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.PluginConfig;
 import io.dynamo.spi.StorageEngine;
-import io.dynamo.spi.StorageException;
 import io.dynamo.spi.StorageProvider;
-import io.dynamo.spi.WriteBatch;
 import java.util.ServiceLoader;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +44,18 @@ public final class SlowDiskProvider implements StorageProvider {
         return () -> new SlowEngine(rocksDb.open());
     }
 
-    private record SlowEngine(StorageEngine engine) implements StorageEngine {
+    private static final class SlowEngine extends ForwardingStorageEngine {
+        private final StorageEngine engine;
+
+        SlowEngine(StorageEngine engine) {
+            this.engine = engine;
+        }
+
+        @Override
+        protected StorageEngine delegate() {
+            return engine;
+        }
+
         @Override
         public byte @Nullable [] get(KeySpace space, byte[] key) {
             byte[] value = engine.get(space, key);
@@ -58,21 +67,6 @@ public final class SlowDiskProvider implements StorageProvider {
                 }
             }
             return value;
-        }
-
-        @Override
-        public void write(WriteBatch batch, Durability durability, Consumer<@Nullable StorageException> completion) {
-            engine.write(batch, durability, completion);
-        }
-
-        @Override
-        public Scan scan(KeySpace space, byte[] from, byte @Nullable [] to) {
-            return engine.scan(space, from, to);
-        }
-
-        @Override
-        public void close() {
-            engine.close();
         }
     }
 }
