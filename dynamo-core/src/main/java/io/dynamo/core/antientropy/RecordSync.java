@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
 final class RecordSync {
 
     private static final int SLICE_RECORDS = 8;
+    /** The most records that one exchange compares at the same time, if all members are near. */
+    private static final int COMPARISONS_MAX = 16;
     /** The rate-limit cost of one comparison: the disk block that both nodes read, excluding the record itself. */
     private static final int COMPARE_BYTES = 2_048;
 
@@ -102,8 +104,7 @@ final class RecordSync {
     /** Returns whether another comparison may be in flight. The limit grows with the round-trip time. */
     private boolean canStartAnother() {
         return runningComparisons
-                        < antiEntropy.services.settings().antiEntropy().objectsMax()
-                                * antiEntropy.services.routing().windowFactor()
+                        < COMPARISONS_MAX * antiEntropy.services.routing().windowFactor()
                 && !requests.hasEnded();
     }
 

@@ -142,7 +142,6 @@ public record NodeSettings(
      * The settings of anti-entropy (Dynamo §4.7) and of purging tombstones.
      *
      * @param every the pause between two comparisons of the same replicas; empty for never
-     * @param objectsMax the maximum number of records that one comparison transfers at the same time
      * @param exchangesMax the maximum number of comparisons that a node runs at the same time
      * @param bytesPerSecond the rate limit for building Merkle trees, and for the comparisons that this node starts
      * @param purgeEvery the interval between searches for old tombstones; empty for never
@@ -151,7 +150,6 @@ public record NodeSettings(
      */
     public record AntiEntropy(
             Optional<Duration> every,
-            int objectsMax,
             int exchangesMax,
             long bytesPerSecond,
             Optional<Duration> purgeEvery,

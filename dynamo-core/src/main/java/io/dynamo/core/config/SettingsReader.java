@@ -32,6 +32,10 @@ import java.util.stream.Stream;
  */
 public final class SettingsReader {
 
+    // Not configurable. They are part of NodeSettings because the simulator uses smaller values.
+    private static final Duration PROBE_BACKOFF_MAX = Duration.ofSeconds(30);
+    private static final int EXCHANGES_MAX = 16;
+
     private static final long HINT_BYTES_IN_MEMORY = 64 << 20;
     private static final long HINT_BYTES_ON_DISK = 1 << 30;
     private static final long FIXED_HEAP_BYTES = 256L << 20;
@@ -140,13 +144,10 @@ public final class SettingsReader {
                 cluster,
                 limits(),
                 requests(),
-                new Detector(
-                        config.duration("failure-detector.suspect-after"),
-                        config.duration("advanced.failure-detector.probe-backoff-max")),
+                new Detector(config.duration("failure-detector.suspect-after"), PROBE_BACKOFF_MAX),
                 new AntiEntropy(
                         config.optional("anti-entropy.interval", config::duration),
-                        config.number("advanced.anti-entropy.objects"),
-                        config.number("advanced.anti-entropy.exchanges"),
+                        EXCHANGES_MAX,
                         config.bytes("anti-entropy.rate"),
                         config.optional("tombstones.purge-interval", config::duration),
                         config.optional("advanced.version-vector.prune-threshold", config::number)),

@@ -10,7 +10,7 @@
  * UNREACHABLE ─── link ──────────► UP
  * UP ──────────── no answer ─────► SUSPECTED, after failure-detector.suspect-after, probes included
  * SUSPECTED ───── 1 s later ─────► PROBING
- * PROBING ─────── no answer ─────► SUSPECTED, for twice as long, up to advanced.failure-detector.probe-backoff-max
+ * PROBING ─────── no answer ─────► SUSPECTED, for twice as long, up to 30 s
  * PROBING ─────── any answer ────► UP, also directly from SUSPECTED
  * any state ───── link lost ─────► UNREACHABLE
  * </pre>

@@ -110,7 +110,6 @@ public final class SimulatedSettings {
                 new NodeSettings.Detector(Duration.ofMillis(800), Duration.ofSeconds(3)),
                 new NodeSettings.AntiEntropy(
                         Optional.of(profile.bounds().repairEvery()).filter(every -> !every.isZero()),
-                        16, // objectsMax
                         4, // exchangesMax
                         1 << 20, // bytesPerSecond
                         purgeEvery,
