@@ -53,6 +53,7 @@ class DocsTest {
         "docs/internals/paper.md, 100",
         "docs/internals/invariants.md, 85",
         "docs/internals/scorecard.md, 60",
+        "docs/internals/resource-bounds.md, 60",
         "docs/internals/traps.md, 5",
         "docs/internals/formats.md, 30",
         "docs/reliability.md, 0"
