@@ -89,9 +89,9 @@ abstract class ShopInBrowser {
         return page;
     }
 
-    /** Saves the page as on a phone and on a laptop in {@code target/screenshots}, and checks that it fits their width. */
+    /** Saves the page as on a phone, a tablet and a laptop in {@code target/screenshots}, and checks that it fits their width. */
     static void screenshot(Page page, String name) {
-        for (int width : List.of(390, 1280)) {
+        for (int width : List.of(390, 1024, 1280)) {
             boolean isPhone = width == 390;
             page.setViewportSize(width, 720);
             page.emulateMedia(
@@ -101,6 +101,9 @@ abstract class ShopInBrowser {
                     .setAnimations(ScreenshotAnimations.DISABLED)
                     .setFullPage(isPhone));
             assertThat(page.evaluate("document.documentElement.scrollWidth")).isEqualTo(width);
+            assertThat(page.locator(".shopper").evaluateAll("all => all.map(e => e.scrollWidth - e.clientWidth)"))
+                    .as("pixels beside each card, at %d", width)
+                    .isEqualTo(List.of(0, 0));
         }
     }
 }
