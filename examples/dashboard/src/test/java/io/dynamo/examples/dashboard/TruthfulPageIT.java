@@ -83,6 +83,24 @@ class TruthfulPageIT extends PageFixture {
         assertThat(faults).allMatch(fault -> fault.contains("404"));
     }
 
+    /** A write prefers a slow primary to a fallback, so more than W nodes can acknowledge it before it succeeds. */
+    @Test
+    void slowPrimaryAndAFallback_theTraceCountsTheNodesThatTheHeadlineNames() {
+        try (BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
+            ApiClient api = new ApiClient(server.port());
+            List<String> nodes = api.get("/api/ring/key/slow").texts("/preferenceList");
+            Page page = open(context);
+            page.fill("#key", "slow");
+            api.post("/api/nodes/" + nodes.get(1) + "/disk", "{\"delayMillis\": 30}");
+            api.post("/api/nodes/" + nodes.get(2) + "/kill", "");
+            put(page, "1", "v1");
+            String[] named =
+                    page.textContent("#said p").replaceAll(".* once ", "").split(", | and ");
+            assertThat(page.textContent(".quorum-text")).startsWith(named.length + " ");
+        }
+        assertThat(faults).isEmpty();
+    }
+
     @Test
     void restartedNode_isExplained_andAJoinIsToldAsACopy() {
         try (DashboardServer own = DashboardServer.start(InProcessCluster.open(5, "memory", DynamoConfig.empty()), 0);

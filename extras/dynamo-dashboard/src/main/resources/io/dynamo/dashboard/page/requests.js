@@ -110,8 +110,8 @@ export function withResponse(story, answer, problem, versions, latest) {
 const names = (versions) => and(versions.map(({ name }) => name));
 const distinct = (words) => [...new Set(words)];
 
-/** Returns the nodes that had responded when the quorum was reached. */
-const quorum = ({ acks, micros }) => distinct(acks.filter((ack) => ack.micros <= micros).map(({ id }) => id));
+/** Returns the nodes that had responded when the request succeeded. They can be more than R or W. */
+export const quorum = ({ acks, micros }) => distinct(acks.filter((ack) => ack.micros <= micros).map(({ id }) => id));
 
 function readWords(story, { siblings, repaired }) {
   const values = siblings.map(({ version, value }) => ({ name: version, value: JSON.stringify(value) }));

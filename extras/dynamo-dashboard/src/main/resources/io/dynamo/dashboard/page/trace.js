@@ -3,7 +3,7 @@
 // Each participant has one row ("you" is the user), and time runs to the right.
 import { colour, initials, onColour, s } from "./draw.js";
 import { purpose, route } from "./message.js";
-import { millis } from "./requests.js";
+import { millis, quorum } from "./requests.js";
 
 const TOP = 22; // the height of the caption above the rows, in pixels
 const PLAYER = 28; // the height of the controls below the picture
@@ -38,10 +38,10 @@ export function createTrace(root, inspect) {
       s("line", { class: "lane-line", x1: left - 8, x2: right, y1: y(id), y2: y(id) }),
       id === "you" ? s("text", { x: 0, y: y(id) + 4.5 }, "You") : [s("circle", { cx: 12, cy: y(id), r: 10.5, style: `--c:${colour(id)}` }), s("text", { class: "letter", x: 12, y: y(id) + 4.5, "text-anchor": "middle", style: `--on:${onColour(id)}` }, initials(id))]));
     const arrows = story.messages.map((message) => asButton(message, arrow(message, scale, y)));
-    const quorum = story.quorumAt && story.ok ? quorumMarker(story, scale(story.quorumAt), height, left, right) : [];
+    const marker = story.quorumAt && story.ok ? quorumMarker(story, scale(story.quorumAt), height, left, right) : [];
     const words = rows.map((id) => s("text", { class: `outcome ${/hint for/.test(outcomeText(id)) ? "hint" : ""}`, x: right + 14, y: y(id) + 4.5 }, outcomeText(id)));
     const svg = s("svg", { width, height, role: "group", "aria-label": rows.map((id) => `${id}: ${outcomeText(id)}`).join("; ") },
-      s("defs", {}, s("clipPath", { id: "until" }, clip)), s("text", { class: "subject", x: 0, y: 12 }, subject(story)), ...lanes, s("g", { "clip-path": "url(#until)" }, ...quorum, ...arrows), head, ...words);
+      s("defs", {}, s("clipPath", { id: "until" }, clip)), s("text", { class: "subject", x: 0, y: 12 }, subject(story)), ...lanes, s("g", { "clip-path": "url(#until)" }, ...marker, ...arrows), head, ...words);
     root.replaceChildren(svg);
     frame(now);
   }
@@ -99,13 +99,13 @@ function arrow(message, scale, y) {
     isLate ? null : lost ? s("path", { d: `M${x2 - 4} ${y2 - 4}l8 8m0-8l-8 8` }) : s("path", { d: `M${tip[0]}L${x2} ${y2}L${tip[1]}` }));
 }
 
-function quorumMarker({ kind, config }, x, height, left, right) {
-  const need = kind !== "get" ? config.w : config.r;
-  const text = `${need} of ${config.n} ${kind !== "get" ? "acknowledged" : "responded"}`;
+function quorumMarker(story, x, height, left, right) {
+  const [verb, name, need] = story.kind === "get" ? ["responded", "R", story.config.r] : ["acknowledged", "W", story.config.w];
+  const text = `${Math.max(need, quorum(story).length)} ${verb} (${name} = ${need})`;
   const half = text.length * 3.3;
   return [
     s("rect", { class: "late", x, y: TOP, width: Math.max(0, right - x), height: height - TOP - 4 }),
     s("line", { class: "quorum-line", x1: x, x2: x, y1: TOP - 4, y2: height - 4 }),
-    s("text", { class: "quorum-text", x: Math.min(Math.max(x, left + half), right - half + 20), y: 12, "text-anchor": "middle" }, text),
+    s("text", { class: "quorum-text", x: Math.max(Math.min(x, right - half + 20), left + half + 20), y: 12, "text-anchor": "middle" }, text),
   ];
 }
