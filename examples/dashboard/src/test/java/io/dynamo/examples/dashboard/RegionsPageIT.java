@@ -121,10 +121,10 @@ class RegionsPageIT extends PageFixture {
     }
 
     @Test
-    void withoutTheFlag_theStorySaysHowToStartIt() {
+    void withoutTheFlag_theTourLeavesOutTheStory() {
         Page page = TestBrowser.open(context, server.port(), "/#story=regions&step=3", faults);
-        assertThat(page.locator("#caption p")).containsText("start the dashboard with --regions");
-        assertThat(page.locator("#next")).hasText("Next: Summary");
+        assertThat(page.locator("#tour").textContent()).endsWith("9. Scaling outSummary");
+        assertThat(page.locator("#next")).hasText("Start the tour");
         assertThat(page.locator("#ocean")).hasCount(0);
     }
 

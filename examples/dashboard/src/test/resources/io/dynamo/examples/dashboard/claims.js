@@ -248,7 +248,6 @@
       && targets.every((id) => holders.some((holder) => holdsHint(s, holder, id))),
     "{node} has a hint of {versions} for {nodes}": (s, holder, [name], [target]) => holdsHint(s, holder, target) && s.holding(holder).versions.includes(name),
     "This story needs at least {n} nodes": (s, n) => s.all.length < n,
-    "This story needs two regions: .+": () => answered(({ roundTripMillis }) => roundTripMillis === 0),
     "{nodes} holds? hints for unreachable replicas": (s, ids) => ids.every((id) => s.holding(id).hintFor.length),
     "{nodes} (?:ha(?:s|ve) caught up|is back, and up to date)": (s, ids) => s.haveNewest(ids),
     "{node} is back, but stale": (s, id) => s.up.includes(id) && !same(s.heads, s.holding(id).versions),

@@ -49,7 +49,7 @@ export async function createRegions({ cluster, attempt, say }) {
       const between = isApart()
         ? s("path", { class: "rift", d: `M${x} ${y - half}V${y + half}` })
         : !isSmall && s("text", { class: "distance", x, y: y + half - 8, "text-anchor": "middle" }, `${roundTripMillis} ms`);
-      return s("g", { class: isSmall ? "small" : "" }, land("eu", 1), land("us", -1), between);
+      return s("g", {}, land("eu", 1), land("us", -1), between);
     },
   };
 }
@@ -78,10 +78,7 @@ export function regionsTour(ui) {
     tab: "versions",
     title: "Can two continents share a cart without waiting for each other?",
     text: "Ada shops in Europe (eu), and Ben in America (us). Each *region* stores three of the N = 6 replicas, so it can form the quorums R = W = 2 on its own. In return, reads may be stale.",
-    obstacle() {
-      if (!regions) return "This story needs two regions: start the dashboard with *--regions*.";
-      return ZONES.some((zone) => regions.nodesIn(zone).length < 2) ? "This story needs at least 2 nodes in each region." : "";
-    },
+    obstacle: () => (ZONES.some((zone) => regions.nodesIn(zone).length < 2) ? "This story needs at least 2 nodes in each region." : ""),
     steps: [
       step(() => "Ada adds a book", async () => {
         const write = await put(list("book"), { via: entry("eu") });

@@ -16,7 +16,9 @@ import { whyRingTour } from "./why-ring.js";
 
 /** @param {any} ui see `ui` in main.js @returns {Tour[]} */
 export function createTours(ui) {
-  const stories = [whyRingTour, inOneRegion(staleRead), failure, conflict, inOneRegion(partition), inOneRegion(antiEntropy), detection, rumourTour, join, regionsTour];
+  const stories = [whyRingTour, inOneRegion(staleRead), failure, conflict, inOneRegion(partition), inOneRegion(antiEntropy), detection, rumourTour, join];
+  // The static site has a recording of each layout.
+  if (ui.regions || window.playback) stories.push(regionsTour);
   const numbered = stories.map((create) => create(ui)).map((tour, i) => ({ ...tour, name: `${i + 1}. ${tour.name}` }));
   return [welcome(ui), ...numbered, summary()];
 }
