@@ -43,7 +43,25 @@ final class Accessibility {
         }
         """;
 
+    private static final String OVERLAPS = """
+        async ([one, others]) => {
+          const overlaps = () => [...document.querySelectorAll(others)].filter(other => {
+            const [a, b] = [document.querySelector(one), other].map(e => e.getBoundingClientRect());
+            return a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
+          }).map(e => e.textContent);
+          for (let frame = 0; frame < 2 || (frame < 60 && overlaps().length); frame++) await new Promise(requestAnimationFrame);
+          return overlaps();
+        }
+        """;
+
     private Accessibility() {}
+
+    /** Checks that the element {@code one} overlaps none of the {@code others}. Both are CSS selectors. */
+    static void assertApart(Page page, String one, String others) {
+        assertThat((List<?>) page.evaluate(OVERLAPS, List.of(one, others)))
+                .as("covered by %s at %d pixels", one, page.viewportSize().width)
+                .isEmpty();
+    }
 
     static List<?> seriousFaults(Page page) {
         page.evaluate(AXE);

@@ -225,6 +225,7 @@ class StoriesPageIT extends PageFixture {
             assertThat(page.locator("#caption p")).containsText("memory simulates their disks");
             assertThat(page.locator("#score")).hasText(Pattern.compile("[1-9][\\d,]* writes accepted 0 lost"));
             assertThat(page.locator("#counts")).hasText(Pattern.compile("\\d unchecked, 0 lost"));
+            assertThat(page.getByLabel("Write in the background")).isChecked();
             assertThat(page.locator(".whisper.write").first()).isAttached();
             assertThat(page.locator(".whisper:not(.write)").first()).isAttached();
             page.emulateMedia(new Page.EmulateMediaOptions().setReducedMotion(ReducedMotion.REDUCE));
@@ -233,6 +234,14 @@ class StoriesPageIT extends PageFixture {
 
             page.getByLabel("Kill B").click();
             assertThat(page.locator("#score")).containsText("not checked yet");
+            for (int width : List.of(1440, 1024, 390)) {
+                page.setViewportSize(width, 768);
+                Accessibility.assertApart(page, "#score", ".node > *");
+            }
+            page.click("#put");
+            assertThat(page.locator("#said h2")).containsText("is stored on");
+            assertThat(page.locator("#said")).isInViewport(new IsInViewportOptions().setRatio(0.99));
+            Accessibility.assertApart(page, ".story", "#said, #trace");
             page.click("#next");
 
             assertThat(page.locator("#caption h2")).hasText("Where does a key live?");

@@ -394,7 +394,7 @@ function renderWorkload() {
   const unchecked = Math.max(0, acknowledged - found - lost);
   // The server cannot check for lost writes while a fault is active.
   const checked = found || lost ? `${count(unchecked)} unchecked, ${count(lost)} lost` : "checked after healing";
-  $("counts").replaceChildren(acknowledged || refused ? `${count(acknowledged)} accepted${refused ? `, ${count(refused)} rejected` : ""}, ${checked}` : lesson("Write in the background"));
+  $("counts").textContent = acknowledged || refused ? `${count(acknowledged)} accepted${refused ? `, ${count(refused)} rejected` : ""}, ${checked}` : "";
   $("score").hidden = !running;
   if (!running) return;
   const isUnknown = cluster.isBroken && !lost;
@@ -623,6 +623,8 @@ async function start() {
   $("console").onsubmit = async (event) => { event.preventDefault(); if ($("key").value !== page.key) await pickKey($("key").value); await (cluster.isDemo ? put() : get()); };
   $("key").onchange = (event) => { if (event.target.value.trim()) pickKey(event.target.value.trim()); };
   $("after").onchange = (event) => { page.chosen = event.target.value.split(",").filter(Boolean); render(); };
+  // On a narrow screen, the result of a request is below the ring.
+  $("console").onclick = ({ target }) => { if (target.closest("button")) $("said").scrollIntoView({ block: "nearest" }); };
   $("get").onclick = get;
   $("delete").onclick = erase;
   $("heal").onclick = heal;

@@ -34,6 +34,7 @@ export function createRing(root, cluster, act, player, regions) {
   function draw() {
     view.size = geometry(root, cluster.ids, regions?.turn);
     root.style.setProperty("--middle", `${view.size.middle[0]}px ${view.size.middle[1]}px`);
+    root.classList.toggle("small", view.size.radius < 200);
     if (regions) layers.map.replaceChildren(regions.draw(view.size));
     drawBand();
     drawMarks();
@@ -338,10 +339,9 @@ const chipLabels = (versions) => (versions.length > CHIPS_MAX ? [`${versions.len
 /** Returns the layout: the ring's centre and radius, a node's radius (`disc`), and each node's position (`at`). */
 function geometry(root, ids, turn = (id) => ids.indexOf(id) / ids.length) {
   const { width, height } = root.getBoundingClientRect();
-  const small = width < 480;
   const side = GAP + LENS + 20;
   const above = GAP + LENS + 44;
-  const radius = Math.max(90, Math.min((width - side - 4) / 2, (height - above - (small ? 52 : 34)) / 2));
+  const radius = Math.max(90, Math.min((width - side - 4) / 2, (height - above - 50) / 2));
   const x = (width - 2 * radius - side) / 2 + radius;
   const y = above + radius;
   const disc = ids.length > 8 ? Math.min(radius * 0.112, (Math.PI * 0.74 * radius) / ids.length - 4) : Math.max(21, Math.min(38, radius * 0.112));

@@ -87,6 +87,7 @@ export function createGuide(ui, tours) {
   function choose(tour) {
     position = { tour, step: 0 };
     ui.hidePreview();
+    if (tour === tours[0]) scrollTo(0, 0); // on a phone, the welcome text is at the top of the page
   }
 
   /** Runs the steps up to `wanted`, and animates only the last. It stops between two steps if the goal changes. */
