@@ -7,8 +7,14 @@ import io.dynamo.spi.PluginConfig;
 import io.dynamo.spi.Transport;
 import io.dynamo.spi.TransportProvider;
 import io.dynamo.spi.TransportProvider.Identity;
+import io.dynamo.testsupport.ChildProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class GrpcSettingsTest {
 
@@ -80,6 +86,41 @@ class GrpcSettingsTest {
         GrpcTransports.settings("bind", "0.0.0.0", "tls.cert", "c", "tls.key", "k", "tls.trust", "t");
         GrpcTransports.settings("host", "192.0.2.1", "bind", "localhost");
         GrpcTransports.settings("host", "::1", "insecure", "false");
+    }
+
+    @Test
+    void nameThatResolvesToLoopback_isWarnedAbout_withBothRemedies(@TempDir Path directory) throws IOException {
+        // The installers of Debian and Ubuntu write such a line for the machine's own name.
+        Files.writeString(directory.resolve("hosts"), "127.0.0.1 localhost\n127.0.1.1 db1 db2 db3\n192.0.2.1 db4\n");
+        List<String> command = ChildProcess.java(List.of(
+                "-Djdk.net.hosts.file=hosts",
+                "-cp",
+                System.getProperty("java.class.path"),
+                ReadsHosts.class.getName()));
+
+        try (ChildProcess reader = new ChildProcess(directory, command)) {
+            assertThat(reader.exitCode()).as(reader::output).isZero();
+            assertThat(reader.output().lines().filter(line -> line.contains("no other machine")))
+                    .allMatch(line -> line.contains("/etc/hosts") && line.contains("transport.grpc.bind = 0.0.0.0"))
+                    .satisfiesExactly(
+                            line -> assertThat(line).contains("transport.grpc.host = db1 resolves to 127.0.1.1"),
+                            line -> assertThat(line).contains("transport.grpc.bind = db2 resolves to 127.0.1.1"));
+        }
+    }
+
+    /** Runs in its own JVM, because a JVM chooses its hosts file only once. */
+    static final class ReadsHosts {
+        private ReadsHosts() {}
+
+        public static void main(String[] args) {
+            GrpcTransports.settings("host", "db1");
+            GrpcTransports.settings("host", "db4", "bind", "db2");
+            GrpcTransports.settings("host", "db3", "bind", "0.0.0.0", "insecure", "true");
+            GrpcTransports.settings("host", "db4", "insecure", "true");
+            for (String loopback : List.of("localhost", "127.0.1.1", "::1")) {
+                GrpcTransports.settings("host", loopback);
+            }
+        }
     }
 
     @Test
