@@ -1,19 +1,16 @@
 package io.dynamo.tests.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.dynamo.testkit.internal.SimulationProfile;
+import io.dynamo.testsupport.Jdk25;
 import io.dynamo.testsupport.Tier;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -42,9 +39,7 @@ class SimDeterminismTest {
 
     @Test
     void sameSeed_onANewerJdk_hasTheSameTrace() {
-        Optional<Path> newer = newerJdk();
-        assumeTrue(newer.isPresent(), "skipped: no JDK 25 in /usr/lib/jvm");
-        assertThat(hashesOf(newer.orElseThrow(), "-XX:hashCode=2")).isEqualTo(EXPECTED);
+        assertThat(hashesOf(Jdk25.home(), "-XX:hashCode=2")).isEqualTo(EXPECTED);
     }
 
     @Test
@@ -65,26 +60,6 @@ class SimDeterminismTest {
         List<String> hashes = new ArrayList<>();
         SeedBlock.run("swarm", 1, seeds, report -> hashes.add(report.hash()));
         return hashes;
-    }
-
-    private static Optional<Path> newerJdk() {
-        Path all = Path.of("/usr/lib/jvm");
-        if (!Files.isDirectory(all)) {
-            return Optional.empty();
-        }
-        try (Stream<Path> homes = Files.list(all)) {
-            return homes.filter(home -> isJdk25(home.resolve("release"))).findFirst();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private static boolean isJdk25(Path release) {
-        try {
-            return Files.isRegularFile(release) && Files.readString(release).contains("JAVA_VERSION=\"25");
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     private static List<String> hashesOf(Path javaHome, String... flags) {

@@ -163,7 +163,8 @@ class LastWriteWinsTest {
             cluster.engine("a").isFull = isFull;
 
             assertThatThrownBy(() -> store.put("k", "b".repeat(600), Context.none(), late))
-                    .hasMessageContaining(message);
+                    .hasMessageContaining(message)
+                    .hasMessageContaining(isFull ? "" : ": raise it, because a last-write-wins key");
             store.put("k", "c".repeat(600), Context.none());
             assertThat(cluster.values("a", "k")).containsExactly("c".repeat(600));
         }
