@@ -10,6 +10,7 @@ import io.dynamo.api.Store;
 import io.dynamo.client.DynamoClient;
 import io.dynamo.testsupport.ChildProcess;
 import io.dynamo.testsupport.FreePorts;
+import io.dynamo.testsupport.Jdk25;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs a server whose standard output and standard error go to a full pipe. */
 @Tag("deep")
@@ -35,6 +38,22 @@ class BlockedLogIT {
     @Test
     void server_starts_serves_andStopsOnSigterm() {
         try (ChildProcess node = serve("storage.engine=memory")) {
+            causeWarnings(3);
+
+            assertThat(node.stop()).as("128 + SIGTERM").isEqualTo(143);
+        }
+    }
+
+    /** The JDK writes its warnings about native code and {@code Unsafe} directly to the pipe. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void server_onJdk25_starts_andServes(boolean isUnsafeDenied) {
+        List<String> java = new ArrayList<>(command("storage.engine=rocksdb"));
+        java.set(0, Jdk25.java());
+        if (isUnsafeDenied) {
+            java.add(1, "--sun-misc-unsafe-memory-access=deny");
+        }
+        try (ChildProcess node = onAFullPipe(java)) {
             causeWarnings(3);
 
             assertThat(node.stop()).as("128 + SIGTERM").isEqualTo(143);
@@ -63,14 +82,22 @@ class BlockedLogIT {
     }
 
     private ChildProcess serve(String engine) {
-        List<String> command = new ArrayList<>(List.of("sh", "-c", ON_A_FULL_PIPE, "sh"));
-        command.addAll(DynamoJar.command(
+        return onAFullPipe(command(engine));
+    }
+
+    private List<String> command(String engine) {
+        return DynamoJar.command(
                 List.of(
                         engine,
                         "transport.grpc.port=" + port,
                         "request.timeout=10s",
                         "advanced.limits.siblings-warn=1"),
-                "serve"));
+                "serve");
+    }
+
+    private ChildProcess onAFullPipe(List<String> java) {
+        List<String> command = new ArrayList<>(List.of("sh", "-c", ON_A_FULL_PIPE, "sh"));
+        command.addAll(java);
         return new ChildProcess(directory, command);
     }
 
