@@ -261,11 +261,11 @@ public final class Backup {
                     }
                     page = scan.next(Option.r(replicas), Option.pr(replicas));
                     pace.recordSuccess();
-                } catch (DynamoException e) {
+                } catch (DynamoException | IllegalArgumentException e) { // the latter: N has fallen below the quorum
                     if (mayDegrade && replicas > 1 && e instanceof QuorumException) {
                         skippedReplicas++;
                         completeBefore = Optional.empty();
-                    } else if (!Pace.isRetryable(e)) {
+                    } else if (e instanceof DynamoException failure && !Pace.isRetryable(failure)) {
                         throw e;
                     } else if (!awaitRetry("the cluster: " + e.getMessage())) {
                         throw failedException(String.valueOf(e.getMessage()), e);
@@ -307,9 +307,9 @@ public final class Backup {
             return pace.awaitRetry();
         }
 
-        private UnavailableException failedException(String reason, @Nullable DynamoException cause) {
+        private UnavailableException failedException(String reason, @Nullable RuntimeException cause) {
             return new UnavailableException(
-                    "the backup has failed: " + reason
+                    "the backup has failed, and must be run again: " + reason
                             + ". " + pace.advice()
                             + (mayDegrade ? "" : ", or ask for a degraded backup, which may lack recent writes"),
                     Outcome.NOT_APPLIED,

@@ -15,6 +15,7 @@ import io.dynamo.api.Option;
 import io.dynamo.api.Store;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.admin.MembershipChange;
+import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.json.Counters;
 import java.io.IOException;
 import java.io.InputStream;
@@ -34,6 +35,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -175,6 +177,26 @@ class BackupTest {
             assertThatThrownBy(() -> backup.maxWait(Duration.ZERO).writeTo(out))
                     .isInstanceOf(UnavailableException.class);
             assertThatThrownBy(() -> Restore.from(file).into(cluster.node("a"))).hasMessageContaining("truncated");
+        }
+    }
+
+    @Test
+    @Tag("deep")
+    void nIsLoweredHalfWay_savesEveryKeyOnce() throws IOException {
+        try (LocalCluster cluster = cluster(3)) {
+            Dynamo a = cluster.node("a");
+            List<String> keys = IntStream.range(0, 40).mapToObj(i -> "key" + i).toList();
+            keys.forEach(key -> store(a, "files").put(key, new byte[100_000], Context.none()));
+            Backup backup = Backup.of(a).onProgress(progress -> {
+                if (a.admin().members().quorum("files").n() == 3 && progress.done() == 1) {
+                    var unused = a.admin().change(new StoreQuorum("files", 2, 2, 2));
+                    patiently("N = 2")
+                            .until(() -> a.admin().members().quorum("files").n() == 2);
+                }
+            });
+
+            assertThat(backup.writeTo(file).completeBefore()).isPresent();
+            assertThat(keysInFile()).containsExactlyInAnyOrderElementsOf(keys);
         }
     }
 
