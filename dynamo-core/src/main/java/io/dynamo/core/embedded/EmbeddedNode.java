@@ -163,7 +163,7 @@ public final class EmbeddedNode implements DynamoNode, Inspectable {
         return core.hints();
     }
 
-    /** Returns the statistics of the storage engine, by names such as {@code records.estimated}. */
+    /** Returns the statistics of the storage engine, by names such as {@code entries.estimated}. */
     public Map<String, Long> storageStats() {
         return core.engine().statistics();
     }

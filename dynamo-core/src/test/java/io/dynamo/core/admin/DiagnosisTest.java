@@ -104,7 +104,7 @@ class DiagnosisTest {
         assertThat(status(Phase.STABLE, A, recent).getProblemsList()).isEmpty();
         assertThat(status(Phase.STABLE, A, overdue).getProblemsList())
                 .extracting(Finding::getDescription)
-                .containsExactly("Writes of 3 keys wait for a, for up to 3 min.");
+                .containsExactly("a awaits 3 handoffs, for up to 3 min.");
     }
 
     @Test

@@ -49,7 +49,7 @@ final class RocksDbStatistics {
             }
             stats.put(name.replace('-', '.'), sum);
         }
-        stats.put("records.estimated", property(database, KeySpace.RECORDS, "estimate-num-keys"));
+        stats.put("entries.estimated", property(database, KeySpace.RECORDS, "estimate-num-keys"));
         stats.put(
                 "bytes",
                 Stream.of("live.sst.files.size", "live.blob.file.size", "cur.size.all.mem.tables")

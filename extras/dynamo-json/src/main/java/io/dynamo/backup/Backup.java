@@ -175,7 +175,7 @@ public final class Backup {
             BackupWriter writer = new BackupWriter(out, stores);
             if (selectedStores.isEmpty()) {
                 long copies = status.getNodesList().stream()
-                        .mapToLong(node -> node.getKeys())
+                        .mapToLong(node -> node.getEntries())
                         .sum();
                 total = copies / copiesPerKey(status);
             }

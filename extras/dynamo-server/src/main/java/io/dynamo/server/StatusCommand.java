@@ -31,14 +31,14 @@ import tools.jackson.databind.json.JsonMapper;
         name = "status",
         description = {
             "Reports problems and how to fix them, and shows the members by zone.",
-            "Exits with status 1 if there is a problem. Keys and disk are estimates."
+            "Exits with status 1 if there is a problem. Entries are an estimate of keys, recent overwrites and deletes."
         },
         footer = {"%nExamples:", "  dynamo status", "  dynamo status --json | jq .problems"})
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class StatusCommand implements Callable<Integer> {
 
     private static final List<String> COLUMNS =
-            List.of("NODE", "STATE", "ADDRESS", "ZONE", "KEYS", "DISK", "HEAP", "VERSION");
+            List.of("NODE", "STATE", "ADDRESS", "ZONE", "ENTRIES", "DISK", "HEAP", "VERSION");
     private static final List<String> UNITS = List.of("B", "kB", "MB", "GB", "TB");
 
     @ParentCommand
@@ -106,7 +106,7 @@ final class StatusCommand implements Callable<Integer> {
                 node == null
                         ? Collections.nCopies(COLUMNS.size() - row.size(), "?")
                         : List.of(
-                                String.format(Locale.ROOT, "%,d", node.getKeys()),
+                                String.format(Locale.ROOT, "%,d", node.getEntries()),
                                 formatBytes(node.getStorageBytes()),
                                 formatBytes(node.getHeapBytes()) + " of " + formatBytes(node.getHeapBytesMax()),
                                 node.getVersion()));

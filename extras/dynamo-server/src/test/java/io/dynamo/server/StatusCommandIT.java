@@ -42,7 +42,12 @@ class StatusCommandIT {
             assertThat(text.out())
                     .startsWith("OK ")
                     .contains("N is 3, but the cluster has 1 member.")
+                    .containsPattern("ZONE +ENTRIES +DISK")
                     .containsPattern("\na +up +" + cluster.seed() + " +- +0 ");
+            assertThat(json.at("/nodes/0").propertyNames())
+                    .as("RocksDB counts overwrites too, so the figure is not a number of keys")
+                    .contains("entries")
+                    .doesNotContain("keys");
             assertThat(json.at("/healthy").booleanValue()).isTrue();
             assertThat(json.at("/membership/members/0/address").stringValue()).isEqualTo(cluster.seed());
         }

@@ -78,7 +78,7 @@ class PlanTest {
                             .filter(move -> move.to().contains("g"))
                             .mapToLong(Move::keys)
                             .sum())
-                    .isEqualTo(((EmbeddedNode) g).storageStats().get("records.estimated"));
+                    .isEqualTo(((EmbeddedNode) g).storageStats().get("entries.estimated"));
         }
     }
 

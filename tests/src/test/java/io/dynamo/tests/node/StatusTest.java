@@ -73,8 +73,7 @@ class StatusTest {
             assertThat(status.getUnresponsiveList()).containsExactly("c");
             assertThat(problems(status)).first().asString().startsWith("c is down");
             assertThat(problems(status).subList(1, status.getProblemsList().size()))
-                    .containsExactly(
-                            owned + " partitions have 2 of 3 copies.", "Writes of 1 key wait for c, for up to 5 s.");
+                    .containsExactly(owned + " partitions have 2 of 3 copies.", "c awaits 1 handoff, for up to 5 s.");
         }
     }
 

@@ -98,7 +98,7 @@ class FullOfTombstonesTest {
     private void assertRecoversWithin(Duration limit) {
         Duration start = hosts.now();
         hosts.runUntil(() -> engines.values().stream()
-                .allMatch(engine -> engine.statistics().getOrDefault("records.estimated", 0L) <= KEPT_KEYS));
+                .allMatch(engine -> engine.statistics().getOrDefault("entries.estimated", 0L) <= KEPT_KEYS));
         awaitReady();
         assertThat(hosts.now().minus(start)).isLessThan(limit);
         assertThat(IntStream.range(0, KEPT_KEYS))

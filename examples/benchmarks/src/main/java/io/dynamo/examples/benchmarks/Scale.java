@@ -130,9 +130,9 @@ public final class Scale implements AutoCloseable {
         System.err.println(status().stream()
                 .map(node -> String.format(
                         Locale.ROOT,
-                        "%s: %d keys, share %.2f",
+                        "%s: %d entries, share %.2f",
                         node.getId(),
-                        node.getKeys(),
+                        node.getEntries(),
                         node.getBackgroundWork().getRateFraction()))
                 .toList());
     }

@@ -103,11 +103,11 @@ class OverviewPageIT extends PageFixture {
 
     private static void assertWaitingAsTheNodesSay(Page page, LocalCluster cluster) {
         Awaitility.await().pollInSameThread().atMost(Duration.ofSeconds(40)).untilAsserted(() -> {
-            long keys = Stream.of("a", "b", "d")
+            long handoffs = Stream.of("a", "b", "d")
                     .flatMap(id -> cluster.node(id).status().getMembersList().stream())
                     .mapToLong(member -> member.getHints() + member.getMissedWrites())
                     .sum();
-            assertThat(page.textContent("#waits .figure")).isEqualTo(keys + " keys");
+            assertThat(page.textContent("#waits .figure")).isEqualTo(handoffs + " handoffs");
         });
     }
 

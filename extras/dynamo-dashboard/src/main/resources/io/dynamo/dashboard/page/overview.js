@@ -84,7 +84,7 @@ function showTiles({ nodes, shortfalls, unresponsive, membership: { members, pha
   show("tiles",
     tile("answering", "Live nodes", `${members.length - unresponsive.length} of ${members.length}`, unresponsive.length ? "is-bad" : "", unresponsive.length ? `no response from ${some(unresponsive)}` : "all nodes respond"),
     tile("short", "Under-replicated partitions", number(underReplicated), underReplicated ? "is-bad" : "", underReplicated ? `down to ${fewest} ${fewest === 1 ? "replica" : "replicas"}` : "no replica is missing"),
-    tile("waits", "Writes awaiting handoff", count(keys, "key"), keys ? "is-pending" : "", [keys && `for ${some(targets)}`, hidden].filter(Boolean).join("; ") || "all are delivered"),
+    tile("waits", "Writes awaiting handoff", count(keys, "handoff"), keys ? "is-pending" : "", [keys && `for ${some(targets)}`, hidden].filter(Boolean).join("; ") || "all are delivered"),
     phase !== "PHASE_STABLE"
       ? tile("change", "Membership change", phase === "PHASE_COPYING" ? "Copying" : "Switching", "is-pending", `${count(moving, "partition")}; ${number(sum(members.map(({ copying }) => copying)))} replicas to copy or check`)
       : tile("change", "Membership change", "None", "", "no partition is moving"));
@@ -96,8 +96,8 @@ function showFindings({ problems, notes }) {
 }
 
 function showNodes({ nodes, unresponsive, states, membership }) {
-  const figures = ({ keys, storageBytes, heapBytes, heapBytesMax, uptimeMillis, version }) =>
-    [number(keys), size(storageBytes), `${size(heapBytes)} of ${size(heapBytesMax)}`, time(uptimeMillis / 1000), version].map(figure);
+  const figures = ({ entries, storageBytes, heapBytes, heapBytesMax, uptimeMillis, version }) =>
+    [number(entries), size(storageBytes), `${size(heapBytes)} of ${size(heapBytesMax)}`, time(uptimeMillis / 1000), version].map(figure);
   const row = (node) => [
     h("th", { scope: "row" }, member(node.id, unresponsive.includes(node.id))),
     h("td", { class: TONES[states[node.id]] ?? "is-bad" }, states[node.id]),
@@ -108,7 +108,7 @@ function showNodes({ nodes, unresponsive, states, membership }) {
     h("span", { class: isUnreachable ? "is-bad" : "muted" }, isUnreachable ? "unreachable" : `${answering} of ${members.length} ${answering === 1 ? "responds" : "respond"}`));
   const zones = zonesOf({ membership, unresponsive, states });
   const groups = zones.map((zone) => [...(zones.some(({ name }) => name) ? [heading(zone)] : []), ...zone.members.map(row)]);
-  show("nodes", table(["Node", "State", "Address"], ["Keys", "Disk", "Heap", "Uptime", "Version"], ...groups));
+  show("nodes", table(["Node", "State", "Address"], ["Entries", "Disk", "Heap", "Uptime", "Version"], ...groups));
 }
 
 function showWaiting({ nodes, unresponsive }) {
