@@ -43,6 +43,7 @@ class Case:
 
 DYNAMO_EMBEDDED = Peer("dynamo-embedded", "Dynamo", IN_MEMORY)
 DYNAMO_UPDATE = Peer("dynamo-update-embedded", "Dynamo", f"{IN_MEMORY} -Dsiblings=true")
+DYNAMO_RECORDS = Peer("dynamo-rocksdb-records-embedded", "Dynamo", f"{FULL_JVM} -Ddynamo.storage.engine=rocksdb -Drecords=true")
 HAZELCAST_EMBEDDED = Peer("hazelcast-embedded", "Hazelcast")
 DYNAMO_BUFFERED = Peer("dynamo-rocksdb-buffered-embedded", "Dynamo", BUFFERED)
 IGNITE = Peer("ignite-persist-embedded", "Ignite")
@@ -52,7 +53,7 @@ CASSANDRA = Peer("cassandra", "Cassandra")
 BY_SIZE = {nodes: Peer(f"dynamo-{nodes}", "Dynamo", SMALL_JVM, nodes, keys_max=10_000, warm_share=(nodes + 1) / 25) for nodes in (3, 6, 12)}
 
 # The clusters of a group are up at the same time, and take turns.
-GROUPS = [[DYNAMO, HAZELCAST], [DYNAMO_BUFFERED, IGNITE], [DYNAMO_EMBEDDED, DYNAMO_UPDATE, HAZELCAST_EMBEDDED], [CASSANDRA]]
+GROUPS = [[DYNAMO, HAZELCAST], [DYNAMO_BUFFERED, IGNITE], [DYNAMO_EMBEDDED, DYNAMO_UPDATE, DYNAMO_RECORDS, HAZELCAST_EMBEDDED], [CASSANDRA]]
 GROUPS += [[peer] for peer in BY_SIZE.values()]
 
 A = Case("A", 0.5, samples=2)
@@ -100,13 +101,13 @@ COPIES = [replace(case, name=f"copies-{verb}", copies=True) for verb, case in zi
 # Each suite lists cases and the peers that run them, in the order in which they run.
 SUITES = {
     "basics": [
-        ([A, C], [DYNAMO_EMBEDDED, DYNAMO_UPDATE, HAZELCAST_EMBEDDED, DYNAMO_BUFFERED, IGNITE, DYNAMO, HAZELCAST, CASSANDRA]),
+        ([A, C], [DYNAMO_EMBEDDED, DYNAMO_UPDATE, DYNAMO_RECORDS, HAZELCAST_EMBEDDED, DYNAMO_BUFFERED, IGNITE, DYNAMO, HAZELCAST, CASSANDRA]),
         ([C_R1], [DYNAMO]),
         (ONE_CALLER, [DYNAMO, HAZELCAST]),
         ([PACED], [DYNAMO, HAZELCAST, CASSANDRA]),
     ],
     "questions": [
-        ([PACED], [DYNAMO, HAZELCAST, DYNAMO_EMBEDDED, HAZELCAST_EMBEDDED]),
+        ([PACED], [DYNAMO, HAZELCAST, DYNAMO_EMBEDDED, DYNAMO_RECORDS, HAZELCAST_EMBEDDED]),
         ([RECORD, COUNTER, *(case for pair in VALUES.values() for case in pair)], [DYNAMO, HAZELCAST]),
         ([PAUSES], [DYNAMO, HAZELCAST, DYNAMO_EMBEDDED, HAZELCAST_EMBEDDED]),
         *((LOAD_BY_SIZE[nodes], [peer]) for nodes, peer in BY_SIZE.items()),

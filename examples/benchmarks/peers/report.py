@@ -93,7 +93,7 @@ def print_questions(results):
 
     table(["1,000 operations a second: p50 / p99 / p99.9, ms", "reads", "writes", "reads while a member pauses", "writes"],
           [[peer.name, *results.latencies(peer, plan.PACED), *results.latencies(peer, plan.PAUSES)]
-           for peer in (plan.DYNAMO_EMBEDDED, plan.HAZELCAST_EMBEDDED, *clients)])
+           for peer in (plan.DYNAMO_EMBEDDED, plan.DYNAMO_RECORDS, plan.HAZELCAST_EMBEDDED, *clients)])
 
     table(["nodes, without the optimizing compiler", "A, CPU µs", "C, CPU µs", "A, per second", "C, per second"],
           [[nodes, *(figure(peer, case) for figure in (results.cpu, results.per_second) for case in plan.LOAD_BY_SIZE[nodes])]

@@ -13,6 +13,8 @@ import io.dynamo.backup.Backup;
 import io.dynamo.backup.Restore;
 import io.dynamo.client.DynamoClient;
 import io.dynamo.json.Counters;
+import io.dynamo.json.Records;
+import io.dynamo.json.Sum;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -22,6 +24,8 @@ import java.util.function.Function;
 /** Dynamo over gRPC, with N = 3 and R = W = 2. System properties that begin with "dynamo." are settings of the nodes. */
 final class DynamoPeer implements Peer {
     private static final String TIMEOUT = "5s"; // Cold JVMs on shared cores miss the default.
+
+    record Page(@Sum long visits, String text) {}
 
     private Dynamo dynamo;
     private DynamoConfig clientConfig;
@@ -61,7 +65,10 @@ final class DynamoPeer implements Peer {
     @Override
     public Table table(String name) {
         return switch (name) {
-            case "values" -> Boolean.getBoolean("siblings") ? siblings("values") : lastWriteWins(dynamo);
+            case "values" ->
+                Boolean.getBoolean("records")
+                        ? pages()
+                        : Boolean.getBoolean("siblings") ? siblings("values") : lastWriteWins(dynamo);
             case "values/r1" -> lastWriteWins(dynamo, Option.r(1));
             case "values/any" -> lastWriteWins(DynamoClient.connect(clientConfig.with("client.routing", "any")));
             case "mixed" -> mixed(lastWriteWins(dynamo), siblings("siblings"));
@@ -116,6 +123,18 @@ final class DynamoPeer implements Peer {
         return new Table(
                 key -> store.get(key).value().isPresent(),
                 (key, value) -> store.update(key, old -> Optional.of(value)));
+    }
+
+    /** Stores Java records, as the README does. */
+    private Table pages() {
+        Records<Page> pages = Records.open(dynamo, "values", new Page(0, ""));
+        return new Table(
+                key -> pages.get(key).isPresent(),
+                (key, value) -> pages.update(key, page -> new Page(page.visits() + 1, textOfSameSize(value))));
+    }
+
+    private static String textOfSameSize(byte[] value) {
+        return Table.text(value).substring(0, value.length);
     }
 
     private Table records() {

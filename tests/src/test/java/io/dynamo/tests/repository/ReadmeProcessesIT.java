@@ -8,9 +8,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -60,6 +62,14 @@ class ReadmeProcessesIT {
 
         pressEnter(second);
         pressEnter(first);
+
+        // The way back to one node.
+        try (Stream<Path> data = Files.walk(directory.resolve("data"))) {
+            for (Path file : data.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+        }
+        pressEnter(start(commands.get(0), "Page[visits=1]"));
     }
 
     /** Starts the program on the class path of the tests, and waits for its first line. */
