@@ -104,7 +104,7 @@ class DiagnosisTest {
         assertThat(status(Phase.STABLE, A, recent).getProblemsList()).isEmpty();
         assertThat(status(Phase.STABLE, A, overdue).getProblemsList())
                 .extracting(Finding::getDescription)
-                .containsExactly("a awaits 3 handoffs, for up to 3 min.");
+                .containsExactly("a is waiting for 3 handoffs, the oldest for 3 min.");
     }
 
     @Test

@@ -117,7 +117,7 @@ class GrpcSettingsTest {
             GrpcTransports.settings("host", "db4", "bind", "db2");
             GrpcTransports.settings("host", "db3", "bind", "0.0.0.0", "insecure", "true");
             GrpcTransports.settings("host", "db4", "insecure", "true");
-            for (String loopback : List.of("localhost", "127.0.1.1", "::1")) {
+            for (String loopback : List.of("localhost", "127.0.1.1", "::1", "0:0:0:0:0:0:0:1")) {
                 GrpcTransports.settings("host", loopback);
             }
         }

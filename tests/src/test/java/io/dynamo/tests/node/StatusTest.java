@@ -73,7 +73,9 @@ class StatusTest {
             assertThat(status.getUnresponsiveList()).containsExactly("c");
             assertThat(problems(status)).first().asString().startsWith("c is down");
             assertThat(problems(status).subList(1, status.getProblemsList().size()))
-                    .containsExactly(owned + " partitions have 2 of 3 copies.", "c awaits 1 handoff, for up to 5 s.");
+                    .containsExactly(
+                            owned + " partitions have 2 of 3 copies.",
+                            "c is waiting for 1 handoff, the oldest for 5 s.");
         }
     }
 

@@ -164,7 +164,7 @@ class LastWriteWinsTest {
 
             assertThatThrownBy(() -> store.put("k", "b".repeat(600), Context.none(), late))
                     .hasMessageContaining(message)
-                    .hasMessageContaining(isFull ? "" : ": raise it, because a last-write-wins key");
+                    .hasMessageContaining(isFull ? "" : ": raise the limit, because a last-write-wins key");
             store.put("k", "c".repeat(600), Context.none());
             assertThat(cluster.values("a", "k")).containsExactly("c".repeat(600));
         }
