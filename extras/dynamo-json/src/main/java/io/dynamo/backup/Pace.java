@@ -101,7 +101,7 @@ final class Pace {
         stopIfInterrupted();
     }
 
-    private static void stopIfInterrupted() throws InterruptedIOException {
+    static void stopIfInterrupted() throws InterruptedIOException {
         if (Thread.currentThread().isInterrupted()) {
             throw new InterruptedIOException("interrupted");
         }
