@@ -10,7 +10,6 @@ import io.dynamo.client.tls.ConnectionErrors;
 import io.dynamo.proto.StoreSettings;
 import io.dynamo.spi.Address;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,12 +19,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -72,16 +74,26 @@ final class RingCache {
     }
 
     /**
-     * Fetches the ring from the first seed that answers. A new JVM's first call may time out merely because classes are
-     * still loading, so after a timeout the seeds are asked again, until {@code client.connect-timeout} has passed.
+     * Asks all seeds for the ring at once, so that silent ones cause no delay, and uses the first response. A new JVM's
+     * first call may time out merely because classes are still loading, so after a timeout the seeds are asked again,
+     * until {@code client.connect-timeout} has passed.
      *
      * @param waitsForCluster whether to ask again even if the seeds are down, or do not serve yet
      * @throws UnavailableException if none answers; with the reasons of the last attempts
      * @throws IllegalStateException if the seed belongs to another cluster
      */
     void fetchFromSeeds(boolean waitsForCluster) {
-        List<Address> seeds = new ArrayList<>(settings.seeds());
-        Collections.shuffle(seeds, ThreadLocalRandom.current());
+        try {
+            askSeeds(waitsForCluster);
+            agreeOnClock();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new UnavailableException("the calling thread was interrupted while the client was connecting");
+        }
+    }
+
+    private void askSeeds(boolean waitsForCluster) throws InterruptedException {
+        List<Address> seeds = settings.seeds();
         long startNanos = System.nanoTime();
         long endNanos = startNanos + settings.connectTimeout().toNanos();
         List<ReplicaAnswer> tries = new ArrayList<>();
@@ -89,51 +101,53 @@ final class RingCache {
         do {
             tries.clear();
             asksAgain = false;
-            for (Address seed : seeds) {
-                try {
-                    onRingResponse(
-                            seed, fetch(seed, Math.min(settings.timeout().toNanos(), endNanos - System.nanoTime())));
-                    asksAgain = waitsForCluster && lastResponse.getNotServing();
-                    if (!asksAgain) {
-                        break;
+            BlockingQueue<Reply> replies =
+                    askAll(seeds, Math.min(settings.timeout().toNanos(), endNanos - System.nanoTime()));
+            for (int i = 0; i < seeds.size(); i++) {
+                Reply reply = replies.take();
+                if (reply.response() != null) {
+                    onRingResponse(reply.node(), reply.response());
+                    if (!waitsForCluster || !reply.response().getNotServing()) {
+                        return;
                     }
-                } catch (StatusRuntimeException e) {
-                    if (e.getStatus().getCode() == Status.Code.PERMISSION_DENIED) {
-                        throw new SecurityException(e.getStatus().getDescription(), e);
-                    }
-                    // Retrying does not fix a certificate error.
-                    asksAgain |= (waitsForCluster && !(e.getCause() instanceof SSLException))
-                            || e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED;
-                    tries.add(new ReplicaAnswer(
-                            seed.host() + ":" + seed.port(),
-                            ReplicaAnswer.Status.UNREACHABLE,
-                            Duration.ofNanos(System.nanoTime() - startNanos),
-                            reason(e.getStatus())));
+                    asksAgain = true;
+                    continue;
                 }
+                Status status = reply.status();
+                if (status.getCode() == Status.Code.PERMISSION_DENIED) {
+                    throw new SecurityException(status.getDescription(), status.asRuntimeException());
+                }
+                // Retrying does not fix a certificate error.
+                asksAgain |= (waitsForCluster && !(status.getCause() instanceof SSLException))
+                        || status.getCode() == Status.Code.DEADLINE_EXCEEDED;
+                tries.add(new ReplicaAnswer(
+                        reply.node().host() + ":" + reply.node().port(),
+                        ReplicaAnswer.Status.UNREACHABLE,
+                        Duration.ofNanos(System.nanoTime() - startNanos),
+                        reason(status)));
             }
         } while (asksAgain && sleepBeforeRetry(endNanos));
-        if (Thread.currentThread().isInterrupted()) {
-            throw new UnavailableException("the calling thread was interrupted while the client was connecting");
-        }
         if (ring == null) {
             String limit = asksAgain ? " within client.connect-timeout" : "";
             throw new UnavailableException("no seed has answered" + limit + ": " + tries);
         }
-        agreeOnClock();
     }
 
     /**
      * Sleeps between two rounds over the seeds, and returns whether to start another. A round without enough time is
      * skipped, because its timeouts would hide why the earlier rounds failed.
      */
-    private boolean sleepBeforeRetry(long endNanos) {
+    private boolean sleepBeforeRetry(long endNanos) throws InterruptedException {
         channels.reconnect();
         boolean isLast = endNanos - System.nanoTime() < 2 * FETCH_GAP_NANOS;
         long untilNanos = isLast ? endNanos : System.nanoTime() + FETCH_GAP_NANOS;
-        while (untilNanos - System.nanoTime() > 0 && !Thread.currentThread().isInterrupted()) {
+        while (untilNanos - System.nanoTime() > 0) {
             LockSupport.parkNanos(untilNanos - System.nanoTime());
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
         }
-        return !isLast && !Thread.currentThread().isInterrupted();
+        return !isLast;
     }
 
     private String reason(Status status) {
@@ -141,24 +155,53 @@ final class RingCache {
                 + ConnectionErrors.advice(status, settings.tls().enabled(), "client.tls");
     }
 
-    private RingResponse fetch(Address node, long timeoutNanos) {
-        return AdminGrpc.newBlockingStub(channels.channelTo(node))
-                .withDeadlineAfter(Math.max(1, timeoutNanos), TimeUnit.NANOSECONDS)
-                .ring(RingRequest.getDefaultInstance());
-    }
-
     /** Asks more nodes for their time if the first one and this process disagree: either clock may be wrong. */
-    private void agreeOnClock() {
-        for (Address node : currentRing().members()) {
-            if (!clock.isDisputed()) {
-                return;
-            }
-            try {
-                onRingResponse(node, fetch(node, settings.timeout().toNanos()));
-            } catch (StatusRuntimeException e) {
-                LOG.debug("could not fetch the cluster time from {}", node, e);
+    private void agreeOnClock() throws InterruptedException {
+        List<Address> members = clock.isDisputed() ? currentRing().members() : List.of();
+        BlockingQueue<Reply> replies = askAll(members, settings.timeout().toNanos());
+        for (int i = 0; i < members.size() && clock.isDisputed(); i++) {
+            Reply reply = replies.take();
+            if (reply.response() != null) {
+                onRingResponse(reply.node(), reply.response());
             }
         }
+    }
+
+    /** The outcome of a fetch. The response is null if the fetch has failed. */
+    private record Reply(Address node, @Nullable RingResponse response, Status status) {}
+
+    /** Starts a fetch from each node, and returns a queue that receives one reply for each. */
+    private BlockingQueue<Reply> askAll(List<Address> nodes, long timeoutNanos) {
+        BlockingQueue<Reply> replies = new LinkedBlockingQueue<>();
+        for (Address node : nodes) {
+            fetch(node, RingRequest.getDefaultInstance(), timeoutNanos, replies::add);
+        }
+        return replies;
+    }
+
+    private void fetch(Address node, RingRequest request, long timeoutNanos, Consumer<Reply> receiver) {
+        StreamObserver<RingResponse> answer = new StreamObserver<>() {
+            private @Nullable RingResponse response;
+
+            @Override
+            public void onNext(RingResponse received) {
+                response = received;
+            }
+
+            @Override
+            public void onError(Throwable thrown) {
+                LOG.debug("could not fetch the ring from {}", node, thrown);
+                receiver.accept(new Reply(node, /* response= */ null, Status.fromThrowable(thrown)));
+            }
+
+            @Override
+            public void onCompleted() {
+                receiver.accept(new Reply(node, response, Status.OK));
+            }
+        };
+        AdminGrpc.newStub(channels.channelTo(node))
+                .withDeadlineAfter(Math.max(1, timeoutNanos), TimeUnit.NANOSECONDS)
+                .ring(request, answer);
     }
 
     void scheduleRefresh(ScheduledExecutorService timer) {
@@ -224,41 +267,33 @@ final class RingCache {
 
     /** Fetches the ring without waiting for it. The future completes normally even if the node fails. */
     private CompletableFuture<Void> fetchAsync(Address node, ClientRing known) {
-        CompletableFuture<Void> ended = new CompletableFuture<>();
-        StreamObserver<RingResponse> answer = new StreamObserver<>() {
-            @Override
-            public void onNext(RingResponse response) {
-                // A stale DNS record can lead to another member. A mere seed may lead to any of them.
-                boolean isIntended = node.equals(addressOf(response.getNode()))
-                        || !known.members().contains(node);
-                channels.verify(node, isIntended && response.getCluster().equals(cluster()));
-                onRingResponse(node, response);
-                channels.clearSuspicion(node);
-            }
-
-            @Override
-            public void onError(Throwable thrown) {
-                ended.complete(null);
-                LOG.debug("could not fetch the ring from {}", node, thrown);
-            }
-
-            @Override
-            public void onCompleted() {
-                ended.complete(null);
-            }
-        };
+        CompletableFuture<Reply> reply = new CompletableFuture<>();
+        CompletableFuture<Void> ended = reply.thenAccept(received -> onReply(received, known))
+                .exceptionally(failure -> {
+                    LOG.debug("could not refresh the ring from {}", node, failure);
+                    return null;
+                });
         try {
-            AdminGrpc.newStub(channels.channelTo(node))
-                    .withDeadlineAfter(settings.timeout().toNanos(), TimeUnit.NANOSECONDS)
-                    .ring(
-                            RingRequest.newBuilder()
-                                    .setKnownDigest(known.digest())
-                                    .build(),
-                            answer);
+            RingRequest request =
+                    RingRequest.newBuilder().setKnownDigest(known.digest()).build();
+            fetch(node, request, settings.timeout().toNanos(), reply::complete);
         } catch (RuntimeException e) {
-            answer.onError(e);
+            reply.completeExceptionally(e);
         }
         return ended;
+    }
+
+    private void onReply(Reply reply, ClientRing known) {
+        Address node = reply.node();
+        RingResponse response = reply.response();
+        if (response != null) {
+            // A stale DNS record can lead to another member. A mere seed may lead to any of them.
+            boolean isIntended = node.equals(addressOf(response.getNode()))
+                    || !known.members().contains(node);
+            channels.verify(node, isIntended && response.getCluster().equals(cluster()));
+            onRingResponse(node, response);
+            channels.clearSuspicion(node);
+        }
     }
 
     /** Checks the response's cluster, then stores its time, its store settings and, if it has changed, its ring. */

@@ -30,6 +30,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.URI;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -56,20 +57,32 @@ class ConnectIT {
         nodes.close();
     }
 
-    /** A node that answers only the third request, and serves from the fourth, as in a cluster that is still starting. */
+    /** Ignores its first requests, then answers one without serving, as in a cluster that is still starting. */
     private static final class SlowAtFirst extends AdminGrpc.AdminImplBase {
         private final AtomicInteger requests = new AtomicInteger();
+        private final int ignored;
         private final RingResponse ring;
 
-        SlowAtFirst(RingResponse ring) {
-            this.ring = ring;
+        SlowAtFirst(int ignored) {
+            this.ignored = ignored;
+            ManagedChannel channel = nodes.channel("a");
+            ring = AdminGrpc.newBlockingStub(channel).ring(RingRequest.getDefaultInstance());
+            channel.shutdownNow();
+        }
+
+        Server listen() throws IOException {
+            return NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+                    .addService(this)
+                    .build()
+                    .start();
         }
 
         @Override
         public void ring(RingRequest request, StreamObserver<RingResponse> answer) {
-            if (requests.incrementAndGet() > 2) {
+            int number = requests.incrementAndGet();
+            if (number > ignored) {
                 answer.onNext(
-                        ring.toBuilder().setNotServing(requests.get() == 3).build());
+                        ring.toBuilder().setNotServing(number == ignored + 1).build());
                 answer.onCompleted();
             }
         }
@@ -77,20 +90,35 @@ class ConnectIT {
 
     @Test
     void seedThatIsSlowAtFirst_isAskedAgain_untilItServes() throws IOException {
-        ManagedChannel channel = nodes.channel("a");
-        RingResponse ring = AdminGrpc.newBlockingStub(channel).ring(RingRequest.getDefaultInstance());
-        channel.shutdownNow();
-        SlowAtFirst service = new SlowAtFirst(ring);
-        Server server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
-                .addService(service)
-                .build()
-                .start();
+        SlowAtFirst service = new SlowAtFirst(2);
+        Server server = service.listen();
         DynamoConfig config = seedAt(server.getPort()).with("client.timeout", "500ms");
         try (DynamoClient client = DynamoClient.connect(config)) {
             assertThat(service.requests).hasValueGreaterThan(3);
             assertThat(client).isNotNull();
         } finally {
             server.shutdownNow();
+        }
+    }
+
+    /** The seeds share one service, so whichever three are asked first are silent, like the nodes of a lost region. */
+    @Test
+    void silentSeeds_doNotUseUpTheTimeOfOneThatServes() throws IOException {
+        SlowAtFirst service = new SlowAtFirst(3);
+        List<Server> servers = new ArrayList<>();
+        try {
+            while (servers.size() < 5) {
+                servers.add(service.listen());
+            }
+            DynamoConfig config = Clusters.clientConfig(servers.stream()
+                    .map(server -> "127.0.0.1:" + server.getPort())
+                    .toArray(String[]::new));
+
+            DynamoClient.connect(config).close();
+
+            assertThat(service.requests).hasValue(5);
+        } finally {
+            servers.forEach(Server::shutdownNow);
         }
     }
 
