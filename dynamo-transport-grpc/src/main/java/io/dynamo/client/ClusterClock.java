@@ -1,9 +1,7 @@
 package io.dynamo.client;
 
-import io.dynamo.spi.Address;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
@@ -14,7 +12,7 @@ final class ClusterClock {
 
     private static final long TOLERANCE_MILLIS = 5_000;
 
-    /** How far the clock of each node is ahead of this process. The median is taken over these offsets. */
+    /** How far the clock of each node is ahead of this process, by id. The median is taken over these offsets. */
     private final ConcurrentSkipListMap<String, Long> aheadMillis = new ConcurrentSkipListMap<>();
 
     private volatile long medianMillis;
@@ -38,8 +36,8 @@ final class ClusterClock {
     }
 
     /** Forgets the clocks of nodes that have left. */
-    void keepOnly(Set<Address> nodes) {
-        aheadMillis.keySet().retainAll(nodes.stream().map(Address::toString).toList());
+    void keepOnly(List<String> nodes) {
+        aheadMillis.keySet().retainAll(nodes);
     }
 
     /** Returns whether no majority of the known clocks agrees, so that more nodes should be asked. */

@@ -74,13 +74,13 @@ final class RingCache {
     }
 
     /**
-     * Asks all seeds for the ring at once, so that silent ones cause no delay, and uses the first response. A new JVM's
-     * first call may time out merely because classes are still loading, so after a timeout the seeds are asked again,
-     * until {@code client.connect-timeout} has passed.
+     * Asks all seeds for the ring at once, and returns when one that serves has answered. The others may be silent or
+     * refuse the client. A new JVM's first call may time out merely because classes are still loading, so after a
+     * timeout the seeds are asked again, until {@code client.connect-timeout} has passed.
      *
      * @param waitsForCluster whether to ask again even if the seeds are down, or do not serve yet
      * @throws UnavailableException if none answers; with the reasons of the last attempts
-     * @throws IllegalStateException if the seed belongs to another cluster
+     * @throws IllegalStateException if none serves, and one belongs to another cluster
      */
     void fetchFromSeeds(boolean waitsForCluster) {
         try {
@@ -101,32 +101,38 @@ final class RingCache {
         do {
             tries.clear();
             asksAgain = false;
+            RuntimeException refusal = null;
             BlockingQueue<Reply> replies =
                     askAll(seeds, Math.min(settings.timeout().toNanos(), endNanos - System.nanoTime()));
             for (int i = 0; i < seeds.size(); i++) {
                 Reply reply = replies.take();
-                if (reply.response() != null) {
-                    onRingResponse(reply.node(), reply.response());
-                    if (!waitsForCluster || !reply.response().getNotServing()) {
-                        return;
-                    }
-                    asksAgain = true;
-                    continue;
-                }
                 Status status = reply.status();
                 if (status.getCode() == Status.Code.PERMISSION_DENIED) {
-                    throw new SecurityException(status.getDescription(), status.asRuntimeException());
+                    refusal = new SecurityException(status.getDescription(), status.asRuntimeException());
+                } else if (reply.response() == null) {
+                    tries.add(new ReplicaAnswer(
+                            reply.node().host() + ":" + reply.node().port(),
+                            ReplicaAnswer.Status.UNREACHABLE,
+                            Duration.ofNanos(System.nanoTime() - startNanos),
+                            reason(status)));
+                } else {
+                    try {
+                        onRingResponse(reply.response());
+                        if (!reply.response().getNotServing()) {
+                            return;
+                        }
+                    } catch (IllegalStateException otherCluster) {
+                        refusal = otherCluster;
+                    }
                 }
                 // Retrying does not fix a certificate error.
                 asksAgain |= (waitsForCluster && !(status.getCause() instanceof SSLException))
                         || status.getCode() == Status.Code.DEADLINE_EXCEEDED;
-                tries.add(new ReplicaAnswer(
-                        reply.node().host() + ":" + reply.node().port(),
-                        ReplicaAnswer.Status.UNREACHABLE,
-                        Duration.ofNanos(System.nanoTime() - startNanos),
-                        reason(status)));
             }
-        } while (asksAgain && sleepBeforeRetry(endNanos));
+            if (refusal != null) {
+                throw refusal;
+            }
+        } while (asksAgain && (waitsForCluster || ring == null) && sleepBeforeRetry(endNanos));
         if (ring == null) {
             String limit = asksAgain ? " within client.connect-timeout" : "";
             throw new UnavailableException("no seed has answered" + limit + ": " + tries);
@@ -162,7 +168,7 @@ final class RingCache {
         for (int i = 0; i < members.size() && clock.isDisputed(); i++) {
             Reply reply = replies.take();
             if (reply.response() != null) {
-                onRingResponse(reply.node(), reply.response());
+                onRingResponse(reply.response());
             }
         }
     }
@@ -291,13 +297,13 @@ final class RingCache {
             boolean isIntended = node.equals(addressOf(response.getNode()))
                     || !known.members().contains(node);
             channels.verify(node, isIntended && response.getCluster().equals(cluster()));
-            onRingResponse(node, response);
+            onRingResponse(response);
             channels.clearSuspicion(node);
         }
     }
 
     /** Checks the response's cluster, then stores its time, its store settings and, if it has changed, its ring. */
-    private void onRingResponse(Address from, RingResponse response) {
+    private void onRingResponse(RingResponse response) {
         String reported = response.getCluster();
         // At first, client.cluster (empty for any) must match. Later the id must match too, as in NAME/ID.
         String own = ring == null ? settings.cluster() : cluster();
@@ -305,7 +311,7 @@ final class RingCache {
             throw new IllegalStateException("node " + response.getNode() + " belongs to cluster \"" + reported + "\"; "
                     + (ring == null ? "client.cluster is" : "this client has connected to") + " \"" + own + "\"");
         }
-        clock.recordNodeTime(from.toString(), response.getNowMillis(), System.currentTimeMillis());
+        clock.recordNodeTime(response.getNode(), response.getNowMillis(), System.currentTimeMillis());
         lastResponse = response;
         replicasByStore = response.getStoresList().stream()
                 .collect(Collectors.toMap(StoreSettings::getName, StoreSettings::getN));
@@ -325,7 +331,7 @@ final class RingCache {
             Set<Address> needed = new LinkedHashSet<>(fresh.members());
             needed.addAll(settings.seeds());
             channels.keepOnly(needed);
-            clock.keepOnly(needed);
+            clock.keepOnly(fresh.ids());
         }
         response.getMemberIpsMap().forEach((id, ip) -> {
             Address member = addressOf(id);

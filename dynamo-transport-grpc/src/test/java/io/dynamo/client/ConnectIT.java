@@ -19,6 +19,7 @@ import io.dynamo.client.proto.RingResponse;
 import io.dynamo.testsupport.FreePorts;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
+import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
@@ -33,8 +34,12 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,10 +51,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ConnectIT {
 
     private static Clusters nodes;
+    private static RingResponse ring;
+
+    private final List<Server> fakeNodes = new ArrayList<>();
 
     @BeforeAll
     static void open() {
         nodes = Clusters.open(1);
+        ManagedChannel channel = nodes.channel("a");
+        ring = AdminGrpc.newBlockingStub(channel).ring(RingRequest.getDefaultInstance());
+        channel.shutdownNow();
     }
 
     @AfterAll
@@ -57,68 +68,104 @@ class ConnectIT {
         nodes.close();
     }
 
-    /** Ignores its first requests, then answers one without serving, as in a cluster that is still starting. */
-    private static final class SlowAtFirst extends AdminGrpc.AdminImplBase {
-        private final AtomicInteger requests = new AtomicInteger();
-        private final int ignored;
-        private final RingResponse ring;
+    @AfterEach
+    void stopFakeNodes() {
+        fakeNodes.forEach(Server::shutdownNow);
+    }
 
-        SlowAtFirst(int ignored) {
-            this.ignored = ignored;
-            ManagedChannel channel = nodes.channel("a");
-            ring = AdminGrpc.newBlockingStub(channel).ring(RingRequest.getDefaultInstance());
-            channel.shutdownNow();
-        }
+    /** Starts a server that only handles requests for the ring, and returns its port. */
+    private int fakeNode(Consumer<StreamObserver<RingResponse>> handler) throws IOException {
+        Server server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+                .addService(new AdminGrpc.AdminImplBase() {
+                    @Override
+                    public void ring(RingRequest request, StreamObserver<RingResponse> answer) {
+                        handler.accept(answer);
+                    }
+                })
+                .build();
+        fakeNodes.add(server);
+        return server.start().getPort();
+    }
 
-        Server listen() throws IOException {
-            return NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
-                    .addService(this)
-                    .build()
-                    .start();
-        }
+    private static RingResponse.Builder currentRing() {
+        return ring.toBuilder().setNowMillis(System.currentTimeMillis());
+    }
 
-        @Override
-        public void ring(RingRequest request, StreamObserver<RingResponse> answer) {
-            int number = requests.incrementAndGet();
-            if (number > ignored) {
-                answer.onNext(
-                        ring.toBuilder().setNotServing(number == ignored + 1).build());
-                answer.onCompleted();
-            }
-        }
+    private static void send(StreamObserver<RingResponse> answer, RingResponse.Builder response) {
+        answer.onNext(response.build());
+        answer.onCompleted();
+    }
+
+    private static void sendFromFarAway(StreamObserver<RingResponse> answer, RingResponse.Builder response) {
+        CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS).execute(() -> send(answer, response));
     }
 
     @Test
     void seedThatIsSlowAtFirst_isAskedAgain_untilItServes() throws IOException {
-        SlowAtFirst service = new SlowAtFirst(2);
-        Server server = service.listen();
-        DynamoConfig config = seedAt(server.getPort()).with("client.timeout", "500ms");
-        try (DynamoClient client = DynamoClient.connect(config)) {
-            assertThat(service.requests).hasValueGreaterThan(3);
-            assertThat(client).isNotNull();
-        } finally {
-            server.shutdownNow();
+        AtomicInteger requests = new AtomicInteger();
+        int port = fakeNode(answer -> {
+            if (requests.incrementAndGet() > 2) {
+                send(answer, currentRing().setNotServing(requests.get() == 3));
+            }
+        });
+
+        DynamoClient.connect(seedAt(port).with("client.timeout", "500ms")).close();
+
+        assertThat(requests).hasValueGreaterThan(3);
+    }
+
+    /** Whichever three seeds are asked first are silent, like the nodes of a lost region. */
+    @Test
+    void silentSeeds_doNotUseUpTheTimeOfOneThatServes() throws IOException {
+        AtomicInteger requests = new AtomicInteger();
+        Consumer<StreamObserver<RingResponse>> handler = answer -> {
+            if (requests.incrementAndGet() > 3) {
+                send(answer, currentRing());
+            }
+        };
+
+        DynamoClient.connect(seedAt(fakeNode(handler), fakeNode(handler), fakeNode(handler), fakeNode(handler)))
+                .close();
+
+        assertThat(requests).hasValue(4);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"another cluster", "no permission", "not serving"})
+    void unusableSeedThatAnswersFirst_doesNotHideOneThatServes(String fault) throws IOException {
+        int near = fakeNode(answer -> {
+            switch (fault) {
+                case "another cluster" -> send(answer, currentRing().setCluster("another/1"));
+                case "no permission" -> answer.onError(Status.PERMISSION_DENIED.asException());
+                default -> send(answer, currentRing().setNotServing(true).setDigest(0));
+            }
+        });
+        int far = fakeNode(answer -> sendFromFarAway(answer, currentRing()));
+
+        try (DynamoClient client =
+                DynamoClient.connectIfRunning(seedAt(near, far).with("client.cluster", ring.getCluster()))) {
+            assertThat(client.ring().digest()).isEqualTo(ring.getDigest());
         }
     }
 
-    /** The seeds share one service, so whichever three are asked first are silent, like the nodes of a lost region. */
     @Test
-    void silentSeeds_doNotUseUpTheTimeOfOneThatServes() throws IOException {
-        SlowAtFirst service = new SlowAtFirst(3);
-        List<Server> servers = new ArrayList<>();
-        try {
-            while (servers.size() < 5) {
-                servers.add(service.listen());
-            }
-            DynamoConfig config = Clusters.clientConfig(servers.stream()
-                    .map(server -> "127.0.0.1:" + server.getPort())
-                    .toArray(String[]::new));
+    void nodeWithAWrongClock_hasOneVote_evenIfTheSeedIsAnotherNameOfIt() throws IOException {
+        RingResponse.Builder three = currentRing().clearMembers();
+        for (String id : List.of("a", "b", "c")) {
+            int port = fakeNode(answer -> {
+                RingResponse.Builder response = three.clone().setNode(id);
+                if (id.equals("a")) {
+                    send(answer, response.setNowMillis(System.currentTimeMillis() + 3_600_000));
+                } else {
+                    sendFromFarAway(answer, response.setNowMillis(System.currentTimeMillis()));
+                }
+            });
+            three.addMembers(ring.getMembers(0).toBuilder().setId(id).setPort(port));
+        }
 
-            DynamoClient.connect(config).close();
-
-            assertThat(service.requests).hasValue(5);
-        } finally {
-            servers.forEach(Server::shutdownNow);
+        try (DynamoClient client =
+                Clusters.connect("localhost:" + three.getMembers(0).getPort())) {
+            assertThat(client.ring().clock().aheadMillis()).isLessThan(60_000);
         }
     }
 
@@ -213,8 +260,9 @@ class ConnectIT {
                 .with("cluster.partitions", 8));
     }
 
-    private static DynamoConfig seedAt(int port) {
-        return Clusters.clientConfig("127.0.0.1:" + port);
+    private static DynamoConfig seedAt(int... ports) {
+        return Clusters.clientConfig(
+                IntStream.of(ports).mapToObj(port -> "127.0.0.1:" + port).toArray(String[]::new));
     }
 
     @Test

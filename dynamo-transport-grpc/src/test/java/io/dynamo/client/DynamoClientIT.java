@@ -130,10 +130,7 @@ class DynamoClientIT {
             for (String node : List.of("a", "b", "c", "d", "e")) {
                 caller.ring()
                         .clock()
-                        .recordNodeTime(
-                                nodes.address(node).toString(),
-                                Duration.ofMinutes(10).toMillis(),
-                                0);
+                        .recordNodeTime(node, Duration.ofMinutes(10).toMillis(), 0);
             }
 
             store.put("k", "one", Context.none());
