@@ -144,6 +144,9 @@ public final class Backup {
             }
             Files.move(part, target, StandardCopyOption.ATOMIC_MOVE);
             return summary;
+        } catch (IOException e) {
+            Pace.stopIfInterrupted(); // an interrupt closes the file
+            throw e;
         } finally {
             Files.deleteIfExists(part);
         }

@@ -6,7 +6,9 @@ import static io.dynamo.backup.Contents.store;
 import static io.dynamo.testsupport.ChildProcess.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 
 import io.dynamo.api.Context;
 import io.dynamo.api.Dynamo;
@@ -21,6 +23,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
@@ -311,6 +315,66 @@ class BackupTest {
                     .onProgress(progress -> Thread.currentThread().interrupt());
             assertThatThrownBy(() -> interrupted.into(a)).isInstanceOf(InterruptedIOException.class);
             assertThat(Thread.interrupted()).isTrue();
+        }
+    }
+
+    @Test
+    void backup_thatIsInterruptedWhileItWritesTheFile_saysSo() {
+        try (LocalCluster cluster = cluster(1)) {
+            Dynamo a = cluster.node("a");
+            store(a, "files").put("k", bytes("x"));
+            // The stores are opened just before the first bytes are written.
+            InvocationHandler interrupting = (proxy, method, arguments) -> {
+                Object result = method.invoke(a, arguments);
+                if (result instanceof Store) {
+                    Thread.currentThread().interrupt();
+                }
+                return result;
+            };
+            Backup backup = Backup.of((Dynamo)
+                    Proxy.newProxyInstance(Dynamo.class.getClassLoader(), new Class<?>[] {Dynamo.class}, interrupting));
+
+            assertThatThrownBy(() -> backup.writeTo(file)).isInstanceOf(InterruptedIOException.class);
+            assertThat(Thread.interrupted()).isTrue();
+        }
+    }
+
+    @Test
+    @Tag("deep")
+    void restore_exact_whileNIsLowered_refusesNoKey_andFinishesWhenRunAgain() throws IOException {
+        try (LocalCluster cluster = cluster(3)) {
+            Dynamo a = cluster.node("a");
+            for (String name : List.of("changed", "added")) {
+                store(a, name).put("k", bytes("saved"));
+            }
+            Backup.of(a).writeTo(file);
+            store(a, "changed").put("k", bytes("later"));
+            store(a, "added").put("other", bytes("later"));
+            // N is lowered before the key of one store is read, and before the keys of the other are listed.
+            Map.of("changed", "checking the file", "added", "restoring").forEach((name, step) -> {
+                Restore restore = Restore.from(file)
+                        .store(name)
+                        .exact()
+                        .onProblem(problem -> fail(problem))
+                        .onProgress(progress -> {
+                            if (progress.step().equals(step)) {
+                                lowerN(a, new StoreQuorum(name, 1, 1, 1));
+                            }
+                        });
+
+                assertThatThrownBy(() -> restore.into(a))
+                        .isInstanceOf(UnavailableException.class)
+                        .hasMessageContaining("run it again");
+                assertThatNoException().isThrownBy(() -> restore.into(a));
+                assertThat(store(a, name).keys()).containsExactly("k");
+                assertThat(store(a, name).get("k").siblings()).containsExactly(bytes("saved"));
+            });
+        }
+    }
+
+    private static void lowerN(Dynamo node, StoreQuorum quorum) {
+        if (node.admin().members().quorum(quorum.store()).n() > quorum.n()) {
+            node.admin().change(quorum).toCompletableFuture().join();
         }
     }
 
