@@ -67,9 +67,9 @@ final class NodeResolver extends NameResolver {
                 resolved = List.of(InetAddress.getAllByName(node.host()));
             } catch (UnknownHostException e) {
                 if (resolved.isEmpty() && !reportedIps.containsKey(node)) {
-                    return StatusOr.fromStatus(Status.UNAVAILABLE
-                            .withDescription("cannot resolve the host name")
-                            .withCause(e));
+                    // The status has no cause, because gRPC would log its stack trace.
+                    return StatusOr.fromStatus(
+                            Status.UNAVAILABLE.withDescription("cannot resolve the host name: " + e.getMessage()));
                 }
             }
             return knownAddresses();

@@ -86,6 +86,7 @@ final class RingCache {
         try {
             askSeeds(waitsForCluster);
             agreeOnClock();
+            channels.keepOnly(currentRing().members()); // or a retired seed would be dialed for ever
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new UnavailableException("the calling thread was interrupted while the client was connecting");
@@ -122,7 +123,7 @@ final class RingCache {
                             return;
                         }
                     } catch (IllegalStateException otherCluster) {
-                        refusal = otherCluster;
+                        refusal = new IllegalStateException("seed " + reply.node() + ": " + otherCluster.getMessage());
                     }
                 }
                 // Retrying does not fix a certificate error.

@@ -16,7 +16,9 @@ import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.client.proto.AdminGrpc;
 import io.dynamo.client.proto.RingRequest;
 import io.dynamo.client.proto.RingResponse;
+import io.dynamo.spi.Address;
 import io.dynamo.testsupport.FreePorts;
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.Status;
@@ -145,6 +147,19 @@ class ConnectIT {
         try (DynamoClient client =
                 DynamoClient.connectIfRunning(seedAt(near, far).with("client.cluster", ring.getCluster()))) {
             assertThat(client.ring().digest()).isEqualTo(ring.getDigest());
+        }
+    }
+
+    /** Otherwise the client would dial it twice a second, and gRPC would log each failed lookup of its name. */
+    @Test
+    void seedThatIsNoMember_isNotDialedAgain() throws IOException {
+        int retired = FreePorts.inARow(1);
+        int far = fakeNode(answer -> sendFromFarAway(answer, currentRing()));
+
+        try (DynamoClient client = DynamoClient.connect(seedAt(retired, far))) {
+            ManagedChannel channel = client.ring().channels.channelTo(new Address("127.0.0.1", retired));
+
+            assertThat(channel.getState(false)).isEqualTo(ConnectivityState.IDLE);
         }
     }
 
