@@ -33,7 +33,7 @@ jobs:
           "nightly upgrade", "nightly compatibility", "nightly portability", "nightly virtual-threads", "nightly coverage",
           "nightly network -Dgrpc.version=1.85.1"]') }}
     runs-on: ubuntu-latest
-    timeout-minutes: ${{ github.event_name == 'schedule' && 60 || 40 }}
+    timeout-minutes: ${{ github.event_name == 'schedule' && 90 || 40 }}
     # The scripts install Debian's packages, and start a container engine of their own.
     container:
       image: debian:bookworm
