@@ -312,8 +312,7 @@ abstract class QuorumRequest extends CoordinatedRequest {
     /** Asks the next replica of the plan that can be reached. */
     private void askNext() {
         while (hasNext()) {
-            Peer peer = replicaPlan[nextIndex++];
-            if (quorum.callTo(peer) == null && ask(peer)) {
+            if (ask(replicaPlan[nextIndex++])) {
                 return;
             }
         }
@@ -360,14 +359,15 @@ abstract class QuorumRequest extends CoordinatedRequest {
         }
         // The future primaries of a moving partition were skipped if they were down when the request began.
         for (Peer peer : quorum.laterPrimaries()) {
-            if (peer.isLinked() && quorum.callTo(peer) == null) {
+            if (peer.isLinked()) {
                 ask(peer);
             }
         }
     }
 
+    /** Asks a node unless it has been asked, as each call counts towards the quorum. Returns whether it was reached. */
     private boolean ask(Peer peer) {
-        return ask(peer, quorum.isPrimary(peer));
+        return quorum.callTo(peer) == null && ask(peer, quorum.isPrimary(peer));
     }
 
     private boolean ask(Peer peer, boolean asPrimary) {
@@ -491,9 +491,7 @@ abstract class QuorumRequest extends CoordinatedRequest {
         for (PreferenceList list : ofLists) {
             ReplicaPlan primaries = replicaPlan(list);
             for (int target = 0; target < primaries.targets(); target++) {
-                if (quorum.callTo(primaries.peers()[target]) == null) {
-                    ask(primaries.peers()[target]);
-                }
+                ask(primaries.peers()[target]);
             }
         }
     }

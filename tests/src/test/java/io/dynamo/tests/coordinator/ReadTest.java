@@ -21,6 +21,8 @@ import io.dynamo.tests.scripted.TestNetwork;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * A read returns all siblings, hedges, repairs stale replicas, and never reports an error as "not found" (Dynamo §4.5,
@@ -172,6 +174,21 @@ class ReadTest {
             assertThat(cluster.text("a").get("k").value()).contains("one");
             assertThat(cluster.time.nowNanos() - before)
                     .isLessThan(Duration.ofMillis(10).toNanos());
+        }
+    }
+
+    /** A read beside a full replica asks several at once, and replaces the first before it has asked the others. */
+    @ParameterizedTest
+    @CsvSource({"b, c", "c, b"})
+    void failedLocalRead_besideAFullReplica_countsNoReplicaTwice(String full, String silent) {
+        try (TestCluster cluster = TestCluster.of(3, "cache.bytes", "0B")) {
+            cluster.engine(full).isFull = true;
+            cluster.time.run(Duration.ofSeconds(2));
+            cluster.text("a").put("k", "one", Context.none());
+            cluster.engine("a").failsReads = true;
+            cluster.network.lose(message -> message.to().equals(silent) && message.is(GetReplicaRequest.class));
+
+            assertThatThrownBy(() -> cluster.text("a").get("k")).hasMessageContaining("1 of 2 needed answers");
         }
     }
 
