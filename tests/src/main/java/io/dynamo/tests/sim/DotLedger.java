@@ -273,6 +273,22 @@ final class DotLedger {
         return successors.getOrDefault(version.dot(), List.of());
     }
 
+    /** Returns whether a context has a version, but no other write that has replaced it. */
+    boolean isCurrentIn(CausalContext context, Version version) {
+        return context.contains(version.dot())
+                && successorsOf(version).stream()
+                        .noneMatch(next -> !next.writeId().equals(version.writeId()) && context.contains(next.dot()));
+    }
+
+    /** Returns whether the writes of a context have replaced the first attempt of a write without seeing its retry. */
+    boolean isOnlyFirstAttemptReplaced(String key, int number, CausalContext context) {
+        List<Version> attempts = versionsOf(key, number).stream()
+                .filter(version -> context.contains(version.dot()))
+                .toList();
+        return attempts.size() > 1
+                && attempts.stream().allMatch(version -> version.isRetry() == isCurrentIn(context, version));
+    }
+
     /** Returns the record in which the coordinator of a version stored it. */
     VersionSet firstRecordOf(Version version) {
         return firstRecords.getOrDefault(version.dot(), VersionSet.EMPTY);

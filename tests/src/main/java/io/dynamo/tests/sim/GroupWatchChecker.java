@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Checks that the watch of a group begins with the existing keys, reports no key outside its prefix, and ends with what
@@ -88,10 +89,21 @@ final class GroupWatchChecker<V> {
         checker.expiry.observe(name);
         VersionSet all = checker.disks.copies(name).stream().reduce(VersionSet.EMPTY, VersionSet::merge);
         return !hasLostToDelete(all)
-                && DotLedger.visible(group.store, all).versions().stream()
-                        .filter(current -> versions.stream().map(Version::dot).anyMatch(current.dot()::equals))
-                        .anyMatch(current ->
-                                !current.isTombstone() && !checker.expiry.hadExpired(current, Long.MAX_VALUE));
+                && isAnyLive(
+                        versions,
+                        DotLedger.visible(group.store, all),
+                        current -> checker.expiry.hadExpired(current, Long.MAX_VALUE));
+    }
+
+    /** Readers see the retry of a write that was executed twice, and it may expire before the first attempt. */
+    static boolean isAnyLive(List<Version> versions, VersionSet stored, Predicate<Version> hasExpired) {
+        Predicate<Version> isLive = version -> !version.isTombstone() && !hasExpired.test(version);
+        return stored.versions().stream()
+                .filter(current -> versions.stream().map(Version::dot).anyMatch(current.dot()::equals))
+                .filter(isLive)
+                .anyMatch(current -> stored.distinctWrites().stream()
+                        .filter(seen -> seen.writeId().equals(current.writeId()))
+                        .allMatch(isLive));
     }
 
     /** The edits of a record stay on disk beside the tombstone that hides them. */

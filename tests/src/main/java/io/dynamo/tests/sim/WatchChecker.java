@@ -97,7 +97,8 @@ final class WatchChecker {
                         && !isRestoredByHint(value, current)
                         && !isRestoredSibling(value, read.siblings(), context)
                         && !wasExtendedAfterExpiry(value, context)
-                        && !hasWinnerBeenRetried(value, context));
+                        && !hasWinnerBeenRetried(value, context)
+                        && !isKeptRetry(value, context));
         if ((hasLostValue || hasOldValue)
                 && !checker.history.exemptions.applies(
                         Exemption.READ_AFTER_DATA_LOSS,
@@ -129,13 +130,15 @@ final class WatchChecker {
                         && context.covers(seen)
                         && shown.stream().anyMatch(winner -> !wasSeen(winner, context))
                         && checker.ledger.versionsOf(name, TestValues.numberIn(name, value)).stream()
-                                .anyMatch(version -> isCurrentIn(context, version)));
+                                .anyMatch(version -> checker.ledger.isCurrentIn(context, version)));
     }
 
-    private boolean isCurrentIn(CausalContext context, Version version) {
-        return context.contains(version.dot())
-                && checker.ledger.successorsOf(version).stream()
-                        .noneMatch(next -> !next.writeId().equals(version.writeId()) && context.contains(next.dot()));
+    /** Replicas that never had the replaced first attempt of a write keep its retry, under the same context (ADR 0003). */
+    private boolean isKeptRetry(String value, CausalContext context) {
+        return checker.history.exemptions.applies(
+                Exemption.EXECUTED_TWICE,
+                context.covers(seen)
+                        && checker.ledger.isOnlyFirstAttemptReplaced(name, TestValues.numberIn(name, value), context));
     }
 
     /** Primaries that missed a longer-lived sibling drop a value too early. It is still current if a hint has it (ADR 0029). */
@@ -156,7 +159,7 @@ final class WatchChecker {
                 && siblings.containsAll(shown)
                 && context.equals(seen)
                 && checker.ledger.versionsOf(name, TestValues.numberIn(name, value)).stream()
-                        .filter(version -> isCurrentIn(context, version))
+                        .filter(version -> checker.ledger.isCurrentIn(context, version))
                         .anyMatch(version -> checker.expiry.hadExpired(version, Long.MAX_VALUE));
     }
 
