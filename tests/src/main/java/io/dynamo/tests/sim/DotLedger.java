@@ -285,8 +285,15 @@ final class DotLedger {
         List<Version> attempts = versionsOf(key, number).stream()
                 .filter(version -> context.contains(version.dot()))
                 .toList();
+        // A write may cover the dot of a retry before that retry is created.
         return attempts.size() > 1
-                && attempts.stream().allMatch(version -> version.isRetry() == isCurrentIn(context, version));
+                && attempts.stream().allMatch(version -> version.isRetry() == isCurrentIn(context, version))
+                && attempts.stream()
+                        .flatMap(version -> successorsOf(version).stream())
+                        .filter(next -> !attempts.contains(next) && context.contains(next.dot()))
+                        .noneMatch(next -> firstRecordOf(next)
+                                .context()
+                                .contains(Dot.ofRetry(attempts.get(0).writeId())));
     }
 
     /** Returns the record in which the coordinator of a version stored it. */

@@ -98,7 +98,7 @@ final class WatchChecker {
                         && !isRestoredSibling(value, read.siblings(), context)
                         && !wasExtendedAfterExpiry(value, context)
                         && !hasWinnerBeenRetried(value, context)
-                        && !isKeptRetry(value, context));
+                        && !isKeptRetry(value, read.siblings(), context));
         if ((hasLostValue || hasOldValue)
                 && !checker.history.exemptions.applies(
                         Exemption.READ_AFTER_DATA_LOSS,
@@ -134,10 +134,12 @@ final class WatchChecker {
     }
 
     /** Replicas that never had the replaced first attempt of a write keep its retry, under the same context (ADR 0003). */
-    private boolean isKeptRetry(String value, CausalContext context) {
+    private boolean isKeptRetry(String value, List<String> siblings, CausalContext context) {
         return checker.history.exemptions.applies(
                 Exemption.EXECUTED_TWICE,
-                context.covers(seen)
+                !store.equals(VirtualCluster.LWW_STORE)
+                        && siblings.containsAll(shown)
+                        && context.covers(seen)
                         && checker.ledger.isOnlyFirstAttemptReplaced(name, TestValues.numberIn(name, value), context));
     }
 

@@ -38,6 +38,17 @@ class RetriedWriteWatchTest {
     }
 
     @Test
+    void overwrittenValue_mustNotReturn_ifTheOverwriteCoveredItsRetryInAdvance() {
+        VersionSet overwritten = VersionSet.of(recordOf(first, retry).context(), List.of(successor));
+        ledger.enter("a", KEY, recordOf(first));
+        ledger.enter("a", KEY, overwritten);
+        ledger.enter("b", KEY, recordOf(retry));
+
+        assertThat(ledger.isOnlyFirstAttemptReplaced(KEY, 7, overwritten.context()))
+                .isFalse();
+    }
+
+    @Test
     void overwrittenValue_mustNotReturn_ifItWasExecutedOnce() {
         ledger.enter("a", KEY, recordOf(first));
         VersionSet overwritten = VersionSet.of(recordOf(first).context(), List.of(successor));
