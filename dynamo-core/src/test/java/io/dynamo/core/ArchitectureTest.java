@@ -1,6 +1,7 @@
 package io.dynamo.core;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.conditions.ArchPredicates.are;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
@@ -15,6 +16,7 @@ import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.domain.JavaType;
 import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchCondition;
@@ -26,15 +28,25 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Checks the allowed dependencies between packages. */
-@AnalyzeClasses(packages = "io.dynamo", importOptions = ImportOption.DoNotIncludeTests.class)
+@AnalyzeClasses(
+        packages = "io.dynamo",
+        importOptions = {ImportOption.DoNotIncludeTests.class, ArchitectureTest.HandWritten.class})
 class ArchitectureTest {
     private static final String GENERATED = "io.dynamo.core.codec.proto..";
     private static final String[] SHARED = {
         "io.dynamo.api..", "io.dynamo.proto..", "io.dynamo.spi..", "org.jspecify.annotations.."
     };
 
-    private static final Pattern EXPORTED = Pattern.compile("io\\.dynamo\\.(api|spi|proto)(\\..*)?");
+    private static final Pattern EXPORTED = Pattern.compile("io\\.dynamo\\.(api|spi)(\\..*)?");
     private static final Set<String> JAVA_BASE = Object.class.getModule().getPackages();
+
+    /** Generated code depends on none of ours, and importing it would take most of the time. */
+    static final class HandWritten implements ImportOption {
+        @Override
+        public boolean includes(Location location) {
+            return !location.contains("/proto/");
+        }
+    }
 
     @ArchTest
     static final ArchRule packages_haveNoCycles = slices().matching("io.dynamo.(**)")
@@ -77,13 +89,14 @@ class ArchitectureTest {
             .that()
             .areStatic()
             .and()
-            .areDeclaredInClassesThat(are(handWritten()))
+            .areDeclaredInClassesThat(are(not(switchMap())))
             .should()
             .haveRawType(describe(
                     "a holder of state",
                     type -> type.getPackageName().equals("java.util.concurrent.atomic")
                             || type.getName().startsWith("java.util.concurrent.Concurrent")
                             || type.getName().equals("java.util.concurrent.CompletableFuture")
+                            || type.isAssignableTo(InheritableThreadLocal.class)
                             || type.isAssignableTo(ThreadLocal.class)))
             .allowEmptyShould(true)
             .because("several nodes live in one JVM: keep state in an object of the node, not in a static");
@@ -101,7 +114,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule exportedSignatures_useExportedTypes = codeUnits()
             .that()
-            .areDeclaredInClassesThat(are(exported().and(handWritten())))
+            .areDeclaredInClassesThat(are(exported().and(not(switchMap()))))
             .and(are(visible()))
             .should(new UseExportedTypes())
             .because("a caller must be able to name what it gets: make the type public in api or spi, or the method"
@@ -126,14 +139,9 @@ class ArchitectureTest {
         });
     }
 
-    private static DescribedPredicate<JavaClass> handWritten() {
-        return DescribedPredicate.not(resideInAnyPackage(GENERATED, "io.dynamo.proto.."))
-                .and(describe("hand-written", type -> !isSwitchMap(type)));
-    }
-
-    /** The compiler's own table for a switch over an enum. */
-    private static boolean isSwitchMap(JavaClass type) {
-        return type.isAnonymousClass();
+    /** Matches the compiler's own table for a switch over an enum. */
+    private static DescribedPredicate<JavaClass> switchMap() {
+        return describe("a switch map", JavaClass::isAnonymousClass);
     }
 
     private static DescribedPredicate<JavaClass> message() {
@@ -160,7 +168,8 @@ class ArchitectureTest {
         JavaClass base = type.getBaseComponentType();
         boolean isPublic = base.getModifiers().contains(JavaModifier.PUBLIC)
                 && base.getEnclosingClass().map(ArchitectureTest::isExported).orElse(true);
-        return isPublic && EXPORTED.matcher(base.getPackageName()).matches();
+        return base.getPackageName().equals("io.dynamo.proto")
+                || (isPublic && EXPORTED.matcher(base.getPackageName()).matches());
     }
 
     private static final class UseExportedTypes extends ArchCondition<JavaCodeUnit> {

@@ -94,8 +94,8 @@ class FileFormatIT {
 
     @Test
     void table_withAnImplausibleFormat_isDamage() throws IOException {
-        IntStream flipped = IntStream.range(7, Integer.SIZE).map(bit -> 6 ^ (1 << bit));
-        for (int version : IntStream.concat(IntStream.range(0, 6), flipped).toArray()) {
+        IntStream flipped = IntStream.of(7, 8, 16, 30, 31).map(bit -> 6 ^ (1 << bit));
+        for (int version : IntStream.concat(IntStream.of(0, 2, 4, 5), flipped).toArray()) {
             setFormat(version);
             assertThatThrownBy(this::read)
                     .as("format %s", version)

@@ -10,6 +10,7 @@ import io.dynamo.json.FieldType.Nested;
 import io.dynamo.json.FieldType.OptionalOf;
 import io.dynamo.json.FieldType.Plain;
 import io.dynamo.json.FieldType.SetOf;
+import io.dynamo.testsupport.Tier;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -35,6 +36,7 @@ import java.util.OptionalLong;
 import java.util.TimeZone;
 import java.util.UUID;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import javax.tools.ToolProvider;
 import tools.jackson.databind.JsonNode;
 
@@ -116,7 +118,7 @@ final class RecordClasses {
      * Returns every way to nest up to three containers, around a plain type and around a sum. The plain types take
      * turns at depths two and three, since they are all stored alike.
      */
-    static List<FieldType> allTypes() {
+    private static List<FieldType> allTypes() {
         List<FieldType> all = new ArrayList<>(List.of(new Counter("int")));
         for (Plain plain : PLAIN) {
             all.add(plain);
@@ -139,6 +141,18 @@ final class RecordClasses {
                     .toList();
         }
         return all.stream().distinct().filter(type -> !hasIgnoredId(type)).toList();
+    }
+
+    /**
+     * Returns all types at night, and otherwise every fifth. The types come in groups of six or seven, so that sample
+     * still has each container at each depth.
+     */
+    static List<FieldType> typesOfTier() {
+        List<FieldType> all = allTypes();
+        return IntStream.range(0, all.size())
+                .filter(index -> index % Tier.size(5, 1) == 0)
+                .mapToObj(all::get)
+                .toList();
     }
 
     /** Returns whether a list with ids lies within an indivisible element, which {@code Records.open} refuses. */

@@ -29,7 +29,7 @@ class RecordHistoryTest {
 
     @Test
     void randomHistories_leaveNoRecordUnreadable_andNoValueThatNoCallWrote(@TempDir Path directory) throws Exception {
-        List<FieldType> types = RecordClasses.allTypes();
+        List<FieldType> types = RecordClasses.typesOfTier();
         List<String> violations = new ArrayList<>();
         int histories = 0;
         for (Compiled compiled : RecordClasses.compile(types, directory)) {

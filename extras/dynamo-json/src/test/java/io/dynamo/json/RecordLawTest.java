@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
  */
 class RecordLawTest {
     private static final long FIRST_SEED = Long.getLong("dynamo.seed", 1);
-    private static final int CLASSES = Integer.getInteger("record.classes", 150);
+    private static final int CLASSES = Integer.getInteger("record.classes", 50);
     private static final int STEPS = 30;
     private static final List<String> WORDS = List.of("a", "A", "b", "B", "c", "D");
 

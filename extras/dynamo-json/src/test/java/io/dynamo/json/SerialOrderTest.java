@@ -7,7 +7,6 @@ import io.dynamo.api.ValueException;
 import io.dynamo.api.document.Document;
 import io.dynamo.json.RecordCalls.Kind;
 import io.dynamo.json.RecordClasses.Compiled;
-import io.dynamo.testsupport.Tier;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,9 +30,6 @@ class SerialOrderTest {
     /** A multiple of the sizes of all samples, so that the changes work on the first element of each. */
     private static final int FRESH = 6;
 
-    /** The types come in groups of six or seven, so every fifth one still has each container at each depth. */
-    private static final int STEP = Tier.size(5, 1);
-
     private final Map<Anomaly, Integer> anomalies = new EnumMap<>(Anomaly.class);
     private final List<String> violations = new ArrayList<>();
     private int pairs;
@@ -42,11 +38,7 @@ class SerialOrderTest {
     @Tag("deep")
     @Tag("nightly")
     void everyPairOfCalls_givesASerialOrder_orADocumentedAnomaly(@TempDir Path directory) throws Exception {
-        List<FieldType> all = RecordClasses.allTypes();
-        List<FieldType> types = IntStream.range(0, all.size())
-                .filter(index -> index % STEP == 0)
-                .mapToObj(all::get)
-                .toList();
+        List<FieldType> types = RecordClasses.typesOfTier();
         for (Compiled compiled : RecordClasses.compile(types, directory)) {
             RecordCalls calls = new RecordCalls(compiled);
             for (JsonNode start :

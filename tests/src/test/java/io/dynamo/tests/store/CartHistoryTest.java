@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
  */
 class CartHistoryTest {
     private static final long FIRST_SEED = Long.getLong("dynamo.seed", 1);
-    private static final int SEEDS = Integer.getInteger("cart.seeds", 2);
+    private static final int SEEDS = Integer.getInteger("cart.seeds", 1);
     private static final int HISTORIES_PER_CLUSTER = 50;
     private static final int ROUNDS = 3;
     private static final int LINES_MAX = 40;

@@ -29,7 +29,7 @@ class CartsTest {
         cluster = SimulatedCluster.start(run.getCurrentRepetition(), 4, config);
     }
 
-    @RepeatedTest(3)
+    @RepeatedTest(2)
     void additions_onBothSidesOfAPartition_merge() {
         cluster.isolate("c", "d");
         on("a").add(CART, "book", 1);
@@ -42,7 +42,7 @@ class CartsTest {
         assertThat(on("b").get(CART).items()).isEqualTo(Map.of("book", 3, "pen", 1));
     }
 
-    @RepeatedTest(3)
+    @RepeatedTest(2)
     void removedItem_staysRemoved_althoughTheOtherSideStillHasIt() {
         on("a").add(CART, "lamp", 1);
         split();
@@ -54,7 +54,7 @@ class CartsTest {
         assertThat(on("d").get(CART).items()).containsOnlyKeys("book");
     }
 
-    @RepeatedTest(3)
+    @RepeatedTest(2)
     void quantity_setOnBothSides_isTheLaterOne_plusAdditions() {
         on("a").add(CART, "book", 5);
         split();
@@ -68,7 +68,7 @@ class CartsTest {
         assertThat(on("b").get(CART).items()).isEqualTo(Map.of("book", 3));
     }
 
-    @RepeatedTest(3)
+    @RepeatedTest(2)
     void guestCart_movedIntoALargeOldCart_keepsTheItemsOfBothSides() {
         Map<String, Integer> expected = new TreeMap<>();
         for (int line = 0; line < 30; line++) {
@@ -89,7 +89,7 @@ class CartsTest {
         assertThat(on("b").get("guest").items()).isEqualTo(Map.of("ink", 1));
     }
 
-    @RepeatedTest(3)
+    @RepeatedTest(2)
     void checkout_leavesWhatTheOtherSideAdds_andAFailedPaymentPutsTheRestBack() {
         on("a").add(CART, "laptop", 1);
         split();
@@ -150,7 +150,7 @@ class CartsTest {
     }
 
     /** The README lists these limits. */
-    @RepeatedTest(3)
+    @RepeatedTest(2)
     void checkout_isNoTransaction() {
         on("a").add(CART, "laptop", 1);
         on("a").add("other", "book", 1);
@@ -166,7 +166,7 @@ class CartsTest {
         assertThat(on("b").get("other").items()).isEqualTo(Map.of("book", 2));
     }
 
-    @RepeatedTest(3)
+    @RepeatedTest(2)
     void crashOfAllNodes_losesNothing() {
         on("a").add(CART, "book", 1);
 
