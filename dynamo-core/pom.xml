@@ -13,6 +13,10 @@
   <name>Dynamo Core</name>
   <description>The node: a deterministic, non-blocking machine, with memory storage and in-process transport. Also the store layer that nodes and clients share.</description>
 
+  <properties>
+    <forkCount>2</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.dynamo</groupId>

@@ -14,6 +14,7 @@
   <description>The random simulation and its checkers, planted bugs, and the tests of whole clusters and of the repository. Not published.</description>
 
   <properties>
+    <forkCount>2</forkCount>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
