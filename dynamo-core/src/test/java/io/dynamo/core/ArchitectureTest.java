@@ -44,7 +44,7 @@ class ArchitectureTest {
     static final class HandWritten implements ImportOption {
         @Override
         public boolean includes(Location location) {
-            return !location.contains("/proto/");
+            return !location.asURI().toString().matches(".*/proto/[^/]+[.]class");
         }
     }
 

@@ -20,7 +20,7 @@ class PackageCyclesTest {
     static final class HandWritten implements ImportOption {
         @Override
         public boolean includes(Location location) {
-            return !location.contains("/proto/");
+            return !location.asURI().toString().matches(".*/proto/[^/]+[.]class");
         }
     }
 
