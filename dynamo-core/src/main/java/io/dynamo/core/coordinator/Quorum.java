@@ -194,6 +194,12 @@ final class Quorum {
         return anyCall(ReplicaCall::isOpen);
     }
 
+    /** Returns whether all answers are in, and the only primaries that have failed are stuck, which may soon pass. */
+    boolean isStalled() {
+        return anyCall(call -> call.isStuck)
+                && !anyCall(call -> call.isOpen() || (call.isPrimary && !call.isOk() && !call.isStuck));
+    }
+
     boolean anyCall(Predicate<ReplicaCall> condition) {
         for (ReplicaCall call : calls) {
             if (condition.test(call)) {
@@ -278,9 +284,10 @@ final class Quorum {
      */
     private boolean allPrimariesAnswered() {
         PreferenceList list = PreferenceList.of(routing.get(), store, partition);
-        boolean mayGiveUpOne = isLate && anyCall(call -> call.isPrimary && call.isOk());
+        boolean hasPrimaryAnswer = anyCall(call -> call.isPrimary && call.isOk());
+        boolean mayGiveUpOne = isLate && hasPrimaryAnswer;
         for (int rank = 0; rank < list.primaryCount(); rank++) {
-            if (!hasAnsweredOrIsDown(list.peers()[rank])) {
+            if (!hasAnsweredOrIsDown(list.peers()[rank], hasPrimaryAnswer)) {
                 ReplicaCall call = callTo(list.peers()[rank]);
                 if (!mayGiveUpOne || call == null || !call.isOpen()) {
                     return false;
@@ -292,19 +299,23 @@ final class Quorum {
     }
 
     /**
-     * Returns whether a primary has answered, or is unreachable or unavailable. Any other failure is none of these:
+     * Returns whether a primary has answered, is unreachable, or has lost its data. One that cannot use its disk counts
+     * as down only if another has answered, because such a fault may hit all of them at once. After any other failure,
      * that node may have the key (traps T30).
      */
-    private boolean hasAnsweredOrIsDown(Peer primary) {
+    private boolean hasAnsweredOrIsDown(Peer primary, boolean hasPrimaryAnswer) {
         ReplicaCall call = callTo(primary);
         if (call == null) {
             return !primary.isLinked();
         }
-        // An open call is given up if the node is disconnected, or is both late and suspected by the failure detector.
+        // A stalled disk also makes a node suspected. Unlike a network partition, it does not delay heartbeats.
+        boolean isSilent =
+                call.isOverdue && primary.isSuspected() && (hasPrimaryAnswer || !primary.isHeartbeatOnTime());
         return call.isOk()
                 || call.status == Status.UNREACHABLE
-                || call.isUnavailable
-                || (call.isOpen() && (!primary.isLinked() || (call.isOverdue && primary.isSuspected())));
+                || call.isRecovering
+                || (hasPrimaryAnswer && (call.isStuck || call.hasFailedStorage))
+                || (call.isOpen() && (!primary.isLinked() || isSilent));
     }
 
     private static boolean isPrimaryIn(PreferenceList list, ReplicaCall call) {

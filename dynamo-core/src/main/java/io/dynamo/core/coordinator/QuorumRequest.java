@@ -178,8 +178,8 @@ abstract class QuorumRequest extends CoordinatedRequest {
                 scheduleWake();
                 return;
             }
-            call.isUnavailable =
-                    rejection.reason() == Rejection.Reason.RECOVERING || rejection.reason() == Rejection.Reason.STUCK;
+            call.isRecovering = rejection.reason() == Rejection.Reason.RECOVERING;
+            call.isStuck = rejection.reason() == Rejection.Reason.STUCK;
             onRefused(call, rejection.reason() + " " + rejection.detail());
             return;
         }
@@ -204,7 +204,7 @@ abstract class QuorumRequest extends CoordinatedRequest {
     /** Records the failure of a replica, and asks another one. */
     final void onRefused(ReplicaCall call, String why) {
         call.close(Status.FAILED, why, elapsedNanos());
-        call.isUnavailable |= hasFailedStorage(call);
+        call.hasFailedStorage = hasFailedStorage(call);
         recordRefusal(call.peer, why);
         askReplacement(call);
         evaluate();

@@ -22,8 +22,12 @@ final class ReplicaCall {
     List<String> hintFor = List.of();
     /** The replica failed or was slow, so another one was asked too. */
     boolean isOverdue;
-    /** The replica has refused because of a lasting fault: it is recovering, stuck, or its storage has failed. */
-    boolean isUnavailable;
+    /** The replica has refused because it has lost its data, and is still copying it from the others. */
+    boolean isRecovering;
+    /** The replica has refused because a disk read is stuck. It may serve its data again at any moment. */
+    boolean isStuck;
+    /** The replica has refused while its storage had failed. It may still have its data. */
+    boolean hasFailedStorage;
 
     long askedNanos; // the clock time of the last send
     long elapsedNanos; // from the start of the request to the answer
@@ -86,7 +90,9 @@ final class ReplicaCall {
         }
         status = Status.NO_ANSWER;
         detail = "";
-        isUnavailable = false;
+        isRecovering = false;
+        isStuck = false;
+        hasFailedStorage = false;
     }
 
     ReplicaAnswer toAnswer(long nowElapsedNanos) {

@@ -99,10 +99,8 @@ public final class DataDirectoryRegistry {
                             + " use its current directory, or an empty one"));
         }
         boolean isSole = known.current().size() == 1 && known.current().contains(directory);
-        // A heartbeat must not wait for a slow disk. Otherwise it reads, so that unreadable storage ends the links.
-        boolean skipsRead = isSole
-                && directory.equals(undisputed.get(member))
-                && services.readLatency().isSlow();
+        // A link must not depend on the disk: if all primaries disconnected, their keys would read as missing.
+        boolean skipsRead = isSole && directory.equals(undisputed.get(member));
         NavigableSet<DirectoryId> rivals = skipsRead ? Collections.emptyNavigableSet() : rivals(member, directory);
         // A newcomer that has rivals is not recorded, so that its heartbeats cannot lock out the known directory.
         if (rivals.isEmpty() || known.current().contains(directory)) {

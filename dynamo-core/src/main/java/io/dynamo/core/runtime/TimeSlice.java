@@ -19,12 +19,12 @@ public final class TimeSlice {
     TimeSlice(NodeRuntime runtime, ReadLatency latency) {
         this.runtime = runtime;
         this.latency = latency;
-        this.startNanos = runtime.nanoTime();
+        this.startNanos = runtime.taskNanos();
     }
 
     /** Returns whether the task may read another record. The first call returns true, so that it makes progress. */
     public boolean hasTime() {
-        boolean hasTime = !hasBegun || !latency.isSlow() || runtime.nanoTime() - startNanos < LENGTH_NANOS;
+        boolean hasTime = !hasBegun || !latency.isSlow() || runtime.taskNanos() - startNanos < LENGTH_NANOS;
         hasBegun = true;
         return hasTime;
     }

@@ -117,7 +117,10 @@ public final class StoreWriter<V> {
 
     /** Prepares an update, which replaces the value of a key by the result of a function. */
     public Call<Optional<V>> update(String key, UnaryOperator<Optional<V>> change, Option... options) {
-        CoalescingUpdate<V> update = new CoalescingUpdate<>(this, key, change, RequestOptions.of(Verb.UPDATE, options));
+        // Last-write-wins merges nothing, so an update that started from a fallback's "not found" would erase the
+        // value.
+        Option[] all = isLastWriteWins() ? new Option[] {RequestOptions.needingPrimary(options)} : options;
+        CoalescingUpdate<V> update = new CoalescingUpdate<>(this, key, change, RequestOptions.of(Verb.UPDATE, all));
         if (change instanceof SizedChange<V> sized) {
             update.holdValue(sized.bytes());
         }

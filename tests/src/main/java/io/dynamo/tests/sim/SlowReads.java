@@ -4,11 +4,13 @@ import io.dynamo.core.embedded.EmbeddedNode;
 import io.dynamo.testkit.internal.SeededRandom;
 import io.dynamo.testkit.internal.SimulatedMachine;
 import io.dynamo.testkit.internal.VirtualCluster;
+import io.dynamo.testkit.internal.VirtualRuntime;
 import java.time.Duration;
 
 /**
  * Switches the lanes of nodes between inline drains and disk threads, in half of the seeds. Virtual time cannot pass
- * within a task, so this reports a slow read to the node. The fast reads that follow switch it back.
+ * within a task, so this reports a slow read to the node. The fast reads that follow switch it back. Until then, each
+ * record seems to take a random time, which ends time slices at any point.
  */
 final class SlowReads {
 
@@ -27,6 +29,8 @@ final class SlowReads {
             if (node != null && random.happens(0.3)) {
                 long nanos = Duration.ofSeconds(1).toNanos();
                 node.core().services().readLatency().end(node.runtime().nanoTime() - nanos);
+                long readNanosMax = random.between(5_000_000, 60_000_000);
+                ((VirtualRuntime) node.runtime()).chargeReads(() -> random.between(0, readNanosMax));
             }
         }
         if (cluster.scheduler().nowNanos() < endNanos) {

@@ -1,18 +1,18 @@
 package io.dynamo.tests.health;
 
+import io.dynamo.api.DynamoConfig;
 import io.dynamo.core.codec.MessageFrame;
-import io.dynamo.core.node.NodeCore;
-import io.dynamo.core.peer.Peer;
 import io.dynamo.core.wire.Envelope;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
 import io.dynamo.testkit.internal.VirtualCluster;
+import io.dynamo.tests.health.FaultMatrixSimTest.Result;
 import io.dynamo.tests.health.SequentialCalls.Call;
 import io.dynamo.tests.health.SequentialCalls.Write;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -26,7 +26,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Runs one layout with one or two faulty nodes, counts what an application sees, and checks the law. */
-final class FaultMatrixCell {
+final class FaultMatrixCell implements FaultMatrixSimTest.Cell {
 
     static final String HEADER = String.format(
             "%-14s %-42s %5s %6s %5s %5s %8s", "layout", "faults", "calls", "failed", "stale", "slow", "messages");
@@ -50,16 +50,19 @@ final class FaultMatrixCell {
         this.faults = List.of(faults);
     }
 
-    /** The line of the golden file, and the calls that have broken the law. */
-    record Result(String line, List<String> violations) {}
-
-    Result run() {
+    @Override
+    public Result run() {
         long seed = toString().hashCode() + Long.getLong("fault.seed", 0);
         SplittableRandom random = new SplittableRandom(seed);
-        VirtualCluster cluster = layout.start(seed);
+        VirtualCluster cluster = layout.start(seed, DynamoConfig.empty());
         List<String> faulty = chooseFaulty(cluster, random);
         SequentialCalls calls = new SequentialCalls(
-                cluster, faulty, chooseKeys(cluster, faulty), node -> layout.regionOf(cluster, node), random);
+                cluster,
+                SequentialCalls.HIGHEST,
+                faulty,
+                chooseKeys(cluster, faulty),
+                node -> layout.regionOf(cluster, node),
+                random);
         calls.run(Duration.ofSeconds(1), 150);
         cluster.run(Duration.ofSeconds(1));
         layout.beginChange(cluster);
@@ -83,8 +86,8 @@ final class FaultMatrixCell {
 
     /** Chooses primaries of one partition, from the same region if it has two. */
     private List<String> chooseFaulty(VirtualCluster cluster, SplittableRandom random) {
-        return primaries(cluster, "key" + random.nextInt(1_000)).stream()
-                .filter(id -> layout != Layout.REMOVAL || !id.equals("d"))
+        return layout.primaries(cluster, "key" + random.nextInt(1_000)).stream()
+                .filter(layout::keeps)
                 .sorted(Comparator.comparing(id -> layout.regionOf(cluster, id)))
                 .limit(faults.size())
                 .toList();
@@ -94,21 +97,11 @@ final class FaultMatrixCell {
     private List<String> chooseKeys(VirtualCluster cluster, List<String> faulty) {
         List<String> keys = new ArrayList<>();
         for (int i = 0; keys.size() < KEYS; i++) {
-            if (keys.size() % 2 == 0 || primaries(cluster, "key" + i).containsAll(faulty)) {
+            if (keys.size() % 2 == 0 || layout.primaries(cluster, "key" + i).containsAll(faulty)) {
                 keys.add("key" + i);
             }
         }
         return keys;
-    }
-
-    private List<String> primaries(VirtualCluster cluster, String key) {
-        NodeCore node = cluster.core("a");
-        int partition = node.storedKeyOf(SequentialCalls.STORE, key.getBytes(StandardCharsets.UTF_8))
-                .partition();
-        return Stream.of(node.routing().preferenceList(partition))
-                .limit(layout.n)
-                .map(Peer::id)
-                .toList();
     }
 
     private void count(Envelope envelope, int toPort, Duration now, Duration detected, Duration end) {
@@ -181,9 +174,13 @@ final class FaultMatrixCell {
         return String.format("%-14s %-42s", layout, names).toLowerCase(Locale.ROOT);
     }
 
-    /** Returns every layout with each fault alone, and then with each pair of faults. */
+    /**
+     * Returns every layout with each fault alone, and then with each pair of faults. The faults that make the whole disk
+     * unreadable are left to {@link SharedFaultCell} and {@link SingleFaultSimTest}.
+     */
     static List<FaultMatrixCell> all() {
-        SingleFault[] faults = SingleFault.values();
+        SingleFault[] faults =
+                EnumSet.range(SingleFault.CRASH, SingleFault.WRONG_CLOCK).toArray(SingleFault[]::new);
         List<FaultMatrixCell> cells = new ArrayList<>();
         for (Layout layout : Layout.values()) {
             Stream.of(faults).forEach(fault -> cells.add(new FaultMatrixCell(layout, fault)));

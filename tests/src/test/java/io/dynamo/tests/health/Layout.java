@@ -2,9 +2,14 @@ package io.dynamo.tests.health;
 
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.admin.MembershipChange;
+import io.dynamo.core.node.NodeCore;
+import io.dynamo.core.peer.Peer;
 import io.dynamo.testkit.internal.VirtualCluster;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** The clusters of the fault matrix. The two with regions are those that regions.md recommends. */
 enum Layout {
@@ -23,9 +28,8 @@ enum Layout {
         this.n = n;
     }
 
-    VirtualCluster start(long seed) {
-        DynamoConfig config = DynamoConfig.empty()
-                .with("storage.engine", "rocksdb")
+    VirtualCluster start(long seed, DynamoConfig base) {
+        DynamoConfig config = base.with("storage.engine", "rocksdb")
                 .with("cluster.partitions", 16)
                 .with("quorum.n", n)
                 .with("quorum.r", 2)
@@ -44,6 +48,22 @@ enum Layout {
             cluster.run(Duration.ofSeconds(18));
         }
         return cluster;
+    }
+
+    /** Returns the primaries of a key of {@link SequentialCalls}. */
+    List<String> primaries(VirtualCluster cluster, String key) {
+        NodeCore node = cluster.core("a");
+        int partition = node.storedKeyOf(SequentialCalls.STORE, key.getBytes(StandardCharsets.UTF_8))
+                .partition();
+        return Stream.of(node.routing().preferenceList(partition))
+                .limit(n)
+                .map(Peer::id)
+                .toList();
+    }
+
+    /** Returns whether a node stays a member after {@link #beginChange}. */
+    boolean keeps(String node) {
+        return this != REMOVAL || !node.equals("d");
     }
 
     /** Begins the membership change of this layout, if it has one. */

@@ -26,21 +26,28 @@ import org.jspecify.annotations.Nullable;
  */
 final class SequentialCalls {
     static final String STORE = "numbers";
+    static final Reconciler<String> HIGHEST = (one, other) -> number(one) > number(other) ? one : other;
 
     private static final int PADDING_MAX = 1_000;
-    private static final Reconciler<String> HIGHEST = (one, other) -> number(one) > number(other) ? one : other;
 
     /** An acknowledged write. */
     record Write(long number, String node, Duration start) {}
 
-    /** A call that has ended. {@code missed} is the last write of its region, if the call has read an older value. */
+    /**
+     * A call that has ended.
+     *
+     * @param missed the last write of its region, if the call has read an older value
+     * @param foundNothing whether a read has returned no value, or the function of an update was given none
+     */
     record Call(
             String key,
             String node,
             Duration start,
             Duration end,
             @Nullable Throwable failure,
-            @Nullable Write missed) {}
+            @Nullable Write missed,
+            boolean isWrite,
+            boolean foundNothing) {}
 
     private static final class Key {
         final String name;
@@ -59,6 +66,7 @@ final class SequentialCalls {
 
     private int started;
     private final VirtualCluster cluster;
+    private final Reconciler<String> reconciler;
     private final UnaryOperator<String> regionOfNode;
     private final RandomGenerator random;
     // A node that hangs must not take all keys.
@@ -69,11 +77,13 @@ final class SequentialCalls {
 
     SequentialCalls(
             VirtualCluster cluster,
+            Reconciler<String> reconciler,
             List<String> faulty,
             List<String> keys,
             UnaryOperator<String> regionOfNode,
             RandomGenerator random) {
         this.cluster = cluster;
+        this.reconciler = reconciler;
         this.faulty = faulty;
         this.regionOfNode = regionOfNode;
         this.random = random;
@@ -108,12 +118,14 @@ final class SequentialCalls {
         long[] seen = {Long.MAX_VALUE};
         boolean isWrite = last == null || random.nextInt(3) > 0;
         AsyncStore<String> store = stores.computeIfAbsent(
-                node, opened -> opened.store(STORE, Codec.utf8(), HIGHEST).async());
+                node, opened -> opened.store(STORE, Codec.utf8(), reconciler).async());
         CompletionStage<?> call = isWrite ? write(store, key, write.number(), seen) : read(store, key, seen);
         var unused = call.whenComplete((result, failure) -> {
             openCalls.merge(node.id(), -1, Integer::sum);
             boolean isStale = failure == null && last != null && seen[0] < last.number();
-            ended.add(new Call(key.name, node.id(), write.start(), cluster.now(), failure, isStale ? last : null));
+            Write missed = isStale ? last : null;
+            ended.add(new Call(
+                    key.name, node.id(), write.start(), cluster.now(), failure, missed, isWrite, seen[0] == 0));
             if (failure == null && isWrite) {
                 key.lastWriteByRegion.put(region, write);
             }

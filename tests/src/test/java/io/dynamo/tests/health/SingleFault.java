@@ -2,7 +2,6 @@ package io.dynamo.tests.health;
 
 import io.dynamo.testkit.internal.VirtualCluster;
 import java.time.Duration;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
@@ -26,6 +25,7 @@ enum SingleFault {
     SLOW_NETWORK,
     /** The node's connection carries 0.5 to 2 Mbit/s in each direction. */
     LIMITED_BANDWIDTH,
+    // This and all later faults leave the node connected.
     SLOW_DISK,
     HUNG_DISK,
     FULL_DISK,
@@ -33,12 +33,17 @@ enum SingleFault {
     HUNG_READ,
     /** Each drain of a lane first waits 20 to 300 ms for the disk. */
     LAGGING_LANES,
-    WRONG_CLOCK;
+    WRONG_CLOCK,
+    /** No read or write returns. */
+    STALLED_DISK,
+    /** Every read fails with an I/O error, while writes work. */
+    READ_ERRORS,
+    /** Every read and write fails. */
+    DEAD_DISK;
 
     /** Returns whether the node still runs all the time, and reaches the others as usual. */
     boolean leavesNodeConnected() {
-        return EnumSet.of(SLOW_DISK, HUNG_DISK, FULL_DISK, HUNG_READ, LAGGING_LANES, WRONG_CLOCK)
-                .contains(this);
+        return compareTo(SLOW_DISK) >= 0;
     }
 
     /** Starts the fault, and schedules its end. */
@@ -75,6 +80,11 @@ enum SingleFault {
             case HUNG_READ -> cluster.hangRead(node);
             case LAGGING_LANES -> cluster.lagLanes(node, Duration.ofMillis(random.nextInt(20, 300)));
             case WRONG_CLOCK -> cluster.jumpClock(node, Duration.ofHours(random.nextBoolean() ? 1 : -1));
+            case STALLED_DISK -> cluster.stallDisk(node);
+            case READ_ERRORS, DEAD_DISK -> {
+                cluster.machine(node).disk.setUnreadable(true);
+                cluster.fillDisk(node, this == DEAD_DISK);
+            }
         }
         if (this != LINKS_RETURN_IN_TURN) {
             cluster.after(length, cluster::heal);

@@ -62,7 +62,8 @@ class SingleFaultSimTest {
         VirtualCluster cluster = VirtualCluster.start(seed, nodes, config);
         cluster.network().stopTracing();
         String faulty = cluster.ids().get(random.nextInt(nodes));
-        SequentialCalls calls = new SequentialCalls(cluster, List.of(faulty), KEYS, node -> "", random);
+        SequentialCalls calls =
+                new SequentialCalls(cluster, SequentialCalls.HIGHEST, List.of(faulty), KEYS, node -> "", random);
 
         calls.run(Duration.ofMillis(random.nextInt(1_000, 2_000)), DENSE_RATE);
         Duration end = cluster.now().plus(length);

@@ -29,5 +29,12 @@ final class AntiEntropyBugs {
                             "boolean wantsPeerVersions = false;")
                     .breaks("I4")
                     .inProfile("repair")
-                    .failsTest("ExchangeTest", "responderBehind_getsTheMissingRecords_andSendsNone"));
+                    .failsTest("ExchangeTest", "responderBehind_getsTheMissingRecords_andSendsNone"),
+            PlantedBug.named("a page ends the listing when its time slice ends")
+                    .in(
+                            "LocalPage",
+                            "more = stored != null || !staged.isEmpty();",
+                            "more = (stored != null || !staged.isEmpty()) && slice.hasTime();")
+                    .breaks("I6", "WATCH")
+                    .failsTest("TimeSliceTest", "listingOfDeletedKeys"));
 }

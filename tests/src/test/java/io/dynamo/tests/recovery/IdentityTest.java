@@ -261,12 +261,13 @@ class IdentityTest {
     }
 
     @Test
-    void unreadableStorage_endsTheLinksButNotTheNode() {
+    void unreadableStorage_keepsItsLinks() {
         try (TestCluster cluster = TestCluster.of(3)) {
             cluster.engine("b").failsReads = true;
             cluster.time.run(Duration.ofSeconds(5));
 
-            assertThat(cluster.node("a").health().problem()).contains("b: ", "a bad block");
+            assertThat(cluster.node("a").health().missing()).isEmpty();
+            assertThat(cluster.node("b").health().missing()).isEmpty();
             cluster.engine("b").failsReads = false;
             cluster.link();
             assertThat(cluster.node("b").health().ready()).isTrue();

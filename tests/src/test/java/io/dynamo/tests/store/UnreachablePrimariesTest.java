@@ -18,6 +18,7 @@ import io.dynamo.json.Sum;
 import io.dynamo.testkit.SimulatedCluster;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -116,6 +117,24 @@ class UnreachablePrimariesTest {
         heal();
         assertThat(notes.get(note).siblings()).containsExactlyInAnyOrder("old", "new");
         assertThat(logins.get(login).value()).isEmpty();
+    }
+
+    @Test
+    void lastWriteWinsUpdate_withoutAPrimary_isNotApplied_butAPutIs() {
+        Store<String> balances = node.store("balances", Codec.utf8(), Reconciler.lastWriteWins());
+        String key = key("balances", 0);
+        balances.put(key, "100", Option.w(3));
+        partition();
+
+        assertFails(Outcome.NOT_APPLIED, () -> balances.update(key, old -> Optional.of(old.orElse("0") + "+1")));
+        heal();
+        assertThat(balances.get(key).value()).contains("100");
+
+        partition();
+        balances.put(key, "7");
+        balances.update(key("balances", 1), old -> Optional.of("one primary is enough"));
+        heal();
+        assertThat(balances.get(key).value()).contains("7");
     }
 
     private static DynamoException assertFails(Outcome outcome, ThrowingCallable operation) {

@@ -389,7 +389,13 @@ public final class VirtualCluster {
 
     /** Makes one read of a node hang until {@link #heal}, which blocks one of its lanes. */
     public void hangRead(String id) {
-        machine(id).slowReads().hangNextDiskTask();
+        machine(id).slowReads().hangDiskTasks(1);
+    }
+
+    /** Makes all reads and writes of a node hang until {@link #heal}. */
+    public void stallDisk(String id) {
+        hangDisk(id, true);
+        machine(id).slowReads().hangDiskTasks(Integer.MAX_VALUE);
     }
 
     /** Makes the lanes of a node wait for the disk before each drain, until {@link #heal}. */
@@ -443,6 +449,7 @@ public final class VirtualCluster {
             machine.disk.setDelayFactor(1);
             machine.disk.setFull(false);
             machine.disk.setHung(false);
+            machine.disk.setUnreadable(false);
             machine.endReadFaults();
             if (machine.isStopping()) {
                 machine.stopCleanly(machine.run);

@@ -45,6 +45,7 @@ public final class VirtualDisk {
     private int slowness = 1;
     private boolean isFull;
     private boolean isHung;
+    private boolean isUnreadable;
     // The completions of the batches that wait until the disk no longer hangs, in their order.
     private final Deque<Runnable> heldCompletions = new ArrayDeque<>();
     private Consumer<WriteBatch> tap = batch -> {};
@@ -89,6 +90,17 @@ public final class VirtualDisk {
     /** Sets whether the disk is full; then every batch fails. */
     public void setFull(boolean full) {
         isFull = full;
+    }
+
+    /** Sets whether every read and scan fails with an I/O error. The data stays intact, and writes continue. */
+    public void setUnreadable(boolean unreadable) {
+        isUnreadable = unreadable;
+    }
+
+    void checkReadable() {
+        if (isUnreadable) {
+            throw new StorageException("a virtual disk reports an input/output error", null);
+        }
     }
 
     public boolean isHung() {

@@ -1,13 +1,15 @@
 package io.dynamo.testkit.internal;
 
 import io.dynamo.internal.runtime.NodeRuntime;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the tasks of one incarnation of a node (one process, from start to stop) in virtual time. The tasks are dropped
@@ -25,8 +27,10 @@ public final class VirtualRuntime implements NodeRuntime {
     private boolean alive = true;
     private long pausedUntilNanos;
     private long diskThreadLagNanos;
-    private boolean hangsNextDiskTask;
-    private @Nullable Runnable hungDiskTask;
+    private LongSupplier readNanos = () -> 0;
+    private long chargedNanos;
+    private int diskTasksToHang;
+    private final List<Runnable> hungDiskTasks = new ArrayList<>();
 
     /** Creates a runtime. The name identifies the node and its incarnation, and selects the random streams. */
     public VirtualRuntime(VirtualScheduler scheduler, String name, VirtualClock clock) {
@@ -60,9 +64,8 @@ public final class VirtualRuntime implements NodeRuntime {
 
     @Override
     public void executeBlocking(Runnable task) {
-        if (hangsNextDiskTask) {
-            hangsNextDiskTask = false;
-            hungDiskTask = task;
+        if (hungDiskTasks.size() < diskTasksToHang) {
+            hungDiskTasks.add(task);
         } else {
             scheduler.at(scheduler.nowNanos() + diskThreadLagNanos + interleaving.below(JITTER_NANOS_MAX), this, task);
         }
@@ -73,18 +76,27 @@ public final class VirtualRuntime implements NodeRuntime {
         diskThreadLagNanos = nanos;
     }
 
-    /** Holds back the next task that may wait for the disk, as if its first read did not return. */
-    void hangNextDiskTask() {
-        hangsNextDiskTask = true;
+    /** Sets how long each step of a task seems to take, as measured by {@link #taskNanos}. */
+    public void chargeReads(LongSupplier nanos) {
+        readNanos = nanos;
+    }
+
+    @Override
+    public long taskNanos() {
+        chargedNanos += readNanos.getAsLong();
+        return nanoTime() + chargedNanos;
+    }
+
+    /** Holds back the next tasks that may wait for the disk, as if their first reads did not return. */
+    void hangDiskTasks(int count) {
+        diskTasksToHang = count;
     }
 
     void endReadFaults() {
         diskThreadLagNanos = 0;
-        hangsNextDiskTask = false;
-        if (hungDiskTask != null) {
-            execute(hungDiskTask);
-            hungDiskTask = null;
-        }
+        diskTasksToHang = 0;
+        hungDiskTasks.forEach(this::execute);
+        hungDiskTasks.clear();
     }
 
     @Override
