@@ -245,13 +245,14 @@ final class KeyRestore {
                     if (effect == Effect.KEPT) { // changeUnlessKept has aborted the update
                         return DONE;
                     }
-                    if (!isRefusal(failure.getCause()) && !(failure.getCause() instanceof ValueException)) {
+                    Throwable cause = failure.getCause();
+                    if (!(cause instanceof LimitExceededException || cause instanceof ValueException)) {
                         return CompletableFuture.failedStage(failure);
                     }
                     if (isAhead) {
                         throw new IllegalArgumentException(
                                 "its document is ahead of this cluster's time, and cannot be written as a change: "
-                                        + failure.getCause());
+                                        + cause);
                     }
                     documentRestore = null;
                     uncertainWriteId = null;

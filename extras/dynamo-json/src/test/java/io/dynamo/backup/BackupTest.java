@@ -16,8 +16,10 @@ import io.dynamo.api.LocalCluster;
 import io.dynamo.api.Option;
 import io.dynamo.api.Store;
 import io.dynamo.api.UnavailableException;
+import io.dynamo.api.admin.ClusterAdmin;
 import io.dynamo.api.admin.MembershipChange;
 import io.dynamo.api.admin.StoreQuorum;
+import io.dynamo.api.document.Document;
 import io.dynamo.json.Counters;
 import java.io.IOException;
 import java.io.InputStream;
@@ -33,9 +35,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -47,6 +52,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what a backup contains, and what it does while a member is down. */
 class BackupTest {
@@ -331,8 +338,7 @@ class BackupTest {
                 }
                 return result;
             };
-            Backup backup = Backup.of((Dynamo)
-                    Proxy.newProxyInstance(Dynamo.class.getClassLoader(), new Class<?>[] {Dynamo.class}, interrupting));
+            Backup backup = Backup.of(proxy(Dynamo.class, interrupting));
 
             assertThatThrownBy(() -> backup.writeTo(file)).isInstanceOf(InterruptedIOException.class);
             assertThat(Thread.interrupted()).isTrue();
@@ -370,6 +376,54 @@ class BackupTest {
                 assertThat(store(a, name).get("k").siblings()).containsExactly(bytes("saved"));
             });
         }
+    }
+
+    @ParameterizedTest
+    @Tag("deep")
+    @ValueSource(booleans = {false, true})
+    void restore_ofACounter_whileNIsLowered_stops_andMergesWithAnUpdateWhenRunAgain(boolean isRaisedAgain)
+            throws IOException {
+        try (LocalCluster cluster = cluster(3)) {
+            Dynamo a = cluster.node("a");
+            Counters counters = Counters.open(a, "likes");
+            counters.add("k", 10);
+            Backup.of(a).writeTo(file);
+            counters.add("k", 1_000);
+            // The restore reads N, and then the members. N falls between the two, and rises before they are read again.
+            Deque<StoreQuorum> changes = new ArrayDeque<>(List.of(new StoreQuorum("likes", 1, 1, 1)));
+            if (isRaisedAgain) {
+                changes.add(new StoreQuorum("likes", 3, 3, 1));
+            }
+            ClusterAdmin admin = proxy(ClusterAdmin.class, (proxy, method, arguments) -> {
+                if (method.getName().equals("members") && !changes.isEmpty()) {
+                    a.admin().change(changes.remove()).toCompletableFuture().join();
+                }
+                return method.invoke(a.admin(), arguments);
+            });
+            Dynamo changing = proxy(
+                    Dynamo.class,
+                    (proxy, method, arguments) ->
+                            method.getName().equals("admin") ? admin : method.invoke(a, arguments));
+            Restore restore = Restore.from(file).store("likes").overwrite();
+
+            assertThatThrownBy(() -> restore.into(changing))
+                    .isInstanceOf(UnavailableException.class)
+                    .hasMessageContainingAll("likes/k", "pr = 2", "run it again");
+            assertThat(changes).isEmpty();
+
+            // An increment reads the counter before the second restore, and writes it afterwards.
+            List<Restore.Summary> summaries = new ArrayList<>();
+            a.store("likes", Document.CODEC, Document.RECONCILER).update("k", old -> {
+                assertThatNoException().isThrownBy(() -> summaries.add(restore.into(a)));
+                return Optional.of(old.orElseThrow().add(Document.path("", "count"), 1));
+            });
+            assertThat(summaries).map(Restore.Summary::keys).containsExactly(Map.of(Restore.Effect.REPLACED, 1L));
+            assertThat(counters.get("k")).isEqualTo(11);
+        }
+    }
+
+    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }
 
     private static void lowerN(Dynamo node, StoreQuorum quorum) {
