@@ -181,6 +181,10 @@ public final class Joining implements Transport.Receiver {
             failAsRefused("a running cluster expects its member " + expectedId + " at this address: set node.id = "
                     + expectedId + ", or use another address");
         } else if (obstacle.isEmpty()) {
+            LOG.warn(
+                    "node {}: bootstrapping a new, empty cluster, because no seed has data. Unless this is the"
+                            + " first start, stop all nodes and check that their volumes are mounted",
+                    settings.nodeId());
             joined.complete(initialState(initialMembers));
         } else {
             failAsRefused(obstacle);

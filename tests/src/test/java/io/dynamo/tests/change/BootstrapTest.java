@@ -9,9 +9,13 @@ import io.dynamo.api.Option;
 import io.dynamo.api.admin.MembershipChange;
 import io.dynamo.testkit.internal.VirtualHosts;
 import io.dynamo.tests.scripted.TestEngine;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,6 +76,32 @@ class BootstrapTest {
 
         disks.kill("host");
         disks.start("a", 1);
+        disks.assertWhole();
+    }
+
+    @Test
+    void allVolumesUnmounted_warnsOfTheNewCluster_andTheDataReturnsWithTheVolumes() {
+        disks.startAll(3, 1);
+        disks.write("a", 10);
+        disks.stop("a", "b", "c");
+        var volumes = Map.copyOf(disks.engines);
+        disks.engines.clear();
+
+        PrintStream before = System.err;
+        ByteArrayOutputStream log = new ByteArrayOutputStream();
+        System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));
+        try {
+            disks.startAll(3, 1);
+            disks.stop("a", "b", "c");
+            disks.engines.putAll(volumes);
+            disks.startAll(3, 1);
+        } finally {
+            System.setErr(before);
+        }
+
+        assertThat(log.toString(StandardCharsets.UTF_8))
+                .containsOnlyOnce("a new, empty cluster")
+                .containsPattern("WARN.*node a: bootstrapping a new, empty cluster.*volumes");
         disks.assertWhole();
     }
 
