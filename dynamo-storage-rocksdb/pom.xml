@@ -27,6 +27,11 @@
       <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-simple</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.dynamo</groupId>
       <artifactId>dynamo-testkit</artifactId>
       <scope>test</scope>

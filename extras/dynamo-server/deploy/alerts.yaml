@@ -79,10 +79,10 @@ groups:
           runbook: docs/monitoring.md#dynamorequestsshed
 
       - alert: DynamoStorageFailed
-        expr: dynamo_failed == 1 or dynamo_storage_damaged == 1
+        expr: dynamo_failed == 1 or dynamo_storage_damaged == 1 or delta(dynamo_storage_io_errors[15m]) > 0
         labels: { severity: critical }
         annotations:
-          summary: "The storage of node {{ $labels.node }} has failed or is damaged, or the node has stopped itself."
+          summary: "The storage of node {{ $labels.node }} has failed, is damaged or has I/O errors, or the node has stopped itself."
           runbook: docs/monitoring.md#dynamostoragefailed
 
       - alert: DynamoStorageUnwritable

@@ -111,6 +111,15 @@ tests:
       - { expr: *firing, eval_time: 1m, exp_samples: [{ labels: '{alertname="DynamoStorageFailed", node="a"}', value: 1 }] }
       - { expr: *firing, eval_time: 2m, exp_samples: [{ labels: '{alertname="DynamoStorageFailed", node="c"}', value: 1 }] }
 
+  - interval: 1m
+    input_series:
+      - *serving
+      - { series: 'dynamo_storage_io_errors{node="a"}', values: 0 0 3x20 }
+    promql_expr_test:
+      - { expr: *firing, eval_time: 1m }
+      - { expr: *firing, eval_time: 2m, exp_samples: [{ labels: '{alertname="DynamoStorageFailed", node="a"}', value: 1 }] }
+      - { expr: *firing, eval_time: 18m }
+
   # An attempt that is retried passes.
   - interval: 1m
     input_series:

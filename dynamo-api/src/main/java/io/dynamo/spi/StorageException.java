@@ -34,7 +34,7 @@ public final class StorageException extends RuntimeException {
 
     /**
      * {@return an exception for stored bytes that are corrupt or missing} The node may discard such data, so never use
-     * it for a transient failure, such as a lack of file handles.
+     * it for a transient failure, such as an I/O error or a lack of file handles.
      *
      * @param message what failed, and where
      * @param cause the underlying failure, if any

@@ -17,6 +17,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.rocksdb.AbstractNativeReference;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -37,9 +39,13 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.Statistics;
 import org.rocksdb.WALRecoveryMode;
 import org.rocksdb.WriteOptions;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Opens a RocksDB database and owns its native objects, which it releases in reverse order of their creation. */
 final class NativeDatabase {
+
+    private static final Logger LOG = LoggerFactory.getLogger(NativeDatabase.class);
 
     private static final int BLOOM_BITS_PER_KEY = 10;
     /** The key under which {@link #sequenceBase} is stored, in RocksDB's otherwise unused default column family. */
@@ -66,6 +72,10 @@ final class NativeDatabase {
     private final List<ColumnFamilyHandle> openedHandles = new ArrayList<>();
     private final RocksDB db;
     private final Path path;
+    // The minute of the last I/O error. Only the first one of each minute is logged.
+    private final AtomicLong loggedMinute = new AtomicLong(Long.MIN_VALUE);
+
+    final AtomicLong ioErrors = new AtomicLong();
 
     /** Completes with the first damage that is found. */
     final CompletableFuture<StorageException> damage = new CompletableFuture<>();
@@ -79,7 +89,7 @@ final class NativeDatabase {
     final WriteOptions syncedWriteOptions;
     final WriteOptions bufferedWriteOptions;
 
-    private NativeDatabase(RocksDbSettings settings, boolean create) throws RocksDBException {
+    private NativeDatabase(RocksDbSettings settings, boolean create, long synced) throws RocksDBException {
         path = settings.path();
         long diskBytes = path.toFile().getTotalSpace(); // 0 if unknown
         compactionSpaceBytes = diskBytes > 0 ? diskBytes / DISK_SHARE_DIVISOR : Long.MAX_VALUE;
@@ -100,7 +110,7 @@ final class NativeDatabase {
                 byte[] name = nameOf(space).getBytes(StandardCharsets.UTF_8);
                 families.add(new ColumnFamilyDescriptor(name, closeOnRelease(familyOptions(settings, space, bloom))));
             }
-            db = RocksDB.open(options, settings.database().toString(), families, openedHandles);
+            db = openDatabase(options, settings.database().toString(), families, synced);
             // RocksDB returns the handles in the order of the descriptors; the first is the default family.
             int next = 1;
             for (KeySpace space : KeySpace.values()) {
@@ -119,18 +129,46 @@ final class NativeDatabase {
      * @param reading the content of the {@link SequenceFile}, whose last sequence number is 0 until the first write
      */
     static NativeDatabase open(RocksDbSettings settings, Reading reading) throws RocksDBException {
-        return new NativeDatabase(settings, /* create= */ reading.last() == 0);
+        return new NativeDatabase(settings, /* create= */ reading.last() == 0, reading.synced());
+    }
+
+    /**
+     * Opens RocksDB. A power failure can leave the unsynced end of the log partly written, which RocksDB takes for
+     * damage. A bad record therefore ends the log, provided that all synced changes come before it (ADR 0013).
+     */
+    private RocksDB openDatabase(
+            DBOptions options, String directory, List<ColumnFamilyDescriptor> families, long synced)
+            throws RocksDBException {
+        try {
+            return RocksDB.open(options, directory, families, openedHandles);
+        } catch (RocksDBException e) {
+            if (!RocksDbErrors.mayBeTornLog(e)) {
+                throw e;
+            }
+            options.setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery);
+            if (LogReplay.lastSequence(options, directory, families) < synced) {
+                throw e;
+            }
+            LOG.warn("the log in {} ends in an incomplete write, as after a power failure: {}", path, e.getMessage());
+            return RocksDB.open(options, directory, families, openedHandles);
+        }
     }
 
     RocksDB db() {
         return db;
     }
 
-    /** Converts the failure of a RocksDB call into an exception, and completes {@link #damage} if it is damage. */
+    /** Converts the failure of a RocksDB call into an exception, and reports it if it is damage or an I/O error. */
     StorageException recordFailure(String action, Throwable cause) {
         StorageException failure = RocksDbErrors.failed(action, path, cause);
         if (failure.isDamage()) {
             damage.complete(failure);
+        } else if (RocksDbErrors.isIoError(cause)) {
+            ioErrors.incrementAndGet();
+            long minute = TimeUnit.NANOSECONDS.toMinutes(System.nanoTime());
+            if (loggedMinute.getAndSet(minute) != minute) {
+                LOG.error("{}", failure.getMessage());
+            }
         }
         return failure;
     }

@@ -56,6 +56,7 @@ final class RocksDbStatistics {
                         .mapToLong(name -> stats.getOrDefault(name, 0L))
                         .sum());
         stats.put("background.errors", property(database, KeySpace.META, "background-errors"));
+        stats.put("io.errors", database.ioErrors.get());
         stats.put("block.cache.bytes", database.cache.getUsage());
         stats.put("sequence", database.db().getLatestSequenceNumber());
     }

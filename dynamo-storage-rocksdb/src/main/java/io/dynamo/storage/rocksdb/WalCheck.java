@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 
 /**
  * Checks the record headers of RocksDB's write-ahead logs before RocksDB reads them. A flipped bit can give a record a
@@ -71,8 +72,19 @@ final class WalCheck {
                                 + ", which this engine never writes: the file is damaged",
                         null);
             }
-            offset += HEADER_BYTES + Short.toUnsignedInt(block.getShort(offset + LENGTH_OFFSET));
+            int end = offset + HEADER_BYTES + Short.toUnsignedInt(block.getShort(offset + LENGTH_OFFSET));
+            if (end > length || block.getInt(offset) != checksum(block, offset + TYPE_OFFSET, end)) {
+                return; // RocksDB skips the rest of the block too, where any byte might be mistaken for a header
+            }
+            offset = end;
         }
+    }
+
+    /** Returns a checksum in the masked form that RocksDB stores. */
+    private static int checksum(ByteBuffer block, int from, int to) {
+        CRC32C crc = new CRC32C();
+        crc.update(block.slice(from, to - from));
+        return Integer.rotateRight((int) crc.getValue(), 15) + 0xa282ead8;
     }
 
     /**

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
 
 class RocksDbErrorsTest {
 
@@ -60,8 +61,27 @@ class RocksDbErrorsTest {
         assertThat(isDamage).accepts(opening + ": Datei oder Verzeichnis nicht gefunden");
 
         Files.createFile(file);
-        assertThat(isDamage)
-                .rejects(opening + ": Zu viele offene Dateien")
-                .accepts("While pread offset 0 len 53: " + file + ": Eingabe-/Ausgabefehler");
+        assertThat(isDamage).rejects(opening + ": Zu viele offene Dateien");
+    }
+
+    @Test
+    void ioError_thatRocksDbReportsAsCorruption_isNotDamage() {
+        String error = "Can't access /7.sst: IO error: while stat a file for size: 7.sst: Input/output error";
+        Status status = new Status(Status.Code.Corruption, Status.SubCode.None, error);
+        assertThat(RocksDbErrors.failed("opening", Path.of("data"), new RocksDBException(error, status))
+                        .isDamage())
+                .isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "While pread offset 0 len 53: 7.sst: Eingabe-/Ausgabefehler",
+                "While fdatasync: 7.log: Input/output error"
+            })
+    void ioError_isNotDamage(String error) {
+        assertThat(RocksDbErrors.failed("read", Path.of("data"), new RocksDBException(error))
+                        .isDamage())
+                .isFalse();
     }
 }
