@@ -118,6 +118,14 @@ groups:
           summary: "The clock of node {{ $labels.node }} differs from the others."
           runbook: docs/monitoring.md#dynamoclockskewed
 
+      - alert: DynamoCertificateExpiring
+        # Lower the threshold if your certificates are renewed less than a week before they expire.
+        expr: dynamo_certificate_remaining_seconds < 7 * 86400
+        labels: { severity: warning }
+        annotations:
+          summary: "The certificate that node {{ $labels.node }} uses has {{ $value | humanizeDuration }} left."
+          runbook: docs/monitoring.md#dynamocertificateexpiring
+
       # These two need "dynamo monitor-backups".
       - alert: DynamoBackupFailed
         expr: dynamo_backup_failed == 1

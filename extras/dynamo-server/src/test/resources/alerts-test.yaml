@@ -172,3 +172,14 @@ tests:
     promql_expr_test:
       - { expr: *firing, eval_time: 4m }
       - { expr: *firing, eval_time: 5m, exp_samples: [{ labels: '{alertname="DynamoStorageOverloaded", node="a"}', value: 1 }] }
+
+  # Node a has a week left after one minute, and is then renewed. Node b does not use TLS.
+  - interval: 1m
+    input_series:
+      - *serving
+      - { series: 'dynamo_certificate_remaining_seconds{node="a"}', values: 604860-60x2 31536000 }
+      - { series: 'dynamo_certificate_remaining_seconds{node="b"}', values: NaN NaN NaN NaN }
+    promql_expr_test:
+      - { expr: *firing, eval_time: 1m }
+      - { expr: *firing, eval_time: 2m, exp_samples: [{ labels: '{alertname="DynamoCertificateExpiring", node="a"}', value: 1 }] }
+      - { expr: *firing, eval_time: 3m }

@@ -1,6 +1,8 @@
 package io.dynamo.spi;
 
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Carries {@linkplain Frame frames} between nodes, without acknowledgement. A frame may be lost, duplicated or
@@ -55,6 +57,15 @@ public interface Transport extends AutoCloseable {
      */
     default boolean isAuthenticated() {
         return false;
+    }
+
+    /**
+     * Returns when the certificate that this transport currently presents expires, for the node's metrics.
+     *
+     * @return the time; empty if the transport uses no certificate
+     */
+    default Optional<Instant> certificateExpiry() {
+        return Optional.empty();
     }
 
     /**

@@ -4,6 +4,8 @@ import io.dynamo.spi.Address;
 import io.dynamo.spi.ClientService;
 import io.dynamo.spi.Frame;
 import io.dynamo.spi.Transport;
+import java.time.Instant;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /** Simulates network partitions in a local cluster by refusing frames to unreachable nodes. Clients are unaffected. */
@@ -22,6 +24,11 @@ record PartitionedTransport(Transport inner, Predicate<Address> reachable) imple
     @Override
     public String problem(Address to) {
         return reachable.test(to) ? inner.problem(to) : "network partition by LocalCluster.isolate";
+    }
+
+    @Override
+    public Optional<Instant> certificateExpiry() {
+        return inner.certificateExpiry();
     }
 
     @Override

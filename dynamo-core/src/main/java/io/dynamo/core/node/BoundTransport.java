@@ -3,6 +3,8 @@ package io.dynamo.core.node;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.Frame;
 import io.dynamo.spi.Transport;
+import java.time.Instant;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,6 +77,11 @@ public final class BoundTransport {
         @Override
         public String problem(Address to) {
             return "this node is isolated: " + ISOLATED;
+        }
+
+        @Override
+        public Optional<Instant> certificateExpiry() {
+            return transport.certificateExpiry();
         }
 
         @Override

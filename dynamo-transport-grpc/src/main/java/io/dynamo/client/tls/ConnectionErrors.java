@@ -79,6 +79,10 @@ public final class ConnectionErrors {
                 .orElse(detail);
     }
 
+    static boolean isUnknownAuthority(@Nullable Throwable failure) {
+        return Cause.UNKNOWN_CA.explains(failure);
+    }
+
     /** Returns why a caller has presented no certificate; empty if its handshake did not fail for that reason. */
     public static Optional<String> missingCertificate(@Nullable Throwable failure) {
         return Stream.of(Cause.PLAINTEXT, Cause.NO_CERTIFICATE)

@@ -29,6 +29,7 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Trusts the certificates that the authorities in a PEM file have signed, unless a revocation list in that file names
@@ -80,7 +81,7 @@ public final class TrustFile extends X509ExtendedTrustManager {
      * Reads the file again; if that fails, its previous content stays in use. Then closes each connection whose
      * certificate has expired or is no longer trusted.
      */
-    public void reload() throws GeneralSecurityException {
+    void reload() throws GeneralSecurityException {
         try {
             content = read();
         } finally {
@@ -112,6 +113,17 @@ public final class TrustFile extends X509ExtendedTrustManager {
             return true;
         } catch (SSLPeerUnverifiedException | CertificateException e) {
             return false;
+        }
+    }
+
+    /** Returns why a node with this file would refuse a caller's chain, or null if it would not. */
+    @Nullable
+    CertificateException refusal(X509Certificate[] chain) {
+        try {
+            check(chain, authorities -> authorities.checkClientTrusted(chain, ANY_EXCHANGE));
+            return null;
+        } catch (CertificateException e) {
+            return e;
         }
     }
 

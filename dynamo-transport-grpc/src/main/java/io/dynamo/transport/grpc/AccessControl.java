@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
-import javax.naming.InvalidNameException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -100,7 +99,7 @@ final class AccessControl extends ServerTransportFilter implements ServerInterce
     private static List<String> names(SSLSession session) {
         try {
             return PeerCertificate.names(session);
-        } catch (SSLPeerUnverifiedException | CertificateParsingException | InvalidNameException e) {
+        } catch (SSLPeerUnverifiedException | CertificateParsingException e) {
             return List.of();
         }
     }

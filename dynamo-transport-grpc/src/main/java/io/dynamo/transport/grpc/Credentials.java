@@ -2,7 +2,7 @@ package io.dynamo.transport.grpc;
 
 import io.dynamo.api.ConfigException;
 import io.dynamo.client.tls.ConnectionErrors;
-import io.dynamo.client.tls.PemFiles;
+import io.dynamo.client.tls.OwnCertificate;
 import io.dynamo.client.tls.TrustFile;
 import io.grpc.Attributes;
 import io.grpc.ChannelCredentials;
@@ -15,10 +15,11 @@ import io.grpc.TlsChannelCredentials;
 import io.grpc.TlsServerCredentials;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
-import io.grpc.util.AdvancedTlsX509KeyManager;
 import java.security.GeneralSecurityException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
@@ -33,8 +34,7 @@ final class Credentials {
     private static final int REASON_CHARS_MAX = 300;
     private static final String SECTION = "transport.grpc.tls";
 
-    private final GrpcSettings.Tls files;
-    private final @Nullable AdvancedTlsX509KeyManager key; // null without TLS
+    private final @Nullable OwnCertificate own; // null without TLS
     private final @Nullable TrustFile trust; // null without TLS
     private final LogOnce log;
     private final LogOnce callers; // logs refused callers, with a rate limit of its own
@@ -44,19 +44,19 @@ final class Credentials {
      *
      * @throws ConfigException if one of them cannot be read
      */
-    Credentials(GrpcSettings.Tls files, LogOnce log, LogOnce callers) {
-        this.files = files;
+    Credentials(GrpcSettings settings, String node, LogOnce log, LogOnce callers) {
+        GrpcSettings.Tls files = settings.tls();
         this.log = log;
         this.callers = callers;
 
         if (!files.enabled()) {
-            key = null;
+            own = null;
             trust = null;
             return;
         }
         try {
-            key = new AdvancedTlsX509KeyManager();
-            PemFiles.loadKey(key, SECTION, files.cert(), files.key());
+            own = new OwnCertificate(
+                    SECTION, files.cert(), files.key(), PeerCertificate.requirements(node, settings.host()));
             trust = new TrustFile(
                     SECTION + ".trust", files.trust(), (subject, why) -> logRefusal(callers, subject, why));
         } catch (GeneralSecurityException e) {
@@ -65,11 +65,11 @@ final class Credentials {
     }
 
     ServerCredentials server() {
-        if (key == null || trust == null) {
+        if (own == null || trust == null) {
             return InsecureServerCredentials.create();
         }
         return TlsServerCredentials.newBuilder()
-                .keyManager(key)
+                .keyManager(own.manager())
                 .trustManager(trust)
                 .clientAuth(TlsServerCredentials.ClientAuth.REQUIRE)
                 .build();
@@ -110,30 +110,24 @@ final class Credentials {
     }
 
     ChannelCredentials client() {
-        if (key == null || trust == null) {
+        if (own == null || trust == null) {
             return InsecureChannelCredentials.create();
         }
         return TlsChannelCredentials.newBuilder()
-                .keyManager(key)
+                .keyManager(own.manager())
                 .trustManager(trust)
                 .build();
     }
 
-    /** Reads the files again. If that fails, logs it and keeps the previous certificates. */
+    /** Reads the files again. If one is unusable, logs that and keeps its previous content. */
     void reload() {
-        if (key == null || trust == null) {
-            return;
+        if (own != null && trust != null) {
+            own.reload(trust, (setting, warning) -> log.log(Level.WARN, setting, warning));
         }
-        try {
-            trust.reload();
-            PemFiles.loadKey(key, SECTION, files.cert(), files.key());
-            log.reset("tls");
-        } catch (GeneralSecurityException | RuntimeException e) {
-            log.log(
-                    Level.WARN,
-                    "tls",
-                    "cannot reload the certificates, the previous ones stay in use: " + e.getMessage());
-        }
+    }
+
+    Optional<Instant> expiry() {
+        return Optional.ofNullable(own).map(OwnCertificate::expiry);
     }
 
     /** Logs all refused certificates under one rate limit, because untrusted callers can vary the names in them. */

@@ -5,7 +5,9 @@ import io.dynamo.spi.ClientService;
 import io.dynamo.spi.Frame;
 import io.dynamo.spi.Transport;
 import io.dynamo.spi.TransportProvider.Identity;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -74,6 +76,11 @@ final class GrpcTransport implements Transport {
     @Override
     public boolean isAuthenticated() {
         return settings.tls().enabled();
+    }
+
+    @Override
+    public Optional<Instant> certificateExpiry() {
+        return Optional.ofNullable(endpoint).flatMap(GrpcEndpoint::certificateExpiry);
     }
 
     @Override

@@ -293,9 +293,10 @@ class GrpcTlsIT {
     void oldConnection_isReplacedUsingTheCurrentCertificate() throws Exception {
         Path cert = Files.copy(a.cert(), folder.resolve("aging.cert.pem"));
         Path key = Files.copy(a.key(), folder.resolve("aging.key.pem"));
+        Path wider = Certificates.trust(folder.resolve("wider.pem"), a, b, stranger);
         String[] quick = {"tls.reload", "100ms", "tls.max-age", "500ms"};
         try (CapturedLog log = new CapturedLog();
-                GrpcTransport caller = open("a", new Certificates(cert, key), trust, quick);
+                GrpcTransport caller = open("a", new Certificates(cert, key), wider, quick);
                 GrpcTransport server = open("b", b, trust)) {
             Traffic traffic = new Traffic();
             caller.start(frame -> {});

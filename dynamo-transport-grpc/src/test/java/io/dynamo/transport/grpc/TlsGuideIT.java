@@ -12,6 +12,7 @@ import io.dynamo.api.DynamoNode;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.client.DynamoClient;
+import io.dynamo.client.tls.OwnCertificate;
 import io.dynamo.client.tls.TrustFile;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.Frame;
@@ -20,9 +21,10 @@ import io.dynamo.testsupport.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -138,13 +140,17 @@ class TlsGuideIT {
     void trustFile_cutShort_isNotUsed() throws Exception {
         follow("Withdraw");
         Path trust = folder.resolve("trust.pem");
+        OwnCertificate own = new OwnCertificate("tls", file("shop/cert.pem"), file("shop/key.pem"), Map.of());
         TrustFile read = new TrustFile("tls.trust", trust.toString(), (subject, why) -> {});
         String whole = Files.readString(trust);
 
         for (String rest : List.of("", whole.substring(0, whole.length() - 100))) {
             Files.writeString(trust, rest);
 
-            assertThatThrownBy(read::reload).isInstanceOf(GeneralSecurityException.class);
+            List<String> warnings = new ArrayList<>();
+            own.reload(read, (setting, warning) -> warnings.add(warning));
+
+            assertThat(warnings).singleElement().asString().contains("tls.trust = " + trust + " cannot be parsed");
             assertThat(read.getAcceptedIssuers()).hasSize(1);
         }
     }

@@ -7,9 +7,11 @@ import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.LocalCluster;
 import io.dynamo.api.Reconciler;
+import io.dynamo.metrics.NodeMetrics;
 import io.dynamo.testsupport.ChildProcess;
 import io.dynamo.testsupport.ContinuousIntegration;
 import io.dynamo.testsupport.FreePorts;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,6 +71,27 @@ class MonitoringIT {
         Files.writeString(directory.resolve("metrics.txt"), metrics);
 
         run("sh", "-c", "promtool check metrics < metrics.txt");
+    }
+
+    @Test
+    void certificateGauge_isTheTimeLeft_orNanWithoutTls() throws IOException {
+        run("sh", "-c", "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=a -days 3 -keyout key.pem -out cert.pem");
+        DynamoConfig config = DynamoConfig.of(Map.of("storage.engine", "memory", "transport.type", "grpc"))
+                .with("cluster.secret", "a shared secret")
+                .with("transport.grpc.port", FreePorts.inARow(1))
+                .with("transport.grpc.tls.cert", directory.resolve("cert.pem"))
+                .with("transport.grpc.tls.key", directory.resolve("key.pem"))
+                .with("transport.grpc.tls.trust", directory.resolve("cert.pem"));
+        try (DynamoNode node = DynamoNode.open(config)) {
+            SimpleMeterRegistry registry = new SimpleMeterRegistry();
+            new NodeMetrics(node).bindTo(registry);
+
+            assertThat(registry.get("dynamo.certificate.remaining-seconds")
+                            .gauge()
+                            .value())
+                    .isBetween(2 * 86_400.0, 3 * 86_400.0);
+        }
+        assertThat(metrics).contains("dynamo_certificate_remaining_seconds{node=\"a\"} NaN");
     }
 
     @Test
