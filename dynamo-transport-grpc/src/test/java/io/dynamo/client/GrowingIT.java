@@ -8,6 +8,7 @@ import io.dynamo.api.Context;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoException;
 import io.dynamo.api.DynamoNode;
+import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
@@ -331,12 +332,38 @@ class GrowingIT {
     }
 
     @Test
+    @Tag("deep")
+    void nodeWithLowerLimits_copiesStoresAndServesLargerRecords() {
+        String key = "k".repeat(2_000);
+        String value = "v".repeat(5_000_000);
+        String limits = "limits.key 2KiB limits.value 5MiB limits.siblings-bytes 12MiB cluster.partitions 4";
+        try (Clusters one = Clusters.open(2, limits.split(" "))) {
+            Store<String> large = one.cluster().node("a").store("notes", Codec.utf8(), Reconciler.siblings());
+            large.put(key, value, Context.none());
+            try (DynamoNode c = join("c", one.seed("a"), "cluster.partitions", "4")) {
+                awaitMembers(c, "a", "b", "c");
+                Store<String> notes = c.store("notes", Codec.utf8(), Reconciler.siblings());
+                large.put(key, "second" + value, Context.none(), Option.w(3));
+
+                assertThat(notes.get(key, Option.r(1)).siblings()).hasSize(2);
+                try (DynamoClient client = DynamoClient.connect(one.seed("a"))) {
+                    Store<String> remote = client.store("notes", Codec.utf8(), Reconciler.siblings());
+                    // The replicas take turns.
+                    for (int i = 0; i < 6; i++) {
+                        assertThat(remote.get(key).siblings()).hasSize(2);
+                    }
+                }
+            }
+        }
+    }
+
+    @Test
     @Tag("nightly")
     void refusedJoin_reportsTheReason() {
         try (Clusters one = Clusters.open(2)) {
             assertThatThrownBy(() -> join("b", one.seed("a"))).hasMessageContaining("give each node its own node.id");
-            assertThatThrownBy(() -> join("c", one.seed("a"), "limits.value", "2MiB"))
-                    .hasMessageContaining("node c was refused: different configuration: limits.value");
+            assertThatThrownBy(() -> join("c", one.seed("a"), "message.lifetime", "30s"))
+                    .hasMessageContaining("node c was refused: different configuration: message.lifetime");
 
             assertThatThrownBy(() -> join("a", one.seed("a"))).hasMessageContaining("give each node its own node.id");
             assertThatThrownBy(() -> join("b", "db1.example.org:7101"))

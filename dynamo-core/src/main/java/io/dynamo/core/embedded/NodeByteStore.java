@@ -65,6 +65,9 @@ import java.util.stream.IntStream;
  */
 final class NodeByteStore implements ByteStore {
 
+    /** The highest {@code limits.key}. A key that was stored under a higher limit can still be read and deleted. */
+    private static final int STORED_KEY_BYTES_MAX = 32 << 10;
+
     private final NodeCore node;
     private final NodeSettings settings;
     private final String store;
@@ -237,7 +240,7 @@ final class NodeByteStore implements ByteStore {
 
     @Override
     public CompletableFuture<WriteResult> write(String key, Write write, RequestOptions options, long leftNanos) {
-        byte[] keyBytes = encodeKey(key);
+        byte[] keyBytes = encodeKey(key, write);
         WritePlan plan = resolver.write(options, leftNanos);
         checkWrite(key, write);
         long generation = node.stores().generation(store);
@@ -299,7 +302,7 @@ final class NodeByteStore implements ByteStore {
         long generation = node.stores().generation(store);
         List<Map.Entry<StoredKey, WriteCommand>> commands = new ArrayList<>();
         for (Put put : puts) {
-            byte[] key = encodeKey(put.key());
+            byte[] key = encodeKey(put.key(), put.write());
             checkWrite(put.key(), put.write());
             commands.add(Map.entry(node.storedKeyOf(store, key), command(generation, key, put.write(), options)));
         }
@@ -413,9 +416,19 @@ final class NodeByteStore implements ByteStore {
     }
 
     private byte[] encodeKey(String key) {
+        return encodeKey(key, STORED_KEY_BYTES_MAX);
+    }
+
+    private byte[] encodeKey(String key, Write write) {
+        return encodeKey(
+                key,
+                write.value() == null ? STORED_KEY_BYTES_MAX : settings.limits().keyBytesMax());
+    }
+
+    private byte[] encodeKey(String key, int refusedAbove) {
         byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
-        int max = settings.limits().keyBytesMax();
-        if (bytes.length > max) {
+        if (bytes.length > refusedAbove) {
+            int max = settings.limits().keyBytesMax();
             throw new IllegalArgumentException("a key of " + bytes.length + " bytes in store " + store + "; 1 to " + max
                     + " bytes (limits.key) are allowed");
         }

@@ -3,6 +3,8 @@ package io.dynamo.core.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.DynamoConfig;
+import io.dynamo.core.link.SharedSettings;
+import io.dynamo.core.wire.MembershipProtocol.Heartbeat;
 import io.dynamo.spi.SettingDeclaration;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Checks the reference files, and the tables of docs/configuration.md. {@code -Ddynamo.docs.write=true} rewrites the tables. */
@@ -55,6 +58,25 @@ final class ReferenceTest {
         assertThat(ALL)
                 .allMatch(one ->
                         one.defaultValue() == null || one.defaultValue().isEmpty() || one.allows(one.defaultValue()));
+    }
+
+    /** A node whose shared settings differ is shut out, so a rolling restart would stop the cluster. */
+    @Test
+    void settingsThatARollingRestartCannotChange_areMarked() {
+        Stream<String> shared = SharedSettings.of(
+                        SettingsReader.read(DynamoConfig.empty()).node())
+                .stream()
+                .map(Heartbeat.Setting::name)
+                .filter(name -> !name.equals("ring.hash")); // a constant
+        Stream<String> recorded =
+                Stream.of("node.id", "node.weight", "node.zone", "cluster.name", "stores.NAME.n", "stores.NAME.mode");
+        Stream<String> neededToConnect = Stream.of("cluster.secret", "transport.type", "transport.grpc.tls.cert");
+
+        assertThat(ALL)
+                .filteredOn(one -> one.meaning().contains("A rolling restart cannot"))
+                .extracting(SettingDeclaration::name)
+                .containsExactlyInAnyOrderElementsOf(Stream.concat(shared, Stream.concat(recorded, neededToConnect))
+                        .toList());
     }
 
     /** A misspelt range would allow any text. */

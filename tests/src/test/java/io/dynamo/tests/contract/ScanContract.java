@@ -125,7 +125,7 @@ abstract class ScanContract extends StoreFixture {
                         () -> store.scan("{a}", Option.after("{b}1")),
                 "after is empty", () -> store.scan("", Option.after("")),
                 "an unpaired surrogate", () -> store.scan("\ud800"),
-                "limits.key", () -> store.scan("x".repeat(2_000)).findAny(),
+                "limits.key", () -> store.scan("x".repeat(40_000)).findAny(),
                 "r = 6", () -> store.getAll(List.of("k"), Option.r(6)),
                 "is empty", () -> store.putAll(entries(List.of(""))));
         calls.forEach((message, call) -> assertThatThrownBy(call)

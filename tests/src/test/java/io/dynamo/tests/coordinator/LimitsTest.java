@@ -157,7 +157,7 @@ class LimitsTest {
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining("1025")
                     .hasMessageContaining("limits.value is 1024");
-            assertThatThrownBy(() -> cluster.text("a").get("x".repeat(17)))
+            assertThatThrownBy(() -> cluster.text("a").put("x".repeat(17), "v", Context.none()))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining("17 bytes")
                     .hasMessageContaining("16 bytes (limits.key)");

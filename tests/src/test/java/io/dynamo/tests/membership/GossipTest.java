@@ -358,7 +358,7 @@ class GossipTest {
             cluster.link();
             cluster.time.run(THREE_ROUNDS);
             cluster.network.forget();
-            cluster.start("c", "limits.value", "2MiB");
+            cluster.start("c", "message.lifetime", "30s");
             cluster.time.run(Duration.ofSeconds(5));
 
             assertThat(cluster.network.sent(Heartbeat.class)).isNotEmpty();

@@ -240,18 +240,18 @@ class DiskLossRecoveryTest {
             cluster.kill("a");
             cluster.awaitFailureDetection();
             cluster.changeEngine("a", new TestEngine());
-            assertThatThrownBy(() -> cluster.start("a", "limits.value", "2MiB"))
+            assertThatThrownBy(() -> cluster.start("a", "message.lifetime", "30s"))
                     .hasMessageContaining("was refused: different configuration")
-                    .hasMessageFindingMatch("2097152 bytes there \\(as seen from node [bc]\\)");
+                    .hasMessageFindingMatch("PT30S there \\(as seen from node [bc]\\)");
             // Its settings change after a seed has admitted it, and before its first heartbeat.
             cluster.network.lose(message -> message.touches("a") && !message.isOfJoin());
             cluster.start("a");
             cluster.kill("a");
             cluster.network.heal();
-            cluster.start("a", "limits.value", "2MiB");
+            cluster.start("a", "message.lifetime", "30s");
             cluster.time.run(Duration.ofSeconds(20));
 
-            assertThat(cluster.node("a").health().problem()).contains("limits.value");
+            assertThat(cluster.node("a").health().problem()).contains("message.lifetime");
             assertThat(recoveryProgress(cluster, "a").map(RecoveryProgress::getPartitions))
                     .as("it does not deny what it lost")
                     .hasValue(8);

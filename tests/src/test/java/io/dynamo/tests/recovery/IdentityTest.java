@@ -190,7 +190,7 @@ class IdentityTest {
     void refusal_toAnEarlierIncarnation_keepsTheLink() {
         try (TestCluster cluster = TestCluster.of(2)) {
             cluster.kill("a");
-            cluster.start("a", "limits.value", "2MiB");
+            cluster.start("a", "message.lifetime", "30s");
             cluster.time.run(Duration.ofSeconds(2));
             Sent refusal = lastAnswer(cluster, "a", answer -> !answer.verdict().accepted());
             cluster.restart("a");
@@ -278,12 +278,12 @@ class IdentityTest {
     void differentConfiguration_isRefusedByName() {
         try (TestCluster cluster = TestCluster.of(3)) {
             cluster.kill("c");
-            cluster.start("c", "limits.value", "2MiB");
+            cluster.start("c", "message.lifetime", "30s");
             cluster.time.run(Duration.ofSeconds(5));
 
             assertThat(cluster.node("c").health().ready()).isFalse();
             for (String node : new String[] {"a", "c"}) {
-                assertThat(cluster.node(node).health().problem()).contains("limits.value = ", "1048576", "2097152");
+                assertThat(cluster.node(node).health().problem()).contains("message.lifetime = ", "20S", "30S");
             }
             assertThat(cluster.node("a").health().serving()).as("a and b go on").isTrue();
             cluster.text("a").put("k", "one", Context.none());
@@ -294,10 +294,9 @@ class IdentityTest {
     @CsvSource({
         "quorum.n, 1",
         "cluster.partitions, 64",
-        "limits.key, 2KiB",
-        "limits.value, 2MiB",
-        "limits.siblings-bytes, 8MiB",
-        "limits.siblings-max, 200",
+        "message.lifetime, 30s",
+        "write-id.retention, 20s",
+        "session.lifetime, 2m",
     })
     void differentSharedSetting_isRefusedByName(String name, String value) {
         try (TestCluster cluster = TestCluster.unstarted(2)) {
