@@ -87,7 +87,7 @@ final class StatusCollector {
                 .filter(peer -> peer.isLinked() && core.hasFailedStorage(peer) && !answers.containsKey(peer.id()))
                 .forEach(peer -> status.addProblemsBuilder(0)
                         .setDescription(peer.id() + " refuses writes: its disk hangs or has failed.")
-                        .setAdvice("Repair its disk, or remove it: dynamo remove " + peer.id() + "."));
+                        .setAdvice("Repair its disk, or restart it on an empty one."));
         RestoreLimits limits = core.restoreLimits();
         status.getRestoreLimitsBuilder()
                 .setKeyBytes(limits.keyBytes())

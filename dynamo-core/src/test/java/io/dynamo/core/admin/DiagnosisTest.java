@@ -117,7 +117,7 @@ class DiagnosisTest {
 
         assertThat(problemsWithBAndCIn("us", cutOff)).singleElement().satisfies(problem -> {
             assertThat(problem.getDescription()).isEqualTo("Zone us is unreachable: b and c are down or unreachable.");
-            assertThat(problem.getAdvice()).contains("(a reports: no route)").endsWith("dynamo remove b c.");
+            assertThat(problem.getAdvice()).contains("(a reports: no route)").endsWith("an empty data directory.");
         });
         assertThat(problemsWithBAndCIn(
                         "us", cutOff.toBuilder().removeDisconnected("b").build(), b))
@@ -149,6 +149,37 @@ class DiagnosisTest {
                 .filteredOn(note -> note.getAdvice().contains("node.zone"))
                 .map(note -> note.getDescription().replaceFirst(",.*", ""))
                 .containsExactlyElementsOf(Stream.ofNullable(expected).toList());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "3, 1, 3, '', ",
+        "4, 1, 3, '', d",
+        "3, 1, 1, '', ", // its keys would be lost
+        "4, 2, 2, '', ", // no majority
+        "5, 2, 3, us, d e",
+        "5, 2, 4, us, "
+    })
+    void memberThatIsDown_removalIsAdvised_onlyIfEnoughMembersRemain(
+            int size, int down, int n, String zone, String removed) {
+        List<String> ids = List.of("a", "b", "c", "d", "e").subList(0, size);
+        List<String> gone = ids.subList(size - down, size);
+        List<Member> members = ids.stream()
+                .map(id -> new Member(id, id + ":1", gone.contains(id) ? zone : "", true, false, 0))
+                .toList();
+        NodeStatus.Builder report = A.toBuilder();
+        gone.forEach(id -> report.putDisconnected(id, "no route"));
+        List<NodeStatus> reports = ids.subList(0, size - down).stream()
+                .map(id -> report.setId(id).build())
+                .toList();
+        Membership membership = new Membership(
+                1, Phase.STABLE, members, List.of(), List.of(new StoreQuorum("", n, 1, 1)), List.of(), List.of());
+
+        assertThat(Diagnosis.diagnose(membership, reports, List.of())
+                        .getProblems(0)
+                        .getAdvice())
+                .endsWith("the same id and an empty data directory"
+                        + (removed == null ? "." : ", or run: dynamo remove " + removed + "."));
     }
 
     private static List<Finding> problemsWithBAndCIn(String zone, NodeStatus... nodes) {

@@ -94,10 +94,9 @@ final class NativeLibrary {
 
     private static StorageException loadFailure(@Nullable Path libraryDir, Throwable cause) {
         return new StorageException(
-                "the RocksDB library cannot be loaded from " + libraryDir
-                        + ": set storage.rocksdb.native-directory to a directory whose file"
-                        + " system allows execution (it is not mounted noexec): "
-                        + cause.getMessage(),
+                "the RocksDB library cannot be loaded: " + cause.getMessage()
+                        + ". If a system library such as libstdc++ is missing, install it. If " + libraryDir
+                        + " is mounted noexec, set storage.rocksdb.native-directory to a directory that is not",
                 cause);
     }
 

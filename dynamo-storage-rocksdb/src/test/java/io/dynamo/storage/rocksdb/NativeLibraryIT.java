@@ -26,7 +26,8 @@ class NativeLibraryIT {
                 "skipped: this user may not mount a file system");
         try (ChildProcess process = Engines.java(directory, noexec, OpenTwice.class, directory.toString())) {
             assertThat(process.exitCode()).as(process::output).isZero();
-            assertThat(process.output()).contains("set storage.rocksdb.native-directory");
+            assertThat(process.output())
+                    .containsSubsequence("librocksdbjni", "noexec, set storage.rocksdb.native-directory");
         } finally {
             assertThat(Engines.run("umount", "-l", noexec.toString())).isTrue();
         }

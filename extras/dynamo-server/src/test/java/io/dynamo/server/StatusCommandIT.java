@@ -109,7 +109,8 @@ class StatusCommandIT {
             Run status = cluster.run("status");
             assertThat(status.exitCode()).isEqualTo(1);
             assertThat(status.out())
-                    .contains("dynamo remove c", "16 partitions have 2 of 3 copies.")
+                    .contains("an empty data directory.", "16 partitions have 2 of 3 copies.")
+                    .doesNotContain("dynamo remove")
                     .containsPattern("\nc +down +\\S+ +- +\\? +\\? ");
             Run impatient = cluster.run("wait-ready --timeout 100ms");
             assertThat(impatient.exitCode()).isEqualTo(1);
