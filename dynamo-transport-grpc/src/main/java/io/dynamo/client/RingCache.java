@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
@@ -59,6 +60,7 @@ final class RingCache {
     private final ClientSettings settings;
     final Channels channels;
     private final AtomicBoolean isFetching = new AtomicBoolean();
+    private final Map<String, Address> seedsByCluster = new ConcurrentHashMap<>();
     private volatile @Nullable ClientRing ring; // null until a seed has answered
     private volatile RingResponse lastResponse = RingResponse.getDefaultInstance();
     private volatile Map<String, Integer> replicasByStore = Map.of();
@@ -181,9 +183,31 @@ final class RingCache {
     private BlockingQueue<Reply> askAll(List<Address> nodes, long timeoutNanos) {
         BlockingQueue<Reply> replies = new LinkedBlockingQueue<>();
         for (Address node : nodes) {
-            fetch(node, RingRequest.getDefaultInstance(), timeoutNanos, replies::add);
+            fetch(node, RingRequest.getDefaultInstance(), timeoutNanos, reply -> {
+                warnOfSecondCluster(reply);
+                replies.add(reply);
+            });
         }
         return replies;
+    }
+
+    /** The fastest seed decides on the cluster, so even a reply that arrives after connecting is compared. */
+    private void warnOfSecondCluster(Reply reply) {
+        RingResponse response = reply.response();
+        if (response != null
+                && isCluster(response.getCluster(), settings.cluster())
+                && seedsByCluster.putIfAbsent(response.getCluster(), reply.node()) == null
+                && seedsByCluster.size() > 1) {
+            LOG.warn(
+                    "client.seeds leads to different clusters, and the client uses the one that answers first: {};"
+                            + " remove the wrong seeds, or set client.cluster to the intended NAME/ID",
+                    seedsByCluster);
+        }
+    }
+
+    /** Returns whether a cluster's {@code NAME/ID} matches a name, a {@code NAME/ID}, or "" for any cluster. */
+    private static boolean isCluster(String reported, String wanted) {
+        return wanted.isEmpty() || reported.equals(wanted) || reported.startsWith(wanted + "/");
     }
 
     private void fetch(Address node, RingRequest request, long timeoutNanos, Consumer<Reply> receiver) {
@@ -299,7 +323,7 @@ final class RingCache {
                     || !known.members().contains(node);
             channels.verify(node, isIntended && response.getCluster().equals(cluster()));
             onRingResponse(response);
-            channels.clearSuspicion(node);
+            channels.recordProbeAnswer(node);
         }
     }
 
@@ -308,7 +332,7 @@ final class RingCache {
         String reported = response.getCluster();
         // At first, client.cluster (empty for any) must match. Later the id must match too, as in NAME/ID.
         String own = ring == null ? settings.cluster() : cluster();
-        if (!own.isEmpty() && !own.equals(reported) && !reported.startsWith(own + "/")) {
+        if (!isCluster(reported, own)) {
             throw new IllegalStateException("node " + response.getNode() + " belongs to cluster \"" + reported + "\"; "
                     + (ring == null ? "client.cluster is" : "this client has connected to") + " \"" + own + "\"");
         }

@@ -4,6 +4,7 @@ import static io.dynamo.testsupport.ChildProcess.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
 
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
@@ -18,6 +19,7 @@ import io.dynamo.client.proto.RingRequest;
 import io.dynamo.client.proto.RingResponse;
 import io.dynamo.spi.Address;
 import io.dynamo.testsupport.FreePorts;
+import io.dynamo.transport.grpc.CapturedLog;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
@@ -33,6 +35,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -43,6 +46,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -147,6 +151,46 @@ class ConnectIT {
         try (DynamoClient client =
                 DynamoClient.connectIfRunning(seedAt(near, far).with("client.cluster", ring.getCluster()))) {
             assertThat(client.ring().digest()).isEqualTo(ring.getDigest());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void seedsOfTwoClusters_areNamedInAWarning_unlessTheSettingDecides(boolean isDecided) throws IOException {
+        CompletableFuture<Void> connected = new CompletableFuture<>();
+        CompletableFuture<Void> answered = new CompletableFuture<>();
+        int early = fakeNode(answer -> send(answer, currentRing()));
+        int late = fakeNode(answer -> {
+            var unused = connected
+                    .thenRun(() -> send(answer, currentRing().setCluster("another/1")))
+                    .thenRun(() -> answered.complete(null));
+        });
+
+        try (CapturedLog log = new CapturedLog("io.dynamo.client");
+                DynamoClient client = DynamoClient.connect(
+                        seedAt(early, late).with("client.cluster", isDecided ? ring.getCluster() : ""))) {
+            connected.complete(null);
+            answered.join();
+
+            await().during(Duration.ofMillis(300)).until(() -> log.warnings().size() == (isDecided ? 0 : 1));
+            assertThat(log.warnings())
+                    .allSatisfy(warning -> assertThat(warning)
+                            .contains(client.ring().cluster(), ":" + early, "another/1", ":" + late, "client.cluster"));
+        }
+    }
+
+    /** Otherwise a short-lived client beside a silent seed may leak a socket. That depends on a race. */
+    @RepeatedTest(10)
+    void close_alsoEndsAChannelThatIsNoLongerNeeded_butStillHasACall() throws IOException {
+        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+            ManagedChannel channel;
+            try (DynamoClient client = Clusters.connect(nodes.seed("a"))) {
+                channel = client.ring().channels.channelTo(new Address("127.0.0.1", silent.getLocalPort()));
+                var unused = AdminGrpc.newFutureStub(channel).ring(RingRequest.getDefaultInstance());
+                client.ring().channels.keepOnly(List.of());
+            }
+
+            assertThat(channel.isTerminated()).isTrue();
         }
     }
 

@@ -187,6 +187,20 @@ class SlowNodeIT {
     }
 
     @Test
+    void blindPut_whoseReadFails_doesNotWaitForANodeThatIsDown() {
+        Store<String> last = client.store("last", Codec.utf8(), Reconciler.lastWriteWins());
+        pauseTwice(0);
+        nodes.forEach(node -> node.answer(Answer.CLOSED));
+        nodes.get(0).answer(Answer.FROZEN);
+        channels.suspect(address(0));
+
+        var unused = last.async().put("k", "blind", Context.none());
+
+        await().pollInterval(Duration.ofMillis(5))
+                .until(() -> nodes.get(1).puts().size() == 1);
+    }
+
+    @Test
     void zone_isLeftOnlyIfItHasNoHealthyPrimary() {
         pauseTwice(0);
         pauseTwice(1);
