@@ -227,7 +227,7 @@ public final class CallChecker {
     /** A delete that finds the key expired has no content to clear from a concurrent update that still found it. */
     private boolean isExtendedBesideDelete(CallEvent removal, CallEvent read, long mark) {
         return removal.isDelete()
-                && updatesThatFound(mark, read.shown())
+                && Stream.concat(updatesThatFound(mark, read.shown()), putsThatKeep(mark, read.shown()))
                         .filter(update -> update.beganNanos <= removal.endedNanos)
                         .anyMatch(update -> mayBeUnseen(update, removal))
                 && evidence.mayBeExtended(mark, removal.endedNanos);
@@ -262,6 +262,11 @@ public final class CallChecker {
     private Stream<CallEvent> updatesThatFound(long mark, long added) {
         return calls.stream()
                 .filter(update -> (update.adds & added) != 0 && (update.shown() & ~update.adds & mark) != 0);
+    }
+
+    /** Returns the puts that preserve a mark as an unknown field, and added one of the {@code added} marks. */
+    private Stream<CallEvent> putsThatKeep(long mark, long added) {
+        return calls.stream().filter(put -> put.isPut() && (put.adds & added) != 0 && (put.removes & mark) == 0);
     }
 
     /** Returns the updates that began before a mark expired, and took effect without reporting what they had read. */

@@ -52,7 +52,6 @@ final class GroupWatchChecker<V> {
         this.checker = checker;
         this.group = group;
         this.watcher = watcher;
-        group.names.forEach(name -> orderCheckers.put(name, group.orderChecker.apply(watcher, name)));
     }
 
     /** Opens the watch unless it is open. Throws what the product throws. */
@@ -60,6 +59,9 @@ final class GroupWatchChecker<V> {
         if (watcher.hasStarted()) {
             return;
         }
+        // An attempt that failed may have reported keys. The next one is a new watch, which knows nothing of them.
+        shown.clear();
+        group.names.forEach(name -> orderCheckers.put(name, group.orderChecker.apply(watcher, name)));
         long beganNanos = cluster.scheduler().nowNanos();
         Map<String, List<Version>> existing = new TreeMap<>();
         group.names.forEach(name -> existing.put(name, onAllPrimaries(name)));
@@ -139,8 +141,8 @@ final class GroupWatchChecker<V> {
                 expected.put(name, group.view.apply(read));
             }
         }
-        if (!ConvergencePhase.poll(
-                cluster, () -> shown.equals(expected) && watcher.isHealthy(), checker.watchLimit())) {
+        Duration limit = checker.watchLimit().plus(watcher.extraRescanDelay());
+        if (!ConvergencePhase.poll(cluster, () -> shown.equals(expected) && watcher.isHealthy(), limit)) {
             String name = group.names.stream()
                     .filter(each -> !Objects.equals(shown.get(each), expected.get(each)))
                     .findFirst()

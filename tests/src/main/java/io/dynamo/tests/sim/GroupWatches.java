@@ -60,7 +60,7 @@ final class GroupWatches {
                     Document.CODEC,
                     Document.RECONCILER,
                     ReadResult::value,
-                    (watcher, name) -> read -> application.key(name).notified(watcher.name(), read)));
+                    (watcher, name) -> read -> application.key(name).notified(watcher.groupWatchName(), read)));
         }
     }
 

@@ -47,6 +47,7 @@ public final class Watcher<V> {
     /** The time in which the last state must arrive: one poll, and one read that fails. */
     public static final Duration LIMIT = Duration.ofSeconds(8);
 
+    private static final Duration RESCAN_PERIOD_PER_PAGE = Duration.ofSeconds(5);
     private static final long TIMEOUT_NANOS = 1_000_000_000L;
     private static final long RESERVE_NANOS = 100_000_000L;
     private static final int TRIES_MAX = 1_000;
@@ -57,6 +58,8 @@ public final class Watcher<V> {
     private final Supplier<List<DynamoNode>> nodes;
     private final VirtualRuntime runtime;
     private final SeededRandom random;
+    private int groupAttempts;
+    private int pagesOfLastScan = 1;
     private @Nullable Watch watch;
     private @Nullable ReadResult<V> last;
 
@@ -102,6 +105,7 @@ public final class Watcher<V> {
             Reconciler<V> reconciler,
             String prefix,
             BiConsumer<String, ReadResult<V>> listener) {
+        groupAttempts++;
         watch = stores().open(storeName, codec, reconciler).watchGroup(prefix, listener);
     }
 
@@ -114,8 +118,14 @@ public final class Watcher<V> {
                 AnyNode::new);
     }
 
-    String name() {
-        return name;
+    /** Returns a name for the current group watch. Each attempt to open one has its own order of states. */
+    String groupWatchName() {
+        return name + ", attempt " + groupAttempts;
+    }
+
+    /** Returns how much later the next scan is due because the last one had several pages, as on a slow disk. */
+    Duration extraRescanDelay() {
+        return RESCAN_PERIOD_PER_PAGE.multipliedBy(pagesOfLastScan - 1);
     }
 
     boolean losesWakeUps() {
@@ -253,6 +263,7 @@ public final class Watcher<V> {
         @Override
         public CompletableFuture<Page<Scanned>> scan(
                 String prefix, byte[] page, RequestOptions options, long leftNanos) {
+            pagesOfLastScan = page.length == 0 ? 1 : pagesOfLastScan + 1;
             return call(leftNanos, node -> node.scan(prefix, page, options, leftNanos));
         }
     }

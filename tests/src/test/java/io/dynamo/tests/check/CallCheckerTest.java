@@ -137,6 +137,24 @@ class CallCheckerTest implements CallChecker.Evidence {
     }
 
     @ParameterizedTest
+    @CsvSource({"true, true, true, 0", "false, true, true, 1", "true, false, true, 1", "true, true, false, 1"})
+    void addThatHadExpiredAtItsDelete_returnsInAConcurrentPutThatIsExtended(
+            boolean hadExpired, boolean isExtended, boolean isConcurrent, int violations) {
+        CallEvent put = isConcurrent ? call(MAJORITY, 0).writes(4, CallEvent.ITEMS) : null;
+        delete();
+        expired = ADD;
+        expiredNanos = hadExpired ? nowNanos : Long.MAX_VALUE;
+        isOutlived = isExtended;
+        if (put == null) {
+            call(MAJORITY, 0).writes(4, CallEvent.ITEMS);
+        } else {
+            put.ended(Outcome.OK, nowNanos);
+        }
+        call(CONVERGED, 0).returned(new Content(4, 1, CallChecker.BALANCE));
+        assertThat(checker.check()).hasSize(violations);
+    }
+
+    @ParameterizedTest
     @CsvSource({"true, true, 5, 0", "false, true, 5, 1", "true, false, 5, 1", "true, true, 1, 1"})
     void watch_showsAnExpiredAddAgain_onlyWithAnUpdateAndWhileClocksDisagree(
             boolean hadExpired, boolean isClockBehind, long last, int violations) {
