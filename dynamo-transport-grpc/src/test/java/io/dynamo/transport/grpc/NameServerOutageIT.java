@@ -1,7 +1,6 @@
 package io.dynamo.transport.grpc;
 
 import static io.dynamo.testsupport.ChildProcess.patiently;
-import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -88,18 +87,34 @@ class NameServerOutageIT {
 
     static final class RenewalByPeer {
         public static void main(String[] args) throws Exception {
-            FakeDns.answer("127.0.0.2 b");
-            useCertificateOf("b");
+            // The peer does not know this name of its own, so it adopts a renewal that has lost it.
+            FakeDns.answer("127.0.0.2 alias");
+            Issued authority = Issued.authority("ca");
+            authority.issue("b", "server client DNS:b DNS:alias").write(Path.of("."));
+            Files.writeString(Path.of("both.pem"), authority.pem() + Files.readString(Path.of("trust.pem")));
             try (CapturedLog log = new CapturedLog();
-                    GrpcTransport from = open("a", "a");
-                    GrpcTransport to =
-                            open("b", "peer", "bind", "127.0.0.2", "tls.max-age", "500ms", "tls.reload", "50ms")) {
+                    GrpcTransport from = open("a", "a", "tls.trust", "both.pem");
+                    GrpcTransport to = GrpcTransports.open(
+                            "red",
+                            "b",
+                            "tls.cert",
+                            "cert.pem",
+                            "tls.key",
+                            "key.pem",
+                            "tls.trust",
+                            "both.pem",
+                            "bind",
+                            "127.0.0.2",
+                            "tls.max-age",
+                            "500ms",
+                            "tls.reload",
+                            "50ms")) {
                 Traffic traffic = new Traffic();
-                Address address = new Address("b", to.start(traffic).port());
+                Address address = new Address("alias", to.start(traffic).port());
                 from.start(frame -> {});
                 traffic.arrivesFrom(from, address);
                 FakeDns.answer();
-                useCertificateOf("a");
+                authority.issue("b", "server client DNS:b").write(Path.of("."));
                 // The peer would cut the connection only after a minute.
                 await().atMost(Duration.ofSeconds(20)).until(() -> {
                     from.send(address, Frame.of(new byte[1]));
@@ -107,11 +122,6 @@ class NameServerOutageIT {
                 });
                 assertThat(log.warnings()).anyMatch(line -> line.contains("not valid for this host name"));
             }
-        }
-
-        private static void useCertificateOf(String node) throws Exception {
-            Files.copy(Path.of(node + ".cert.pem"), Path.of("peer.cert.pem"), REPLACE_EXISTING);
-            Files.copy(Path.of(node + ".key.pem"), Path.of("peer.key.pem"), REPLACE_EXISTING);
         }
     }
 
