@@ -323,7 +323,7 @@ final class RingCache {
                     || !known.members().contains(node);
             channels.verify(node, isIntended && response.getCluster().equals(cluster()));
             onRingResponse(response);
-            channels.recordProbeAnswer(node);
+            channels.clearSuspicion(node);
         }
     }
 
