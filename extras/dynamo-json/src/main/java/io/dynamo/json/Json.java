@@ -39,8 +39,7 @@ public final class Json {
                 Inventory.check(ANNOTATED, type, value, read, field -> false);
                 return bytes;
             } catch (JacksonException e) {
-                throw new IllegalArgumentException(
-                        "this " + type.getSimpleName() + " could not be read back: " + e.getMessage(), e);
+                throw Jackson.refusal(type.getSimpleName(), e);
             }
         }
     }
@@ -60,7 +59,7 @@ public final class Json {
      *
      * @param type a record, a sealed type, or any other class that Jackson can read and write
      * @return the same object for the same class
-     * @throws IllegalArgumentException if two subtypes have the same stored name, if a field shadows an inherited one,
+     * @throws IllegalArgumentException if two subtypes have the same stored name,
      *     if an annotation of Jackson 2's databind lacks its twin of Jackson 3, or if {@link StoredAs} or {@link Whole}
      *     is on a field that is not a record component
      */

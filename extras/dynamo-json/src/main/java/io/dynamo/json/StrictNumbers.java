@@ -44,6 +44,9 @@ final class StrictNumbers extends ValueDeserializerModifier {
     private static final Set<Class<?>> CHECKED_IN_RECORDS =
             Set.of(boolean.class, Boolean.class, Date.class, Calendar.class, UUID.class);
     private static final Set<Class<?>> WHOLE_NUMBERS = Set.of(int.class, Integer.class, long.class, Long.class);
+    /** Arrays of the wider numbers, such as embeddings, are too large to check element by element. */
+    private static final Set<Class<?>> CHECKED_ARRAYS =
+            Set.of(boolean[].class, byte[].class, short[].class, char[].class);
 
     /** A number as Java prints it. Other spellings of a map key, such as 007 and 1.10, could collide with it. */
     private static final Pattern NUMBER_KEY =
@@ -81,7 +84,7 @@ final class StrictNumbers extends ValueDeserializerModifier {
     @Override
     public ValueDeserializer<?> modifyArrayDeserializer(
             DeserializationConfig config, ArrayType type, Supplier bean, ValueDeserializer<?> reader) {
-        return type.getContentType().isPrimitive() ? new Reader(reader) : reader;
+        return CHECKED_ARRAYS.contains(type.getRawClass()) ? new Reader(reader) : reader;
     }
 
     @Override

@@ -67,9 +67,7 @@ class ChangedTypeTest {
 
     record AsBytes(byte[] value) {}
 
-    record AsInts(int[] value) {}
-
-    record AsFloats(float[] value) {}
+    record AsShorts(short[] value) {}
 
     record AsKeys(Map<Integer, Integer> value) {}
 
@@ -123,8 +121,7 @@ class ChangedTypeTest {
                 arguments(new AsOptionalDouble(OptionalDouble.empty()), "9007199254740993"),
                 arguments(new AsList(null), "[1,200]"),
                 arguments(new AsBytes(null), "[1,200]"),
-                arguments(new AsInts(null), "['007']"),
-                arguments(new AsFloats(null), "[16777217]"),
+                arguments(new AsShorts(null), "['007']"),
                 arguments(new AsKeys(null), "{'007':1,'7':2}"),
                 arguments(new AsDoubleKeys(null), "{'007':1,'7':2}"),
                 arguments(new AsDoubleKeys(null), "{'1.10':1,'1.1':2}"),

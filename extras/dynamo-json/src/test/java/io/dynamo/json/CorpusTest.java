@@ -1,5 +1,7 @@
 package io.dynamo.json;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.dynamo.testsupport.Golden;
 import org.junit.jupiter.api.Test;
 
@@ -17,5 +19,6 @@ class CorpusTest {
         String report = corpus.report();
 
         Golden.check("corpus", report);
+        assertThat(report).doesNotContain("CHANGED", "THROWN");
     }
 }

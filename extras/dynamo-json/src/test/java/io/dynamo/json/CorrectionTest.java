@@ -38,6 +38,23 @@ class CorrectionTest {
         return Writers.merge(add(three, -3), add(three, -3));
     }
 
+    record Tags(@StoredAs("old") Set<String> names) {
+        Tags {
+            names = names.stream().map(String::strip).collect(Collectors.toSet());
+        }
+    }
+
+    @Test
+    void renamedField_thatIsChangedInPlace_isNormalizedLikeAnyOther() {
+        Tags none = new Tags(Set.of());
+        Tags changed = new Tags(Set.of("a"));
+        changed.names().add(" a ");
+
+        assertThat(writers.read(writers.put(Document.EMPTY, none, changed), none)
+                        .names())
+                .containsExactly("a");
+    }
+
     @Test
     void additions_toAClampedSum_countFromWhatWasShown_andEachOnce() {
         Document debt = overdrawn();

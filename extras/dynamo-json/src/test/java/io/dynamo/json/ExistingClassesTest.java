@@ -403,8 +403,8 @@ class ExistingClassesTest {
                 arguments(fill(new AnnotatedDate()), "birthday"),
                 arguments(fill(new SameName()), "name"),
                 arguments(fill(new Detected()), "posts"),
-                arguments(fill(new Shadowing()), "Shadowing.posts shadows Blog.posts"),
-                arguments(fill(new TransientShadow()), "TransientShadow.title shadows Inherited.title"),
+                arguments(fill(new Shadowing()), "posts"),
+                arguments(fill(new TransientShadow()), "title"),
                 arguments(fill(new Amount(1)), "currency"),
                 arguments(new Dice(), "Random"),
                 arguments(new Failure("lost", 0), "Throwable"));

@@ -99,6 +99,24 @@ class RecordConversionTest {
         }
     }
 
+    @Whole
+    record Status(String value, long millis) {}
+
+    record Door(String plain, Status timed) {}
+
+    /** The remedy of modelling.md. */
+    @Test
+    void settingTheSameValue_losesToAnEarlierChange_unlessItComesWithItsTime() {
+        Writers writers = new Writers();
+        Door initial = new Door("", new Status("", 0));
+        Document locked = writers.update(Document.EMPTY, initial, door -> new Door("locked", new Status("locked", 1)));
+        Document earlier = writers.update(locked, initial, door -> new Door("open", new Status("open", 2)));
+        Document later = writers.update(locked, initial, door -> new Door("locked", new Status("locked", 3)));
+
+        assertThat(writers.read(Writers.merge(earlier, later), initial))
+                .isEqualTo(new Door("open", new Status("locked", 3)));
+    }
+
     @Test
     void update_returnsItsReadBack_whichChecksAChangeInPlace() {
         try (DynamoNode node = DynamoNode.open(DynamoConfig.empty().with("request.timeout", "10s"))) {
@@ -115,7 +133,7 @@ class RecordConversionTest {
                     .hasSize(4);
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> pairs.update("k", inPlace(pair -> pair.names.add("c"))))
-                    .withMessageContainingAll("nothing is stored", "too many");
+                    .withMessageContainingAll("cannot be stored", "too many");
         }
     }
 }

@@ -154,7 +154,8 @@ class RecordTypesTest {
         record Ranks(SortedMap<String, Long> ranks) {}
         return Stream.of(
                 Arguments.of(new Notes(Map.of()), new Notes(Map.of("k".repeat(60_000), "")), "notes"),
-                Arguments.of(new Account(null), new Account(new BigDecimal("1.0001").pow(365)), "/balance = 1.03"),
+                Arguments.of(
+                        new Account(null), new Account(new BigDecimal("1.0001").pow(365)), "/balance cannot be stored"),
                 Arguments.of(
                         new Boards(Map.of()),
                         new Boards(Map.of("a", new TreeSet<>(Comparator.reverseOrder()))),

@@ -67,7 +67,9 @@ class GroupWatchCheckerTest {
     private GroupWatchChecker<String> watch(Consumer<String> listener) {
         Group<String> group = new Group<>(
                 Plan.SIBLINGS,
-                Stream.of(FIRST, SECOND, THIRD).map(key -> Plan.SIBLINGS + "/" + key).toList(),
+                Stream.of(FIRST, SECOND, THIRD)
+                        .map(key -> Plan.SIBLINGS + "/" + key)
+                        .toList(),
                 Codec.utf8(),
                 Reconciler.siblings(),
                 read -> read.siblings().size(),
