@@ -6,7 +6,6 @@ import io.dynamo.internal.Dependency;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import tools.jackson.core.JacksonException;
-import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.MissingNode;
 
@@ -28,19 +27,21 @@ public final class Json {
 
         /** Encodes a value, and throws if decoding the result would not give the same value back. */
         private static byte[] encode(Class<?> type, Object value) {
-            ObjectWriter writer = type.isSealed() ? ANNOTATED.writerFor(type) : ANNOTATED.writer();
             try {
-                byte[] bytes = ANNOTATED.writeValueAsBytes(Jackson.tree(writer, value));
+                byte[] bytes = write(type, value);
                 Object read = ANNOTATED.readValue(bytes, type);
                 String text = new String(bytes, StandardCharsets.UTF_8);
-                String again =
-                        new String(ANNOTATED.writeValueAsBytes(Jackson.tree(writer, read)), StandardCharsets.UTF_8);
+                String again = new String(write(type, read), StandardCharsets.UTF_8);
                 Jackson.checkReadBack(text.equals(again), type.getSimpleName(), text, again);
                 Inventory.check(ANNOTATED, type, value, read, field -> false);
                 return bytes;
             } catch (JacksonException e) {
                 throw Jackson.refusal(type.getSimpleName(), e);
             }
+        }
+
+        private static byte[] write(Class<?> type, Object value) {
+            return ANNOTATED.writeValueAsBytes(Jackson.tree(ANNOTATED, ANNOTATED.constructType(type), value));
         }
     }
 

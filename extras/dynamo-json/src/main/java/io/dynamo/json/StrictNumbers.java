@@ -1,6 +1,5 @@
 package io.dynamo.json;
 
-import java.lang.reflect.Array;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.ZonedDateTime;
@@ -27,6 +26,7 @@ import tools.jackson.databind.deser.std.DelegatingDeserializer;
 import tools.jackson.databind.ext.jdk8.OptionalDoubleDeserializer;
 import tools.jackson.databind.ext.jdk8.OptionalIntDeserializer;
 import tools.jackson.databind.ext.jdk8.OptionalLongDeserializer;
+import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.node.NumericNode;
 import tools.jackson.databind.type.ArrayType;
@@ -176,18 +176,10 @@ final class StrictNumbers extends ValueDeserializerModifier {
             return isSame ? value : context.reportInputMismatch(this, MISMATCH);
         }
 
-        /** Reads boxed elements, because Jackson's readers of primitive arrays would bypass the check of each one. */
+        /** Reads boxed elements first, because Jackson's readers of primitive arrays bypass the check of each one. */
         private Object readArray(JsonParser in, DeserializationContext context) {
-            Class<?> element = handledType().getComponentType();
-            Object[] boxed = (Object[])
-                    context.readValue(in, ClassUtil.wrapperType(element).arrayType());
-            Object array = Array.newInstance(element, boxed.length);
-            for (int i = 0; i < boxed.length; i++) {
-                if (boxed[i] != null) {
-                    Array.set(array, i, boxed[i]);
-                }
-            }
-            return array;
+            Class<?> boxed = ClassUtil.wrapperType(handledType().getComponentType());
+            return JsonMapper.shared().convertValue(context.readValue(in, boxed.arrayType()), handledType());
         }
     }
 }

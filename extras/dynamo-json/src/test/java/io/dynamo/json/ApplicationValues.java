@@ -4,6 +4,7 @@ import static io.dynamo.json.Corpus.with;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
@@ -11,9 +12,13 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import java.io.IOException;
 import java.io.ObjectOutputStream;
 import java.io.Serializable;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import javax.xml.datatype.DatatypeFactory;
 import javax.xml.datatype.XMLGregorianCalendar;
 
@@ -31,6 +36,35 @@ final class ApplicationValues {
         beans(corpus);
         inheritance(corpus);
         annotations(corpus);
+        declaredTypes(corpus);
+    }
+
+    /** Values whose fate depends on the declared type of a field, or on its annotations. */
+    private static void declaredTypes(Corpus corpus) {
+        record OfQueue(@Whole Box<Deque<String>> value) {}
+        corpus.add("Deque as a type argument", () -> new OfQueue(new Box<>(new ArrayDeque<>(List.of("z", "a")))));
+
+        record OfOrdered(@Whole Box<LinkedHashSet<String>> value) {}
+        corpus.add(
+                "LinkedHashSet as a type argument",
+                () -> new OfOrdered(new Box<>(new LinkedHashSet<>(List.of("z", "a")))));
+
+        record OfObjects(@Whole Map<String, Object> value) {}
+        corpus.add("Optional as Object", () -> new OfObjects(Map.of("k", Optional.of("a"))));
+        corpus.add("Map.Entry as Object", () -> new OfObjects(Map.of("k", Map.entry("a", "b"))));
+        corpus.add(
+                "JsonNode as Object",
+                () -> new OfObjects(Map.of("k", Jackson.NODES.objectNode().put("a", "b"))));
+
+        record OfSteps(@Whole Steps value) {}
+        corpus.add(
+                "LinkedHashSet with @JsonIgnoreProperties",
+                () -> new OfSteps(with(new Steps(), steps -> steps.names.addAll(List.of("z", "a")))));
+    }
+
+    static class Steps {
+        @JsonIgnoreProperties("owner")
+        LinkedHashSet<String> names = new LinkedHashSet<>();
     }
 
     private static void enums(Corpus corpus) {

@@ -4,6 +4,8 @@ import static io.dynamo.json.Player.inPlace;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.document.Document;
@@ -101,6 +103,31 @@ class RecordConversionTest {
 
     @Whole
     record Status(String value, long millis) {}
+
+    @Whole
+    record Euros(BigDecimal amount) {
+        @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+        static Euros ofCents(long cents) {
+            return new Euros(BigDecimal.valueOf(cents, 2));
+        }
+
+        @JsonValue
+        long cents() {
+            return amount.movePointRight(2).longValueExact();
+        }
+    }
+
+    record Offer(Euros price) {}
+
+    @Test
+    void conversion_thatChangesOnlyTheScaleOfADecimal_isAccepted() {
+        Writers writers = new Writers();
+        Offer free = new Offer(new Euros(BigDecimal.ZERO));
+
+        Document stored = writers.put(Document.EMPTY, free, new Offer(new Euros(new BigDecimal("2.5"))));
+
+        assertThat(writers.read(stored, free).price().cents()).isEqualTo(250);
+    }
 
     record Door(String plain, Status timed) {}
 
