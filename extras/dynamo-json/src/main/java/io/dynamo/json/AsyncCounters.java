@@ -2,6 +2,8 @@ package io.dynamo.json;
 
 import io.dynamo.api.AsyncStore;
 import io.dynamo.api.Option;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -23,6 +25,12 @@ public final class AsyncCounters {
     /** Reads a counter; see {@link Counters#get}. */
     public CompletionStage<Long> get(String key, Option... options) {
         return records.get(key, options).thenApply(Counters::total);
+    }
+
+    /** Reads the first counters whose keys begin with a prefix; see {@link AsyncStore#scan}. */
+    public CompletionStage<List<Map.Entry<String, Long>>> scan(String prefix, int limit, Option... options) {
+        return records.scan(prefix, limit, options)
+                .thenApply(page -> page.stream().map(Counters::keyAndTotal).toList());
     }
 
     /** Deletes a counter; see {@link Counters#delete}. */

@@ -7,6 +7,7 @@ import io.dynamo.api.Watch;
 import io.dynamo.api.document.Document;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -14,6 +15,7 @@ import java.util.WeakHashMap;
 import java.util.function.LongConsumer;
 import java.util.function.ObjLongConsumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * A store of distributed counters, one per key. The counters are CRDTs: each acknowledged increment is counted exactly
@@ -102,6 +104,15 @@ public final class Counters {
         records.delete(key, options);
     }
 
+    /**
+     * Reads the counters whose keys begin with a prefix; see {@link Store#scan}. The empty prefix selects all counters.
+     *
+     * @return keys and totals, read lazily. The stream throws when it reaches a key that does not hold a counter
+     */
+    public Stream<Map.Entry<String, Long>> scan(String prefix, Option... options) {
+        return records.scan(prefix, options).map(Counters::keyAndTotal);
+    }
+
     /** Watches a counter. The listener receives the current total and then its changes; see {@link Records#watch}. */
     public Watch watch(String key, LongConsumer listener, Option... options) {
         Objects.requireNonNull(listener, "listener");
@@ -117,13 +128,17 @@ public final class Counters {
         return records.watchGroup(prefix, (key, counter) -> listener.accept(key, total(counter)), options);
     }
 
-    /** {@return a non-blocking view of these counters} */
+    /** {@return an asynchronous view of these counters} It blocks only as {@link io.dynamo.api.AsyncStore} does. */
     public AsyncCounters async() {
         return new AsyncCounters(records.async());
     }
 
     static UnaryOperator<Counter> plus(long amount) {
         return old -> new Counter(old.count + amount);
+    }
+
+    static Map.Entry<String, Long> keyAndTotal(Map.Entry<String, Counter> entry) {
+        return Map.entry(entry.getKey(), entry.getValue().count);
     }
 
     static long total(Optional<Counter> counter) {

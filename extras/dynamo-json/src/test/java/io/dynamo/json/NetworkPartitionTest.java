@@ -211,6 +211,26 @@ class NetworkPartitionTest {
     }
 
     @Test
+    void counters_scan_listsTheMergedTotalsUnderAPrefix() {
+        Counters onA = Counters.open(cluster.open("a"), "usage");
+        Counters onC = Counters.open(cluster.open("c"), "usage");
+        for (String key : List.of("{may}bob", "{may}ann", "{may}gone", "{june}ann")) {
+            onA.add(key, 2, Option.w(3));
+        }
+        onA.delete("{may}gone", Option.w(3));
+        cluster.isolate("c");
+        onA.add("{may}ann", 3);
+        onC.add("{may}ann", 4, ALONE);
+        cluster.heal();
+        cluster.run(LIMIT);
+
+        assertThat(onA.scan("{may}")).containsExactly(Map.entry("{may}ann", 9L), Map.entry("{may}bob", 2L));
+        assertThat(onA.scan("{may}", Option.after("{may}ann"))).containsExactly(Map.entry("{may}bob", 2L));
+        assertThat(onA.scan("")).hasSize(3);
+        assertThat(cluster.await(onC.async().scan("{may}", 1), LIMIT)).containsExactly(Map.entry("{may}ann", 9L));
+    }
+
+    @Test
     void counters_onAStoreOfRecords_areRefusedWhenOpened() {
         Records.open(cluster.open("a"), "players", Player.NEW).update("ann", p -> p.named("Ann"));
 
