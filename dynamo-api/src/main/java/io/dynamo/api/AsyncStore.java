@@ -18,6 +18,10 @@ import java.util.stream.Stream;
  *         .thenApply(read -> read.value().orElse("unknown"));
  * }</pre>
  *
+ * <p>These methods do not wait for the network. On an embedded node, however, they can read the local disk on the
+ * calling thread, so a stalled disk can block that thread. To protect an event loop, make the call on an executor, or
+ * use a remote client.
+ *
  * <p>Calls that are not awaited can overtake each other, even on the same key. If their order matters, chain them as
  * shown above.
  *

@@ -254,7 +254,7 @@ public final class Records<R extends Record> {
                 prefix, new GroupWatch.Listener<>((key, read) -> mapper.read(key, read), listener), options);
     }
 
-    /** {@return a non-blocking view of these records} */
+    /** {@return an asynchronous view of these records} It blocks only as {@link io.dynamo.api.AsyncStore} does. */
     public AsyncRecords<R> async() {
         return new AsyncRecords<>(store, lenient, mapper);
     }

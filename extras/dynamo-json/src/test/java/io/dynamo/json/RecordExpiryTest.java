@@ -42,7 +42,7 @@ class RecordExpiryTest {
         assertThat(b.get("k")).isEmpty();
     }
 
-    /** guarantees.md describes this limit, and the simulation accepts it as {@code EXPIRED_VALUE_UNSEEN}. */
+    /** corner-cases.md describes this limit, and the simulation accepts it as {@code EXPIRED_VALUE_UNSEEN}. */
     @Test
     void put_thatFindsTheKeyExpired_removesNothingFromTheSideThatStillHasTheLongerLifetime() {
         DynamoConfig config = DynamoConfig.of(Map.of("storage.engine", "memory", "quorum.r", "1", "quorum.w", "1"));
