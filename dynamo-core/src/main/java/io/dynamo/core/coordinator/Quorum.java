@@ -155,8 +155,8 @@ final class Quorum {
     }
 
     /**
-     * Returns whether a further node may be asked. A read asks at most N fallbacks, because writes have gone to the
-     * first ones. It goes on only while fewer than R nodes seem to work, as in an undetected network partition.
+     * Returns whether a further node may be asked. A read may ask every primary and N fallbacks, because writes have
+     * gone to the first ones. It asks more only while fewer than R nodes seem to work, as in a network partition.
      */
     boolean mayAsk(Peer peer) {
         return isWrite()

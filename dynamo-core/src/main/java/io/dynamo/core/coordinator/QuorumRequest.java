@@ -23,15 +23,31 @@ import org.jspecify.annotations.Nullable;
  * wait, ask more replicas, or fail. More replicas are asked in these cases:
  *
  * <ul>
- *   <li>Hedging: a read that is slower than usual asks one more replica.
- *   <li>Failover: a replica that fails, or does not answer within {@link #resendNanos}, is replaced by the next node of
- *       the plan (a sloppy quorum, §4.6). A slow replica is also sent the request again, and its late answer counts.
+ *   <li>Hedging: a read that is slower than usual asks one more target ({@link #hedgeDueNanos}).
+ *   <li>Failover: a replica that refuses, cannot be reached, or does not answer within {@link #resendNanos}, is
+ *       replaced once by the next node of the plan (a sloppy quorum, §4.6). A slow replica is also sent the request
+ *       again, and its late answer counts ({@link #resendDueNanos}).
+ *   <li>Shortfall: all answers are in, but do not suffice ({@link #askMore}).
  *   <li>Ring change: if the primaries have changed when the {@link Quorum} is met, the new ones are asked too.
+ *   <li>A returning link: a request that is late or held asks the primaries that were disconnected at first.
+ *   <li>Polling: replicas that have answered or refused are asked again while that may help ({@link #pollDueNanos}).
  * </ul>
  *
  * <p>A {@link QuorumHold} may delay the result after the quorum is met.
  */
 abstract class QuorumRequest extends CoordinatedRequest {
+    /** The states of a request, which it passes in this order. */
+    private enum State {
+        /** The result is unknown. Only in this state are replicas asked. The quorum may be met, but held. */
+        AWAITING_QUORUM,
+        /** {@link #succeed} or {@link #fail} was called, exactly once. Late answers are still recorded. */
+        AWAITING_STRAGGLERS,
+        /** {@link #onFinished} was called, exactly once. The request has no timer, and receives no more responses. */
+        FINISHED
+    }
+
+    private static final long NEVER = Long.MAX_VALUE;
+
     /** The timeout has room for this many sends, however distant the replicas are. */
     private static final int SENDS_MIN = 2;
 
@@ -60,13 +76,14 @@ abstract class QuorumRequest extends CoordinatedRequest {
     // Postpones hedges and resends while requests queue for the disk, because they would only lengthen the queues.
     final long backlogNanos;
     long resendNanos;
-    // The index in replicaPlan of the next replica to ask.
+    // The index in replicaPlan of the next replica to ask. It never decreases. Later ones may have been asked out of
+    // turn, and are then skipped.
     private int nextIndex;
+    // When any replica was last asked, not counting resends. Hedging and polling count from here.
     private long lastAskNanos;
-    // Suspends evaluate() while several replicas are being asked, because this node may answer synchronously.
-    private boolean isAsking;
-    private boolean hasResult;
-    private boolean isFinished;
+    private State state = State.AWAITING_QUORUM;
+    // True only inside deferEvaluation.
+    private boolean isEvaluationDeferred;
 
     QuorumRequest(
             Coordinator coordinator,
@@ -129,15 +146,25 @@ abstract class QuorumRequest extends CoordinatedRequest {
 
     /** Asks the first replicas of the plan and, if the partition is moving, its future primaries. */
     final void start(int howMany) {
-        isAsking = true;
-        for (int i = 0; i < howMany; i++) {
-            askNext();
-        }
-        if (quorum.isJoint()) {
-            askPrimaries(quorum.laterLists());
-        }
-        isAsking = false;
+        deferEvaluation(() -> {
+            for (int i = 0; i < howMany; i++) {
+                askNext();
+            }
+            if (quorum.isJoint()) {
+                askTargets(quorum.laterLists());
+            }
+        });
         evaluate();
+    }
+
+    /**
+     * Asks several replicas as one step. This node may answer at once, and evaluating that answer could end the request
+     * before the others are asked. So the caller must evaluate afterwards. Calls of this method do not nest.
+     */
+    private void deferEvaluation(Runnable asking) {
+        isEvaluationDeferred = true;
+        asking.run();
+        isEvaluationDeferred = false;
     }
 
     /**
@@ -149,8 +176,7 @@ abstract class QuorumRequest extends CoordinatedRequest {
         List<Peer> asked = writable == 0 ? List.of() : new ReplicaPlan(replicaPlan, targetCount).upTo(writable, quorum);
         if (!asked.isEmpty() && asked.stream().anyMatch(Peer::hasRejectedWrites)) {
             hold.awaitExtraReplicas(resendNanos);
-            isAsking = true;
-            asked.forEach(this::ask);
+            deferEvaluation(() -> asked.forEach(this::ask));
             nextIndex = Math.min(asked.size(), targetCount);
         }
         start(howMany - calls.size());
@@ -170,9 +196,11 @@ abstract class QuorumRequest extends CoordinatedRequest {
         long elapsed = coordinator.runtime().nanoTime() - call.askedNanos;
         if (response instanceof Rejection rejection) {
             // A node whose storage has failed cannot store a new ring, so it would disagree for good.
-            if (rejection.reason() == Rejection.Reason.OTHER_PLACEMENT && !hasResult && !hasFailedStorage(call)) {
+            if (rejection.reason() == Rejection.Reason.OTHER_PLACEMENT
+                    && state == State.AWAITING_QUORUM
+                    && !hasFailedStorage(call)) {
                 // The resend is due resendNanos after askedNanos, so subtract that from the delay.
-                call.askAgainIn(
+                call.resendIn(
                         STATE_MISMATCH_DELAY_NANOS - resendNanos,
                         coordinator.runtime().nanoTime());
                 scheduleWake();
@@ -206,7 +234,11 @@ abstract class QuorumRequest extends CoordinatedRequest {
         call.close(Status.FAILED, why, elapsedNanos());
         call.hasFailedStorage = hasFailedStorage(call);
         recordRefusal(call.peer, why);
-        askReplacement(call);
+        // A replica is replaced only once, and an overdue one has been.
+        if (!call.isOverdue && state == State.AWAITING_QUORUM) {
+            call.isOverdue = true;
+            askNext();
+        }
         evaluate();
     }
 
@@ -216,7 +248,7 @@ abstract class QuorumRequest extends CoordinatedRequest {
 
     @Override
     protected final void onWake(long nowNanos) {
-        if (nowNanos >= deadlineNanos || hasResult) {
+        if (nowNanos >= deadlineNanos || state != State.AWAITING_QUORUM) {
             giveUp();
             return;
         }
@@ -226,12 +258,15 @@ abstract class QuorumRequest extends CoordinatedRequest {
         if (quorum.isJoint()) {
             var unused = askNewPrimaries();
         }
-        isAsking = true;
-        // Four timers may be due: asking answered replicas again, the hedge, resends, and failover to the next nodes.
-        if (askAgainNanos() > 0 && nowNanos - lastAskNanos >= askAgainNanos()) {
-            askAgain(nowNanos);
+        deferEvaluation(() -> runTimers(nowNanos));
+        evaluate();
+    }
+
+    private void runTimers(long nowNanos) {
+        if (nowNanos >= pollDueNanos()) {
+            poll(nowNanos);
         }
-        if (nowNanos - lastAskNanos >= hedgeNanos() && nextIndex < targetCount) {
+        if (nowNanos >= hedgeDueNanos()) {
             recordSendReason("hedge");
             askNext();
         }
@@ -239,16 +274,21 @@ abstract class QuorumRequest extends CoordinatedRequest {
         if (hold.hasAwaitedPrimary() || (nowNanos >= lateNanos() && quorum.anyCall(call -> !call.isPrimary))) {
             askRelinkedPrimaries();
         }
+        resendAndFailOver(nowNanos);
+    }
+
+    /** Sends the overdue calls again, and asks a further replica for each that is overdue for the first time. */
+    private void resendAndFailOver(long nowNanos) {
         int newlyOverdue = 0;
         for (ReplicaCall call : calls) {
-            if (call.isOpen() && nowNanos - call.askedNanos >= resendNanos) {
+            if (nowNanos >= resendDueNanos(call)) {
                 newlyOverdue += call.isOverdue ? 0 : 1;
                 call.isOverdue = true;
             }
         }
         for (int index = 0, count = calls.size(); index < count; index++) {
             ReplicaCall call = calls.get(index);
-            if (call.isOpen() && !call.peer.isSelf() && nowNanos - call.askedNanos >= resendNanos) {
+            if (nowNanos >= resendDueNanos(call)) {
                 call.askedNanos = nowNanos;
                 call.peer.recordRequest(nowNanos);
                 recordSendReason("again");
@@ -259,20 +299,26 @@ abstract class QuorumRequest extends CoordinatedRequest {
             askNext();
         }
         resendNanos = hold.hasAwaitedPrimary() ? resendNanos : withBackoff(resendNanos);
-        isAsking = false;
-        evaluate();
     }
 
+    /** Returns when the request is late, so that the quorum may give up a single silent primary. */
     private long lateNanos() {
         return startNanos + (deadlineNanos - startNanos) / LATE_DIVISOR;
     }
 
-    /** Asks another replica, unless that was done when this one became overdue, or the result is known. */
-    private void askReplacement(ReplicaCall call) {
-        if (!call.isOverdue && !hasResult) {
-            call.isOverdue = true;
-            askNext();
-        }
+    /** Returns when the replicas whose calls have ended are asked again. */
+    private long pollDueNanos() {
+        return pollIntervalNanos() > 0 ? lastAskNanos + pollIntervalNanos() : NEVER;
+    }
+
+    /** Returns when one more replica is asked although none has failed. Only targets are asked for this reason. */
+    private long hedgeDueNanos() {
+        return nextIndex < targetCount ? lastAskNanos + Math.min(hedgeNanos(), deadlineNanos - startNanos) : NEVER;
+    }
+
+    /** Returns when an open call is overdue, and is resent. A call to this node becomes overdue only once. */
+    private long resendDueNanos(ReplicaCall call) {
+        return call.isOpen() && !(call.peer.isSelf() && call.isOverdue) ? call.askedNanos + resendNanos : NEVER;
     }
 
     @Override
@@ -294,16 +340,16 @@ abstract class QuorumRequest extends CoordinatedRequest {
     }
 
     private void giveUp() {
-        if (!hasResult) {
-            hasResult = true;
+        if (state == State.AWAITING_QUORUM) {
+            state = State.AWAITING_STRAGGLERS;
             fail();
         }
         finish();
     }
 
     private void finish() {
-        if (!isFinished) {
-            isFinished = true;
+        if (state != State.FINISHED) {
+            state = State.FINISHED;
             requests.remove(this);
             onFinished();
         }
@@ -334,7 +380,6 @@ abstract class QuorumRequest extends CoordinatedRequest {
 
     /** Asks the remaining primaries, or else the next fallback. Called when all answers are in but do not suffice. */
     private void askMore() {
-        isAsking = true;
         boolean isAsked = false;
         for (Peer peer : replicaPlan) {
             if (isUnaskedPrimary(peer)) {
@@ -344,17 +389,16 @@ abstract class QuorumRequest extends CoordinatedRequest {
         if (!isAsked) {
             askNext();
         }
-        isAsking = false;
     }
 
     /** Asks the connected replicas whose calls have ended once more, if they may give a better answer now. */
-    private void askAgain(long nowNanos) {
+    private void poll(long nowNanos) {
         lastAskNanos = nowNanos;
         for (int index = 0, count = calls.size(); index < count; index++) {
             ReplicaCall call = calls.get(index);
             if (!call.isOpen() && call.peer.isLinked() && quorum.isWorthAskingAgain(call)) {
                 call.reopen();
-                ask(call);
+                dispatch(call);
             }
         }
         // The future primaries of a moving partition were skipped if they were down when the request began.
@@ -367,14 +411,11 @@ abstract class QuorumRequest extends CoordinatedRequest {
 
     /** Asks a node unless it has been asked, as each call counts towards the quorum. Returns whether it was reached. */
     private boolean ask(Peer peer) {
-        return quorum.callTo(peer) == null && ask(peer, quorum.isPrimary(peer));
+        return quorum.callTo(peer) == null && dispatch(quorum.add(peer, quorum.isPrimary(peer)));
     }
 
-    private boolean ask(Peer peer, boolean asPrimary) {
-        return ask(quorum.add(peer, asPrimary));
-    }
-
-    private boolean ask(ReplicaCall call) {
+    /** Runs a new or reopened call on this node, or sends it. Returns false if its replica cannot be reached. */
+    private boolean dispatch(ReplicaCall call) {
         Peer peer = call.peer;
         call.askedNanos = coordinator.runtime().nanoTime();
         lastAskNanos = call.askedNanos;
@@ -409,11 +450,12 @@ abstract class QuorumRequest extends CoordinatedRequest {
         }
     }
 
+    /** Decides what follows an answer or a timer. Unless the request finishes, it leaves a timer set. */
     private void evaluate() {
-        if (isAsking || isFinished) {
+        if (isEvaluationDeferred || state == State.FINISHED) {
             return;
         }
-        while (!hasResult) {
+        while (state == State.AWAITING_QUORUM) {
             boolean isMet = quorum.isMet();
             Reason held = isMet ? hold.reason(elapsedNanos(), resendNanos) : Reason.NONE;
             // The other reasons wait for open calls, but a missing primary may not even be connected yet.
@@ -421,22 +463,21 @@ abstract class QuorumRequest extends CoordinatedRequest {
                 scheduleWake();
                 return;
             } else if (isMet && areAnswersSufficient() && held == Reason.NONE && !askNewPrimaries()) {
-                hasResult = true;
+                state = State.AWAITING_STRAGGLERS;
                 succeed();
             } else if (!primariesNeededAsFallbacks().isEmpty()) {
-                isAsking = true;
-                primariesNeededAsFallbacks().forEach(peer -> ask(peer, /* asPrimary= */ false));
-                isAsking = false;
+                List<Peer> needed = primariesNeededAsFallbacks();
+                deferEvaluation(() -> needed.forEach(peer -> dispatch(quorum.add(peer, /* asPrimary= */ false))));
             } else if (quorum.isPending()) {
                 scheduleWake();
                 return;
             } else if (canAskMore()) {
-                askMore();
-            } else if (askAgainNanos() > 0) {
+                deferEvaluation(this::askMore);
+            } else if (pollIntervalNanos() > 0) {
                 scheduleWake();
                 return;
             } else {
-                hasResult = true;
+                state = State.AWAITING_STRAGGLERS;
                 fail();
             }
         }
@@ -454,7 +495,7 @@ abstract class QuorumRequest extends CoordinatedRequest {
                 ask(primary);
             } else if (!call.isOpen()) {
                 call.reopen();
-                ask(call);
+                dispatch(call);
             }
         });
     }
@@ -470,7 +511,7 @@ abstract class QuorumRequest extends CoordinatedRequest {
     }
 
     /** Returns the delay after which replicas that have answered are asked again; 0 for never. */
-    long askAgainNanos() {
+    long pollIntervalNanos() {
         return 0;
     }
 
@@ -479,19 +520,16 @@ abstract class QuorumRequest extends CoordinatedRequest {
         if (!quorum.refreshRouting()) {
             return false;
         }
-        // This node may answer at once: its answer is evaluated below, together with the others.
-        isAsking = true;
-        askPrimaries(quorum.currentLists());
-        isAsking = false;
+        deferEvaluation(() -> askTargets(quorum.currentLists()));
         return !quorum.isMet();
     }
 
-    /** Asks the primaries that have not been asked yet. */
-    private void askPrimaries(List<PreferenceList> ofLists) {
+    /** Asks the targets of each list that have not been asked yet. They include fallbacks if a primary is down. */
+    private void askTargets(List<PreferenceList> ofLists) {
         for (PreferenceList list : ofLists) {
-            ReplicaPlan primaries = replicaPlan(list);
-            for (int target = 0; target < primaries.targets(); target++) {
-                ask(primaries.peers()[target]);
+            ReplicaPlan plan = replicaPlan(list);
+            for (int target = 0; target < plan.targets(); target++) {
+                ask(plan.peers()[target]);
             }
         }
     }
@@ -502,7 +540,7 @@ abstract class QuorumRequest extends CoordinatedRequest {
         requests.add(this);
         long now = coordinator.runtime().nanoTime();
         long wake = deadlineNanos;
-        if (hasResult) {
+        if (state != State.AWAITING_QUORUM) {
             // The wait for stragglers ignores the deadline. With a short timeout, a distant primary would otherwise
             // always acknowledge too late, and be sent every write a second time. The end is rounded to share a timer.
             long twoTripsNanos = 2 * quorum.longest(ReplicaCall::isOpen, Peer::longestTripNanos);
@@ -514,17 +552,9 @@ abstract class QuorumRequest extends CoordinatedRequest {
             if (lateNanos() > now) {
                 wake = Math.min(wake, lateNanos());
             }
-            if (askAgainNanos() > 0) {
-                wake = Math.min(wake, Math.max(now + 1, lastAskNanos + askAgainNanos()));
-            }
-            if (nextIndex < targetCount) {
-                wake = Math.min(
-                        wake, Math.max(now + 1, lastAskNanos + Math.min(hedgeNanos(), deadlineNanos - startNanos)));
-            }
+            wake = Math.min(wake, Math.max(now + 1, Math.min(pollDueNanos(), hedgeDueNanos())));
             for (ReplicaCall call : calls) {
-                if (call.isOpen() && !(call.peer.isSelf() && call.isOverdue)) {
-                    wake = Math.min(wake, call.askedNanos + resendNanos);
-                }
+                wake = Math.min(wake, resendDueNanos(call));
             }
         }
         wakeNanos = wake;

@@ -20,7 +20,7 @@ final class ReplicaCall {
     String detail = "";
     /** The primaries for which a fallback was asked to store a hint; the same each time it is asked. */
     List<String> hintFor = List.of();
-    /** The replica failed or was slow, so another one was asked too. */
+    /** The replica has refused, was slow, or disagreed about the ring. It causes no further failover. */
     boolean isOverdue;
     /** The replica has refused because it has lost its data, and is still copying it from the others. */
     boolean isRecovering;
@@ -65,7 +65,7 @@ final class ReplicaCall {
     }
 
     /** Makes the next resend due one resend interval after {@code nanos} from now, and prevents a failover. */
-    void askAgainIn(long nanos, long nowNanos) {
+    void resendIn(long nanos, long nowNanos) {
         askedNanos = nowNanos + nanos;
         isOverdue = true;
     }

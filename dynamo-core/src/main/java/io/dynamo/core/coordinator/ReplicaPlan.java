@@ -12,7 +12,7 @@ import java.util.List;
  * disconnected (not linked) nodes come last. No node is left out.
  *
  * @param peers the replicas in order; not to be changed
- * @param targets the number of them that are asked initially
+ * @param targets the number of preferred nodes, normally N; a read asks only some of them at first
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record ReplicaPlan(Peer[] peers, int targets) {

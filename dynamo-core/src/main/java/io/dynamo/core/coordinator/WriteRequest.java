@@ -316,7 +316,7 @@ final class WriteRequest extends QuorumRequest {
      * reach that quorum without its joining nodes, so the write waits, within its timeout, until they have started.
      */
     @Override
-    long askAgainNanos() {
+    long pollIntervalNanos() {
         boolean isWaiting = quorum.isJoint() && quorum.isMetIn(quorum.firstList()) && !quorum.isMet();
         return isWaiting && localFailure == null ? retryBaseNanos / JOINING_TRIES : 0;
     }

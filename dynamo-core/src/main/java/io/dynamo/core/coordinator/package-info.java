@@ -7,10 +7,11 @@
  * <pre>{@code
  * QuorumRequest: get (ReadRequest), put (WriteRequest), keys (PageRequest)
  *
- *   ASKING ---- its Quorum is met ---------------> SUCCEEDED --> FINISHED
- *     |  \----- no replica left, or timeout -----> FAILED -----> FINISHED
- *     +-> ASKING: a replica fails or is slow: ask the next one of the preference list
- *     +-> ASKING: the primaries changed meanwhile: a quorum of the new primaries is needed, too
+ *   AWAITING_QUORUM -- its Quorum is met, and not held: succeed --> AWAITING_STRAGGLERS --> FINISHED
+ *     |  \------------ no replica left, or timeout: fail ---------/
+ *     +-> a replica fails or is slow: ask the next one of the preference list
+ *     +-> the primaries changed meanwhile: a quorum of the new primaries is needed, too
+ *     +-> the Quorum is met, but a QuorumHold waits for a primary that may answer soon, or for an extra replica
  *
  *   FINISHED follows the wait for late answers: a get repairs stale replicas, a put records missed writes.
  *
