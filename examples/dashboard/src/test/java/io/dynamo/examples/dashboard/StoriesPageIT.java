@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Route.FulfillOptions;
 import com.microsoft.playwright.assertions.LocatorAssertions.IsInViewportOptions;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.ReducedMotion;
@@ -51,11 +52,20 @@ class StoriesPageIT extends PageFixture {
             assertThat(page.locator("#caption h2")).hasText(Pattern.compile("E, A and B store cart_\\d+"));
             next(page);
             assertThat(page.locator("#health")).containsText("A and E are down");
+            // Whether a send to a dead node is retried depends on timing, so the trace gets some retries.
+            String retry =
+                    "{'at':0,'took':0,'from':'B','to':'E','what':'write','hintFor':[],'versions':[],'lost':true},";
+            context.route("**/api/traces/*", route -> {
+                String retries = retry.replace('\'', '"').repeat(8);
+                route.fulfill(new FulfillOptions()
+                        .setBody(route.fetch().text().replace("\"messages\":[", "\"messages\":[" + retries)));
+            });
             next(page);
             assertThat(page.locator("#caption h2")).hasText("C and D store the write on behalf of E and A");
             assertThat(page.locator("#said h2"))
                     .hasText(Pattern.compile("v2 is stored on B; C and D have hints for E and A"));
             assertThat(page.locator(".chip.hint")).hasCount(2);
+            assertThat(page.locator(".sent[aria-label^='B to E']")).hasText(Pattern.compile("\\d+ times"));
             assertThat(page.locator("#health")).hasText("A and E are down. 1 write awaits handoff to A and E");
             assertThat(page.locator("#consequence")).containsText("Reads may be stale until all hints are delivered.");
             assertThat(page.locator("#tab-hints")).hasClass("news");
@@ -389,7 +399,7 @@ class StoriesPageIT extends PageFixture {
                 next(page);
                 assertThat(page.locator("#caption"))
                         .not()
-                        .containsText(Pattern.compile("request was rejected|undefined"));
+                        .containsText(Pattern.compile("request was rejected|write is unknown|undefined"));
             }
             assertThat(page.locator("#caption h2")).hasText(Pattern.compile(end));
         }
@@ -440,8 +450,14 @@ class StoriesPageIT extends PageFixture {
             Page page = open(context);
             play(page, "detection", 1);
             assertThat(page.locator("#panel table")).isInViewport();
+            assertThat(page.locator("#ring .side")).hasCount(2);
             play(page, "failure", 1);
             assertThat(page.locator("#ring")).isInViewport(new IsInViewportOptions().setRatio(0.99));
+            assertThat(page.locator("#ring .side")).hasCount(0);
+            play(page, "versions", 3);
+            for (String name : List.of("v2", "v3", "v4")) {
+                assertThat(page.locator(".version >> text=" + name)).isInViewport();
+            }
         }
         assertThat(faults).isEmpty();
     }

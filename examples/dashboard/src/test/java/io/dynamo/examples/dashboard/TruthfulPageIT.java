@@ -69,7 +69,9 @@ class TruthfulPageIT extends PageFixture {
             assertThat(page.locator("#consequence"))
                     .hasText("No running node has v1. 3 of the key’s 3 replicas are down.");
             page.click("#tab-quorum");
-            assertThat(page.locator("#panel .setting[aria-pressed=true]")).hasText("may be stale during faults");
+            assertThat(page.locator("#panel .setting[aria-pressed=true]")).hasText("quorums overlap");
+            assertThat(page.locator("#panel .setting.overlap")).hasCount(6);
+            assertThat(page.locator("#panel .fault")).hasText("No running node has v1.");
 
             page.click("#get");
             assertThat(page.locator("#said h2")).hasText("The read found nothing, and missed v1");
@@ -79,8 +81,12 @@ class TruthfulPageIT extends PageFixture {
             assertThat(page.locator("#said h2"))
                     .hasText("v2 has reached no primary replica; C and D have hints for E, A and B");
             assertThat(page.locator("#health")).hasText("A, B and E are down. 1 write awaits handoff to A, B and E");
+
+            api.post("/api/nodes/D/kill", "");
+            page.click("#put");
+            assertThat(page.locator("#said h2")).hasText("Outcome unknown");
         }
-        assertThat(faults).allMatch(fault -> fault.contains("404"));
+        assertThat(faults).allMatch(fault -> fault.contains("404") || fault.contains("503"));
     }
 
     /** A write prefers a slow primary to a fallback, so more than W nodes can acknowledge it before it succeeds. */

@@ -429,6 +429,18 @@ export class Cluster {
   link(a, b) { return [a, b].sort().join(" "); } // the id of a link, the same in both directions
   get cuts() { return new Set(this.faults.filter(({ cut }) => cut).map(({ from, to }) => this.link(from, to))); }
   isSplit(side) { return this.ids.every((other) => side.includes(other) || side.every((id) => this.cuts.has(this.link(id, other)))); }
+  /** The groups of nodes that a network partition separates, or none if all nodes are connected. */
+  get sides() {
+    const { ids, cuts } = this;
+    const sides = [];
+    for (const first of ids) {
+      if (sides.flat().includes(first)) continue;
+      const side = new Set([first]); // the loop also visits the nodes that it adds
+      for (const a of side) for (const b of ids) if (!cuts.has(this.link(a, b))) side.add(b);
+      sides.push(ids.filter((id) => side.has(id)));
+    }
+    return sides.length > 1 ? sides : [];
+  }
   reaches(a, b) { return a === b || (this.isUp(a) && this.isUp(b) && !this.cuts.has(this.link(a, b))); }
 
   /** Sends a request that changes the cluster, and then reloads the cluster state. */

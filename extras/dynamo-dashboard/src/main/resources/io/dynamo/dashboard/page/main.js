@@ -235,7 +235,7 @@ const concernsOpenKey = ({ keys, partition }) => keys?.includes(page.key) || par
 /** Summarizes another client's request from its trace alone, because the page does not see the response. */
 function withSummary(story) {
   const responders = story.acks.map(({ id }) => id);
-  return { ...story, summary: story.ok ? { title: `${and([...new Set(responders)])} ${story.kind === "get" ? "responded" : "stored it"}`, text: `This was another client’s ${story.kind}.` } : { title: "Rejected", text: story.problem } };
+  return { ...story, summary: story.ok ? { title: `${and([...new Set(responders)])} ${story.kind === "get" ? "responded" : "stored it"}`, text: `This was another client’s ${story.kind}.` } : { title: story.failure, text: story.problem } };
 }
 
 /** Renders after a short delay, so that a burst of events causes only one redraw. */
@@ -463,7 +463,7 @@ function drawPanel() {
   if (page.tab === "trees") drawTrees(panel, { ...common, pair: page.pair, choose: (pair) => { page.pair = pair; render(); }, compare });
   if (page.tab === "trees") panel.prepend(wholeRing(cluster));
   if (page.tab === "gossip") drawGossip(panel, { ...common, rumour: ui.rumours?.offer() });
-  if (page.tab === "quorum") drawQuorum(panel, { cluster, configure, isSure: (config) => outlook(cluster, page.key, config).isSure });
+  if (page.tab === "quorum") drawQuorum(panel, { cluster, configure, outlook: (config) => outlook(cluster, page.key, config) });
   if (page.tab === "log") drawLog(panel, { cluster, replayLogLine });
   if (page.tab === "code") drawCode(panel, common);
   if (focused >= 0) panel.querySelectorAll("button, input")[focused]?.focus({ preventScroll: true });

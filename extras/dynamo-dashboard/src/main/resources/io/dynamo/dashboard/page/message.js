@@ -23,10 +23,10 @@ export function purpose({ kind }, { from, to, what, sent, hint, key, text, lost 
   return what === "ack" ? `${from} acknowledges the write.` : `${from} rejects the request.`;
 }
 
-function timing({ sent, lost, isLate }) {
+function timing({ sent, lost, isLate, times }) {
   if (!sent) return "";
   const fate = isLate ? "The coordinator was no longer waiting for it." : lost ? "It was lost, or too slow." : sent.took ? `It took ${millis(sent.took)}.` : "";
-  return `Sent after ${millis(sent.at)}. ${fate}`;
+  return `Sent after ${millis(sent.at)}. ${fate}${times > 1 ? ` This happened ${times} times.` : ""}`;
 }
 
 /** Returns the versions in a message. A message from or to the user carries those of the request or its result. */

@@ -3,13 +3,22 @@
 // on a stretched time axis, its outcome at each node, and a summary for the headline. The node id "you" is the user.
 // A trace has measured times, in microseconds. A story has "story times", in arbitrary units that suit an animation.
 
-/** @typedef {{at: number, took: number, from: string, to: string, what: string, hint?: string, lost?: boolean, isLate?: boolean, key?: string, text?: string, sent?: any}} Message */
+/** @typedef {{at: number, took: number, from: string, to: string, what: string, hint?: string, lost?: boolean, isLate?: boolean, times?: number, key?: string, text?: string, sent?: any}} Message */
 
 export const millis = (micros) => `${(micros / 1000).toFixed(micros < 10_000 ? 1 : 0)} ms`;
 export const and = (words) => (words.length > 1 ? `${words.slice(0, -1).join(", ")} and ${words.at(-1)}` : words[0] ?? "");
 
 const USER_FLIGHT = 900; // the story time of a message between the user and a node
 const FLIGHT_MIN = 450; // the minimum story time of a message between two nodes
+
+/** Keeps only the first of the lost messages of one kind between two nodes, with their number in `times`. */
+function withoutRetries(messages) {
+  const alike = (a) => (a.lost ? messages.filter((b) => b.lost && b.from === a.from && b.to === a.to && b.what === a.what) : [a]);
+  return messages.filter((message) => alike(message)[0] === message).map((message) => ({ ...message, times: alike(message).length }));
+}
+
+/** Returns the heading of a failed request. A write may have been stored, unless its `outcome` rules that out. */
+const failure = (kind, outcome) => (kind === "get" || outcome === "NOT_APPLIED" ? "Rejected" : "Outcome unknown");
 
 /**
  * Makes measured times causal: a message takes at least 1 µs, and starts after those that its sender had received.
@@ -48,16 +57,16 @@ export function storyOf(trace, config) {
   const isRead = kind === "get";
   const isResponse = (what) => what === "ack" || what === "answer" || what === "refused";
   const all = trace.messages ?? [];
-  const placed = inOrder(all);
+  const placed = inOrder(withoutRetries(all));
   const acked = placed.filter(({ to, what, lost }) => !lost && (what === "ack" || what === "answer") && to === trace.coordinator);
   // If `inOrder` has delayed a response that belongs to the quorum, delay the moment of the quorum as well.
   const quorumTime = trace.quorumAt && Math.max(trace.quorumAt, ...acked.filter(({ ended }) => ended <= trace.quorumAt).map(({ until }) => until));
   const scale = stretch(placed, quorumTime);
   const start = USER_FLIGHT;
   /** @type {Message[]} */
-  const messages = placed.filter(({ from, to }) => from !== to).map(({ at, until, ended, took, from, to, what, hintFor, lost, sent }) => ({
+  const messages = placed.filter(({ from, to }) => from !== to).map(({ at, until, ended, took, from, to, what, hintFor, lost, times, sent }) => ({
     sent, // the original message, with its measured times
-    at: start + scale(at), took: Math.max(FLIGHT_MIN, scale(until) - scale(at)), from, to, lost,
+    at: start + scale(at), took: Math.max(FLIGHT_MIN, scale(until) - scale(at)), from, to, lost, times,
     isLate: lost && isResponse(what) && ended - took >= trace.doneAt, // sent after the request had ended
     what: what === "forward" ? (isRead ? "read" : "write") : what === "repair" ? "write" : what, hint: hintFor.length && !isResponse(what) ? hintFor.join(", ") : undefined }));
   const quorumAt = quorumTime ? start + scale(quorumTime) : 0;
@@ -66,7 +75,7 @@ export function storyOf(trace, config) {
   if (entry) messages.unshift({ at: 0, took: USER_FLIGHT, from: "you", to: entry, what: isRead ? "read" : "write" });
   const ok = trace.ok !== false && !trace.problem;
   if (entry) messages.push({ at: Math.max(quorumAt, start) + 30, took: USER_FLIGHT, from: entry, to: "you", what: ok ? "done" : "refused" });
-  return { id: trace.id, kind, key: trace.key, ok, problem: trace.problem ?? "", entry, coordinator: trace.coordinator, list: trace.preferenceList, messages, acks, start, quorumAt,
+  return { id: trace.id, kind, key: trace.key, ok, failure: failure(kind), problem: trace.problem ?? "", entry, coordinator: trace.coordinator, list: trace.preferenceList, messages, acks, start, quorumAt,
     config: { ...config, n: trace.n || config.n, [isRead ? "r" : "w"]: trace.required || config[isRead ? "r" : "w"] },
     micros: trace.quorumAt, endAt: Math.max(quorumAt + USER_FLIGHT, ...messages.map(({ at, took }) => at + took)), outcome: outcomes(trace, all) };
 }
@@ -93,8 +102,8 @@ function outcomes(trace, messages) {
 export function withResponse(story, answer, problem, versions, latest) {
   const byName = (name) => versions.find((version) => version.name === name);
   if (problem) {
-    const title = problem.status === 503 ? "Rejected" : problem.title;
-    return { ...story, ok: false, problem: problem.detail, summary: { title, text: problem.detail } };
+    const heading = problem.status >= 400 && problem.status < 500 ? "Rejected" : failure(story.kind, problem.outcome);
+    return { ...story, ok: false, failure: heading, problem: problem.detail, summary: { title: problem.status === 503 ? heading : problem.title, text: problem.detail } };
   }
   if (story.kind === "get") {
     const found = answer.siblings.map(({ version }) => byName(version)).filter(Boolean);

@@ -19,9 +19,9 @@ const CELL = 0.044; // the width of a partition in the lens, in turns
  * @param {any} [regions] places the nodes on a map of regions, and draws that map; only the example has one
  */
 export function createRing(root, cluster, act, player, regions) {
-  const layers = Object.fromEntries(["map", "band", "links", "whispers", "quorum", "lens", "packets"].map((name) => [name, s("g", { class: name })]));
+  const layers = Object.fromEntries(["map", "sides", "band", "links", "whispers", "quorum", "lens", "packets"].map((name) => [name, s("g", { class: name })]));
   const list = h("ul", { class: "nodes", "aria-label": "Nodes" });
-  const below = s("svg", { "aria-hidden": "true" }, layers.map, layers.band, layers.links, layers.whispers, layers.quorum, layers.lens);
+  const below = s("svg", { "aria-hidden": "true" }, layers.map, layers.sides, layers.band, layers.links, layers.whispers, layers.quorum, layers.lens);
   const above = s("svg", { class: "above", "aria-hidden": "true" }, layers.packets);
   root.append(below, list, above);
   // `next`: the previewed owners. `shown`: the versions drawn at each node. `turn`: the band's rotation, in degrees.
@@ -142,16 +142,21 @@ export function createRing(root, cluster, act, player, regions) {
   function drawLinks() {
     const { ids, cuts } = cluster;
     const bad = new Set(cluster.faults.map(({ from, to }) => cluster.link(from, to)));
+    // The map of regions shows a network partition in its own way.
+    const sides = regions ? [] : cluster.sides;
+    layers.sides.replaceChildren(...sides.map((side, i) =>
+      s("path", { class: "side", style: `--c:var(--node-${"ebcd"[i % 4]})`, "stroke-width": 2 * view.size.disc + 24, d: `M${side.map(view.size.at).join("L")}Z` })));
     const lines = ids.flatMap((a, i) => ids.slice(i + 1).flatMap((b) => {
       const isCut = cuts.has(cluster.link(a, b));
+      const isApart = sides.some((side) => side.includes(a) !== side.includes(b));
       const isBad = bad.has(cluster.link(a, b));
       if (ids.length > 8 && !isBad) return [];
       const [from, to] = [view.size.at(a), view.size.at(b)];
       const dead = !cluster.isUp(a) || !cluster.isUp(b);
       const line = { x1: from[0], y1: from[1], x2: to[0], y2: to[1] };
       const [mx, my] = [(from[0] + to[0]) / 2, (from[1] + to[1]) / 2];
-      return s("g", { class: `link ${isCut ? "cut" : isBad ? "slow" : ""} ${dead ? "dead" : ""}`, onclick: () => act.cut(a, b) },
-        s("line", line), s("line", { ...line, class: "hit" }), isCut && cuts.size <= CROSSES_MAX && s("path", { class: "cross", d: `M${mx - 5} ${my - 5}l10 10m0-10l-10 10` }),
+      return s("g", { class: `link ${isCut ? "cut" : isBad ? "slow" : ""} ${dead ? "dead" : ""} ${isApart ? "apart" : ""}`, onclick: () => act.cut(a, b) },
+        s("line", line), s("line", { ...line, class: "hit" }), isCut && !isApart && cuts.size <= CROSSES_MAX && s("path", { class: "cross", d: `M${mx - 5} ${my - 5}l10 10m0-10l-10 10` }),
         s("title", {}, isCut ? `Restore the link ${a}–${b}` : `Cut the link ${a}–${b}`));
     }));
     layers.links.replaceChildren(...lines);

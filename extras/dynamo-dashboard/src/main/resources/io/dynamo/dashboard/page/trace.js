@@ -54,7 +54,7 @@ export function createTrace(root, inspect) {
   }
 
   function outcomeText(id) {
-    if (id === "you") return story.kind === "handoff" || story.kind === "repair" ? "" : !story.ok ? "rejected" : story.micros ? `response after ${millis(story.micros)}` : "succeeded";
+    if (id === "you") return story.kind === "handoff" || story.kind === "repair" ? "" : !story.ok ? story.failure.toLowerCase() : story.micros ? `response after ${millis(story.micros)}` : "succeeded";
     const text = story.outcome?.[id] ?? "";
     return id === story.coordinator ? text.replace(/^stored/, "coordinates, stored").replace(/ after.*/, "") : text;
   }
@@ -85,7 +85,7 @@ function rowsOf({ messages, outcome = {}, list = [] }) {
 }
 
 function arrow(message, scale, y) {
-  const { at, took, from, to, what, hint, lost, isLate } = message;
+  const { at, took, from, to, what, hint, lost, isLate, times } = message;
   // Both nodes send their hashes, so a comparison has an arrow in each direction.
   if (what === "compare") return [[from, to], [to, from]].map(([a, b]) => arrow({ ...message, from: a, to: b, what: "tell" }, scale, y));
   const end = lost ? 0.82 : 1; // the arrow of a lost message stops short of its receiver
@@ -96,6 +96,7 @@ function arrow(message, scale, y) {
   const isResponse = what === "ack" || what === "answer" || what === "done" || what === "refused";
   return s("g", { class: `arrow ${isResponse ? "back" : ""} ${hint ? "hint" : ""} ${lost ? "lost" : ""}` },
     s("polyline", { class: "hit", points: [x1, y1, x2, y2].join() }), s("line", { x1, y1, x2, y2 }),
+    times > 1 && s("text", { x: x2 + 8, y: y2 + 4 }, `${times} times`),
     isLate ? null : lost ? s("path", { d: `M${x2 - 4} ${y2 - 4}l8 8m0-8l-8 8` }) : s("path", { d: `M${tip[0]}L${x2} ${y2}L${tip[1]}` }));
 }
 

@@ -6,7 +6,7 @@ import { h, initials, lesson, s } from "./draw.js";
 import { mergeForm } from "./merge.js";
 import { and } from "./requests.js";
 
-const COLUMN = 132; // the minimum width of a version in the graph, in pixels
+const COLUMN = 132; // the minimum width of a version in the graph, in pixels, except on a phone
 const LANE = 72; // the height of a row of the graph, in pixels
 
 const VALUE_MAX = 300; // characters
@@ -51,10 +51,13 @@ export function drawVersions(root, { cluster, key, chosen, choose, merge, canRep
   const next = { dot: "next", name: "next put", value: "", parents: chosen };
   const history = cluster.isDemo ? [...written, next] : written;
   const placed = lanes(history);
-  const column = Math.max(COLUMN, Math.min(150, root.clientWidth / Math.max(history.length, 4)));
+  // A phone shows four columns, enough for a fork and its merge. Their text wraps, so their rows are higher.
+  const isNarrow = root.clientWidth < 3 * COLUMN;
+  const column = isNarrow ? root.clientWidth / 4 : Math.max(COLUMN, Math.min(150, root.clientWidth / Math.max(history.length, 4)));
+  const row = isNarrow ? LANE + 14 : LANE;
   const x = (v) => placed.get(v.dot).column * column + column / 2;
-  const height = (Math.max(...[...placed.values()].map(({ lane }) => lane)) + 1) * LANE + 10;
-  const y = (v) => 16 + placed.get(v.dot).lane * LANE;
+  const height = (Math.max(...[...placed.values()].map(({ lane }) => lane)) + 1) * row + 10;
+  const y = (v) => 16 + placed.get(v.dot).lane * row;
   const byDot = new Map(history.map((v) => [v.dot, v]));
   const edges = history.flatMap((v) => v.parents.filter((dot) => byDot.has(dot)).map((dot) => {
     const [from, to] = [byDot.get(dot), v];
@@ -76,7 +79,9 @@ export function drawVersions(root, { cluster, key, chosen, choose, merge, canRep
   const graph = h("div", { class: "graph", style: `width:${history.length * column}px;height:${height}px` }, s("svg", { width: history.length * column, height, "aria-hidden": "true" }, ...edges), dots);
   const before = root.querySelector(".graph-scroll");
   // Keep the scroll position, unless the key or the number of versions has changed; then scroll to the newest.
-  const scrollPosition = before?.dataset.of === `${key} ${written.length}` ? before.scrollLeft : 1e6;
+  // On a phone, a recent fork takes precedence over the next put.
+  const fork = isNarrow && written.slice(-4).find(({ dot }) => written.filter(({ parents }) => parents.includes(dot)).length > 1);
+  const scrollPosition = before?.dataset.of === `${key} ${written.length}` ? before.scrollLeft : fork ? x(fork) - column / 2 : 1e6;
   const scroller = h("div", { class: "graph-scroll", "data-of": `${key} ${written.length}` }, graph);
   const values = heads.filter(({ deleted }) => !deleted);
   const verdict = h("p", { class: "verdict" }, values.length && heads.length > 1 ? explainConflict(heads, values) : explainSingleVersion(heads, written, cluster.isDemo && chosen));

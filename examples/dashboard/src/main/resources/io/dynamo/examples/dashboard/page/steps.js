@@ -77,7 +77,7 @@ export function createSteps(ui) {
     step(button, run, buildCaption, subject) {
       const caption = () => {
         const refusal = answers.find(({ ok }) => !ok);
-        if (refusal) return ["A request was rejected", refusal.problem];
+        if (refusal) return [refusal.failure === "Outcome unknown" ? "The outcome of a write is unknown" : "A request was rejected", refusal.problem];
         return answers.every(({ acks }) => acks.length) ? buildCaption(...answers) : ["The trace of a request is missing", lesson("The nodes reported it too late. Go back one step to try again.")];
       };
       return { button, subject, run() { answers = []; key = ui.key; return run(); }, caption };
