@@ -11,6 +11,7 @@ import io.dynamo.api.ReadResult;
 import io.dynamo.api.WriteResult;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.wire.MembershipProtocol.Heartbeat;
+import io.dynamo.core.wire.MembershipProtocol.HeartbeatResponse;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
@@ -242,8 +243,13 @@ class LaneQueueTest {
         try (TestCluster cluster = cluster(2)) {
             cluster.network.hold(message -> isRequest(message, "a", Heartbeat.class));
             cluster.time.run(Duration.ofMillis(1_100));
-            // The control lane is busy while it reads a member's directory id to check it.
-            cluster.engine("a").duringNextRead(() -> cluster.network.deliverHeld(50));
+            // The control lane is busy while it sends its answer to the next heartbeat.
+            cluster.network.hold(message -> {
+                if (message.from().equals("a") && message.is(HeartbeatResponse.class)) {
+                    cluster.network.deliverHeld(50);
+                }
+                return false;
+            });
 
             cluster.time.run(Duration.ofMillis(1_100));
 

@@ -18,6 +18,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** If no fallback is available, a primary records which other primaries missed a write (Dynamo §4.6; traps T19, T20). */
 class MissedWritesTest {
@@ -190,21 +192,24 @@ class MissedWritesTest {
         }
     }
 
-    @Test
-    void unreadableRecord_isLeftToAntiEntropy() {
-        try (TestCluster cluster = owing("cache.bytes", "0B")) {
-            cluster.engine("a").failsReads = true;
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void unreadableRecord_isLeftToAntiEntropy(boolean isCorrupt) {
+        try (TestCluster cluster = owing("cache.bytes", "0B", "anti-entropy.interval", "30s")) {
+            cluster.engine("a").failsReads = !isCorrupt;
+            if (isCorrupt) {
+                byte[] key =
+                        cluster.engine("a").entries(KeySpace.RECORDS).get(0).getKey();
+                cluster.engine("a")
+                        .write(new WriteBatch().put(KeySpace.RECORDS, key, new byte[9]), Durability.SYNC, e -> {});
+            }
             cluster.start("c");
             cluster.time.run(LATER);
-            assertThat(missedWrites(cluster, "a", "c")).isEqualTo(1);
+            assertThat(missedWrites(cluster, "a", "c")).isZero();
 
             cluster.engine("a").failsReads = false;
-            byte[] key = cluster.engine("a").entries(KeySpace.RECORDS).get(0).getKey();
-            cluster.engine("a")
-                    .write(new WriteBatch().put(KeySpace.RECORDS, key, new byte[9]), Durability.SYNC, e -> {});
-            cluster.link();
-            cluster.time.run(LATER);
-            assertThat(missedWrites(cluster, "a", "c")).isZero();
+            cluster.time.run(Duration.ofMinutes(2));
+            assertThat(cluster.values("c", "k")).containsExactly("one");
         }
     }
 
