@@ -45,8 +45,8 @@ final class ClusterClock {
         return isDisputed;
     }
 
-    /** Returns how far the cluster's time is ahead of this process. */
-    long aheadMillis() {
-        return medianMillis;
+    /** Returns the estimated time of the nodes' clocks, in milliseconds since 1970. */
+    long nowMillis() {
+        return System.currentTimeMillis() + medianMillis;
     }
 }

@@ -40,7 +40,7 @@ final class RemoteAdmin implements ClusterAdmin, Inspection {
 
     RemoteAdmin(Connection connection) {
         this.connection = connection;
-        this.cluster = connection.ring().cluster();
+        this.cluster = connection.ring.cluster();
     }
 
     @Override
@@ -53,7 +53,7 @@ final class RemoteAdmin implements ClusterAdmin, Inspection {
     public List<StoreView> stores() {
         RingRequest request = RingRequest.newBuilder()
                 .setCluster(cluster)
-                .setKnownDigest(connection.ring().digest())
+                .setKnownDigest(connection.ring.digest())
                 .build();
         return connection.callAndWait("stores", AdminGrpc.getRingMethod(), request).getStoresList().stream()
                 .map(MembershipMapper::toStoreView)

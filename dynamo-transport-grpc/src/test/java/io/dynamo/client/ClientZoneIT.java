@@ -72,7 +72,7 @@ class ClientZoneIT {
     /** Returns the positions in the preference list of the nodes that the client would ask. */
     private List<Integer> order(boolean isGet) {
         List<Integer> ports = nodes.stream().map(ScriptedNode::port).toList();
-        return client.ring().nodesFor("s", "k", isGet).stream()
+        return client.connection.router.nodesFor("s", "k", isGet).stream()
                 .map(Address::port)
                 .map(ports::indexOf)
                 .toList();

@@ -37,7 +37,7 @@ record Clusters(LocalCluster cluster, int firstPort) implements AutoCloseable {
 
     /** Makes a client fail over only after a quarter of its timeout, so that a busy machine causes no extra requests. */
     static void delayFailover(DynamoClient client) {
-        client.ring().channels.failoverNanos = Long.MAX_VALUE;
+        client.connection.ring.channels.failoverNanos = Long.MAX_VALUE;
     }
 
     int port(String node) {

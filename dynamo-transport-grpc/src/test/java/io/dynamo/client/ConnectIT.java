@@ -150,7 +150,7 @@ class ConnectIT {
 
         try (DynamoClient client =
                 DynamoClient.connectIfRunning(seedAt(near, far).with("client.cluster", ring.getCluster()))) {
-            assertThat(client.ring().digest()).isEqualTo(ring.getDigest());
+            assertThat(client.connection.ring.digest()).isEqualTo(ring.getDigest());
         }
     }
 
@@ -175,7 +175,12 @@ class ConnectIT {
             await().during(Duration.ofMillis(300)).until(() -> log.warnings().size() == (isDecided ? 0 : 1));
             assertThat(log.warnings())
                     .allSatisfy(warning -> assertThat(warning)
-                            .contains(client.ring().cluster(), ":" + early, "another/1", ":" + late, "client.cluster"));
+                            .contains(
+                                    client.connection.ring.cluster(),
+                                    ":" + early,
+                                    "another/1",
+                                    ":" + late,
+                                    "client.cluster"));
         }
     }
 
@@ -185,9 +190,9 @@ class ConnectIT {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
             ManagedChannel channel;
             try (DynamoClient client = Clusters.connect(nodes.seed("a"))) {
-                channel = client.ring().channels.channelTo(new Address("127.0.0.1", silent.getLocalPort()));
+                channel = client.connection.ring.channels.channelTo(new Address("127.0.0.1", silent.getLocalPort()));
                 var unused = AdminGrpc.newFutureStub(channel).ring(RingRequest.getDefaultInstance());
-                client.ring().channels.keepOnly(List.of());
+                client.connection.ring.channels.keepOnly(List.of());
             }
 
             assertThat(channel.isTerminated()).isTrue();
@@ -201,7 +206,7 @@ class ConnectIT {
         int far = fakeNode(answer -> sendFromFarAway(answer, currentRing()));
 
         try (DynamoClient client = DynamoClient.connect(seedAt(retired, far))) {
-            ManagedChannel channel = client.ring().channels.channelTo(new Address("127.0.0.1", retired));
+            ManagedChannel channel = client.connection.ring.channels.channelTo(new Address("127.0.0.1", retired));
 
             assertThat(channel.getState(false)).isEqualTo(ConnectivityState.IDLE);
         }
@@ -224,7 +229,8 @@ class ConnectIT {
 
         try (DynamoClient client =
                 Clusters.connect("localhost:" + three.getMembers(0).getPort())) {
-            assertThat(client.ring().clock().aheadMillis()).isLessThan(60_000);
+            assertThat(client.connection.ring.clock.nowMillis() - System.currentTimeMillis())
+                    .isLessThan(60_000);
         }
     }
 

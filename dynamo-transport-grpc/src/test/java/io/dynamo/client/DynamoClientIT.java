@@ -78,9 +78,9 @@ class DynamoClientIT {
         try (DynamoClient own = Clusters.connect(nodes.seed("a"))) {
             Store<String> strict = own.store("strict", Codec.utf8(), Reconciler.lastWriteWins());
             strict.put("k", "v");
-            Address first = own.ring().nodesFor("strict", "k", false).get(0);
-            own.ring().channels.slowNodes.markSlow(first, System.nanoTime());
-            own.ring().channels.slowNodes.recordLongPause(first, System.nanoTime(), true);
+            Address first = own.connection.router.nodesFor("strict", "k", false).get(0);
+            own.connection.ring.channels.slowNodes.markSlow(first, System.nanoTime());
+            own.connection.ring.channels.slowNodes.recordLongPause(first, System.nanoTime(), true);
 
             assertThatThrownBy(() -> strict.put("k", "blind", Context.none())).hasMessageContaining("blind-put");
         }
@@ -128,9 +128,8 @@ class DynamoClientIT {
             Store<String> store = caller.store("clocks", Codec.utf8(), Reconciler.siblings());
             // As if this process had been ten minutes behind when the nodes reported their time.
             for (String node : List.of("a", "b", "c", "d", "e")) {
-                caller.ring()
-                        .clock()
-                        .recordNodeTime(node, Duration.ofMinutes(10).toMillis(), 0);
+                caller.connection.ring.clock.recordNodeTime(
+                        node, Duration.ofMinutes(10).toMillis(), 0);
             }
 
             store.put("k", "one", Context.none());
@@ -160,13 +159,17 @@ class DynamoClientIT {
 
     @Test
     void gets_goToEachPrimaryInTurn_andToNoOtherNode() {
-        List<Address> primaries = client.ring().nodesFor("any", "turns", false).subList(0, 3);
+        List<Address> primaries =
+                client.connection.router.nodesFor("any", "turns", false).subList(0, 3);
         Set<Address> asked = new HashSet<>();
 
         await().pollInterval(Duration.ofMillis(20))
                 .atMost(Duration.ofSeconds(30))
                 .until(() -> {
-                    asked.add(client.ring().nodesFor("any", "turns", true).get(0));
+                    asked.add(client.connection
+                            .router
+                            .nodesFor("any", "turns", true)
+                            .get(0));
                     return asked.containsAll(primaries);
                 });
 

@@ -59,7 +59,7 @@ class LongPollCallIT {
         assertFails(await(Duration.ofMillis(1)), "DEADLINE_EXCEEDED");
 
         assertThat(second.asked()).isZero();
-        assertThat(connection.ring().nodesFor("s", "k", false).get(0).port()).isEqualTo(first.port());
+        assertThat(connection.router.nodesFor("s", "k", false).get(0).port()).isEqualTo(first.port());
     }
 
     @Test

@@ -49,7 +49,7 @@ class SlowNodeIT {
                 .with("client.timeout", "60s"));
         Clusters.delayFailover(client);
         store = client.store("s", Codec.utf8(), Reconciler.siblings());
-        channels = client.ring().channels;
+        channels = client.connection.ring.channels;
     }
 
     @AfterEach
@@ -111,7 +111,7 @@ class SlowNodeIT {
     }
 
     private Address first(boolean takesTurns) {
-        return client.ring().nodesFor("s", "k", takesTurns).get(0);
+        return client.connection.router.nodesFor("s", "k", takesTurns).get(0);
     }
 
     @Test
@@ -153,12 +153,12 @@ class SlowNodeIT {
     @Test
     void blindPut_readsFirst_alsoIfTheFirstPrimaryIsDownAndTheSecondPauses() {
         pauseTwice(1);
-        assertThat(client.ring().hasPausedCoordinator("s", "k")).isFalse();
+        assertThat(client.connection.router.hasPausedCoordinator("s", "k")).isFalse();
 
         nodes.get(0).answer(Answer.FROZEN);
         channels.suspect(address(0));
 
-        assertThat(client.ring().hasPausedCoordinator("s", "k")).isTrue();
+        assertThat(client.connection.router.hasPausedCoordinator("s", "k")).isTrue();
     }
 
     @Test
@@ -208,12 +208,12 @@ class SlowNodeIT {
 
         try (DynamoClient inUs = DynamoClient.connect(
                 Clusters.clientConfig("127.0.0.1:" + nodes.get(0).port()).with("client.zone", "us"))) {
-            channels = inUs.ring().channels;
+            channels = inUs.connection.ring.channels;
             markForGood(3);
-            assertThat(inUs.ring().nodesFor("s", "k", true)).startsWith(address(3));
+            assertThat(inUs.connection.router.nodesFor("s", "k", true)).startsWith(address(3));
             pauseTwice(3);
-            assertThat(inUs.ring().nodesFor("s", "k", true)).endsWith(address(3));
-            assertThat(inUs.ring().anyNodes()).endsWith(address(3));
+            assertThat(inUs.connection.router.nodesFor("s", "k", true)).endsWith(address(3));
+            assertThat(inUs.connection.router.anyNodes()).endsWith(address(3));
         }
     }
 
@@ -272,9 +272,13 @@ class SlowNodeIT {
                 null,
                 timeout,
                 FailoverCall.Hedge.SOON);
-        Route route = client.ring().route("s", "k", false);
+        Route route = client.connection.router.route("s", "k", false);
         return new FailoverCall<>(
-                        get, new Calls(channels, 1 << 20), route, client.ring().localZoneNodes(), false)
+                        get,
+                        new Calls(channels, 1 << 20),
+                        route,
+                        client.connection.ring.currentRing().local(),
+                        false)
                 .start();
     }
 

@@ -58,7 +58,8 @@ class SwappedAddressesIT {
         await().pollDelay(Duration.ofSeconds(5))
                 .atMost(LIMIT)
                 .until(() -> Stream.of("b", "c")
-                        .allMatch(host -> client.ring()
+                        .allMatch(host -> client.connection
+                                        .ring
                                         .channels
                                         .channelTo(new Address(host, port))
                                         .getState(true)
@@ -77,7 +78,7 @@ class SwappedAddressesIT {
         for (String name : names) {
             await().atMost(LIMIT)
                     .untilAsserted(() -> assertThat(AdminGrpc.newBlockingStub(
-                                            client.ring().channels.channelTo(new Address(name, port)))
+                                            client.connection.ring.channels.channelTo(new Address(name, port)))
                                     .health(HealthRequest.getDefaultInstance())
                                     .getNode())
                             .isEqualTo(name));
