@@ -74,6 +74,12 @@ final class FailoverCall<Q, A> {
                 Hedge hedge) {
             this(name, method, request, id, timeout, hedge, /* changesCluster= */ false);
         }
+
+        /** Describes a request that is safe to repeat, so that all its attempts are the same. */
+        static <Q, A> Operation<Q, A> idempotent(
+                String name, MethodDescriptor<Q, A> method, Q request, Duration timeout, Hedge hedge) {
+            return new Operation<>(name, method, isRetry -> request, /* id= */ null, timeout, hedge);
+        }
     }
 
     enum Hedge {

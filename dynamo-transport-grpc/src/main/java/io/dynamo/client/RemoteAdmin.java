@@ -4,6 +4,7 @@ import io.dynamo.api.admin.ClusterAdmin;
 import io.dynamo.api.admin.ClusterChange;
 import io.dynamo.api.admin.StoreView;
 import io.dynamo.client.FailoverCall.Hedge;
+import io.dynamo.client.FailoverCall.Operation;
 import io.dynamo.client.proto.AdminGrpc;
 import io.dynamo.client.proto.InspectRequest;
 import io.dynamo.client.proto.InspectResponse;
@@ -62,13 +63,8 @@ final class RemoteAdmin implements ClusterAdmin, Inspection {
 
     @Override
     public CompletionStage<ClusterStatus> status() {
-        FailoverCall.Operation<StatusRequest, ClusterStatus> operation = new FailoverCall.Operation<>(
-                "status",
-                AdminGrpc.getStatusMethod(),
-                isRetry -> StatusRequest.newBuilder().setCluster(cluster).build(),
-                /* id= */ null,
-                STATUS_LIMIT,
-                Hedge.LATE);
+        StatusRequest request = StatusRequest.newBuilder().setCluster(cluster).build();
+        var operation = Operation.idempotent("status", AdminGrpc.getStatusMethod(), request, STATUS_LIMIT, Hedge.LATE);
         return connection
                 .askAny(operation, response -> response.getMembership().getRing())
                 .thenApplyAsync(Function.identity(), connection.runtime().callbacks());
@@ -93,13 +89,8 @@ final class RemoteAdmin implements ClusterAdmin, Inspection {
                 .setMember(member)
                 .setRequest(adminRequest)
                 .build();
-        FailoverCall.Operation<InspectRequest, InspectResponse> operation = new FailoverCall.Operation<>(
-                "node " + member,
-                AdminGrpc.getInspectMethod(),
-                isRetry -> request,
-                null,
-                connection.timeout(),
-                Hedge.NEVER);
+        var operation = Operation.idempotent(
+                "node " + member, AdminGrpc.getInspectMethod(), request, connection.timeout(), Hedge.NEVER);
         return connection
                 .askMember(operation, member, InspectResponse::getRing)
                 .thenApplyAsync(
@@ -108,7 +99,7 @@ final class RemoteAdmin implements ClusterAdmin, Inspection {
 
     private CompletionStage<Membership> ask(ClusterChange change, boolean isPlan, Duration limit) {
         ChangeRequest request = MembershipMapper.toProto(change, isPlan);
-        FailoverCall.Operation<ChangeRequest, io.dynamo.proto.Membership> operation = new FailoverCall.Operation<>(
+        Operation<ChangeRequest, io.dynamo.proto.Membership> operation = new Operation<>(
                 "change of the cluster",
                 AdminGrpc.getChangeMethod(),
                 isRetry -> request.toBuilder().setCluster(cluster).build(),

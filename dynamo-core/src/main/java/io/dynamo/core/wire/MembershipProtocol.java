@@ -81,13 +81,7 @@ public final class MembershipProtocol {
                 long commits,
                 boolean rolledBack,
                 boolean isLinked,
-                List<PurgeProgress> progress) {
-
-            /** Creates the state of a directory of which only the start time is known. */
-            public static DirectoryState started(long millis) {
-                return new DirectoryState(millis, StartupCheckpoint.NONE, 0, false, false, List.of());
-            }
-        }
+                List<PurgeProgress> progress) {}
 
         /**
          * The stores that a node knows.

@@ -114,7 +114,7 @@ class MessageCodecTest {
             0x1234_5678_9abc_def1L,
             List.of(new Heartbeat.Setting("cluster.partitions", "256"), new Heartbeat.Setting("quorum.n", "3")),
             0,
-            Heartbeat.DirectoryState.started(0),
+            startedAt(0),
             1,
             false,
             false,
@@ -226,7 +226,7 @@ class MessageCodecTest {
                         1,
                         List.of(),
                         0,
-                        Heartbeat.DirectoryState.started(0),
+                        startedAt(0),
                         1,
                         true,
                         true,
@@ -247,7 +247,7 @@ class MessageCodecTest {
     }
 
     private static Heartbeat ofAMovedMember() {
-        Heartbeat.DirectoryState state = Heartbeat.DirectoryState.started(0);
+        Heartbeat.DirectoryState state = startedAt(0);
         Address address = new Address("db-1", 7101);
         return new Heartbeat(
                 "shop",
@@ -305,7 +305,7 @@ class MessageCodecTest {
                         1,
                         List.of(),
                         300,
-                        Heartbeat.DirectoryState.started(0),
+                        startedAt(0),
                         1,
                         false,
                         false,
@@ -316,7 +316,7 @@ class MessageCodecTest {
                         null,
                         Heartbeat.Definitions.NONE,
                         Heartbeat.Watermark.NONE),
-                heartbeat(Heartbeat.DirectoryState.started(1_700_000_000_000L), 1.0 / 32));
+                heartbeat(startedAt(1_700_000_000_000L), 1.0 / 32));
     }
 
     private static List<Message> ofThoseOnAnOlderCopy() {
@@ -505,5 +505,9 @@ class MessageCodecTest {
                 .setStatus(NodeStatus.newBuilder().setId("a").putDisconnected("c", "why"))
                 .build()));
         samples.add(new HeartbeatResponse(Verdict.removed("c"), HEARTBEAT, 1, 2, Map.of("b", 3L)));
+    }
+
+    private static Heartbeat.DirectoryState startedAt(long millis) {
+        return new Heartbeat.DirectoryState(millis, StartupCheckpoint.NONE, 0, false, false, List.of());
     }
 }

@@ -2,6 +2,7 @@ package io.dynamo.core.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dynamo.core.datadir.StartupCheckpoint;
 import io.dynamo.core.datadir.StorageState;
 import io.dynamo.core.wire.MembershipProtocol.Heartbeat;
 import io.dynamo.spi.Address;
@@ -42,7 +43,7 @@ class PeerLinkTest {
                 incarnationId,
                 List.of(),
                 second + 1,
-                Heartbeat.DirectoryState.started(0),
+                new Heartbeat.DirectoryState(0, StartupCheckpoint.NONE, 0, false, false, List.of()),
                 1,
                 false,
                 false,

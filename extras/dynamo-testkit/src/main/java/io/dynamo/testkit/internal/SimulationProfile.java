@@ -259,10 +259,6 @@ public record SimulationProfile(
         return new SimulationProfile(shape, network, other, clocks, faults, workload, bounds);
     }
 
-    public SimulationProfile with(Clocks other) {
-        return new SimulationProfile(shape, network, disk, other, faults, workload, bounds);
-    }
-
     public SimulationProfile with(Faults other) {
         return new SimulationProfile(shape, network, disk, clocks, other, workload, bounds);
     }
