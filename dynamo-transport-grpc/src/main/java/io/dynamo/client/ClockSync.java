@@ -22,7 +22,10 @@ final class ClockSync {
         this.ring = ring;
     }
 
-    /** Asks more nodes for their time if the first one and this process disagree: either clock may be wrong. */
+    /**
+     * Asks more nodes for their time if the first one and this process disagree: either clock may be wrong. Blocks
+     * until a majority agrees or all have replied, so it is only called while connecting.
+     */
     void agree(Duration timeout) throws InterruptedException {
         List<Address> members = ring.clock.isDisputed() ? ring.currentRing().members() : List.of();
         BlockingQueue<Reply> replies = ring.askAll(members, timeout.toNanos(), reply -> {});

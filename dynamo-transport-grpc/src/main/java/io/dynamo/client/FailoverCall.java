@@ -75,7 +75,7 @@ final class FailoverCall<Q, A> {
             this(name, method, request, id, timeout, hedge, /* changesCluster= */ false);
         }
 
-        /** Describes a request that is safe to repeat, so that all its attempts are the same. */
+        /** Describes a request that needs no write id to be repeated safely, so all its attempts are the same. */
         static <Q, A> Operation<Q, A> idempotent(
                 String name, MethodDescriptor<Q, A> method, Q request, Duration timeout, Hedge hedge) {
             return new Operation<>(name, method, isRetry -> request, /* id= */ null, timeout, hedge);

@@ -39,7 +39,10 @@ final class RingCache {
 
     private static final Logger LOG = LoggerFactory.getLogger("io.dynamo.client");
 
-    /** The minimum time between fetches. Without it, a client would fetch continuously while nodes disagree. */
+    /**
+     * The minimum time between fetches, also from seeds and for the nodes' times. Without it, a client would fetch
+     * continuously while nodes disagree or are down.
+     */
     static final long FETCH_GAP_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     /** The time between fetches while a member is down: it may be back at a new IP address, which a fetch reports. */
@@ -62,7 +65,12 @@ final class RingCache {
     /** The outcome of a fetch. The response is null if the fetch has failed. */
     record Reply(Address node, @Nullable RingResponse response, Status status) {}
 
-    /** Starts a fetch from each node, and returns a queue that receives one reply for each, after the observer. */
+    /**
+     * Starts a fetch from each node, and returns a queue that receives one reply for each. The cache is not updated:
+     * the caller passes the responses that it wants to {@link #onRingResponse}.
+     *
+     * @param observer sees each reply first, on a network thread, even if the queue is no longer read
+     */
     BlockingQueue<Reply> askAll(List<Address> nodes, long timeoutNanos, Consumer<Reply> observer) {
         BlockingQueue<Reply> replies = new LinkedBlockingQueue<>();
         for (Address node : nodes) {
@@ -114,14 +122,14 @@ final class RingCache {
         }
     }
 
-    /** Fetches the ring when no member can be reached. They may all have been replaced, so a seed is asked. */
+    /** Fetches the ring when no member can be reached, because they may all have been replaced. */
     void onAllMembersDown() {
         if (System.nanoTime() - lastFetchNanos > FETCH_GAP_NANOS) {
             refresh();
         }
     }
 
-    /** Fetches the ring from a random node, because a fixed one might have an outdated ring. */
+    /** Fetches the ring from a random member, as a fixed one might be outdated, or from a seed if all are down. */
     private void refresh() {
         ClientRing known = currentRing();
         List<Address> nodes =
@@ -149,7 +157,7 @@ final class RingCache {
         }
     }
 
-    /** Fetches the ring without waiting for it. The future completes normally even if the node fails. */
+    /** Fetches the ring and updates the cache, without waiting. The future completes even if the node fails. */
     CompletableFuture<Void> fetchAsync(Address node, ClientRing known) {
         CompletableFuture<Reply> reply = new CompletableFuture<>();
         CompletableFuture<Void> ended = reply.thenAccept(received -> onReply(received, known))
@@ -180,7 +188,11 @@ final class RingCache {
         }
     }
 
-    /** Checks the response's cluster, then stores its time, its store settings and, if it has changed, its ring. */
+    /**
+     * Stores the response's time, its store settings and, if it has changed, its ring.
+     *
+     * @throws IllegalStateException if the node belongs to another cluster
+     */
     void onRingResponse(RingResponse response) {
         String reported = response.getCluster();
         // At first, client.cluster (empty for any) must match. Later the id must match too, as in NAME/ID.

@@ -17,7 +17,9 @@ final class Router {
     /** A random offset, so that clients that share a clock do not all prefer the same primary at once. */
     private final long turnOffset = ThreadLocalRandom.current().nextInt();
 
+    /** If false ({@code client.routing = any}), requests go to {@linkplain #anyNodes any node}, whatever their key. */
     private final boolean followsRing;
+
     private final RingCache ring;
     private final Channels channels;
 

@@ -35,10 +35,12 @@ final class Seeds {
     /**
      * Asks all seeds for the ring at once, and returns when one that serves has answered. The others may be silent or
      * refuse the client. A new JVM's first call may time out merely because classes are still loading, so after a
-     * timeout the seeds are asked again, until {@code client.connect-timeout} has passed.
+     * timeout the seeds are asked again, until {@code client.connect-timeout} has passed. If only seeds that do not
+     * serve yet have answered by then, their ring is used.
      *
      * @param waitsForCluster whether to ask again even if the seeds are down, or do not serve yet
      * @throws UnavailableException if none answers; with the reasons of the last attempts
+     * @throws SecurityException if none serves, and one refuses this client
      * @throws IllegalStateException if none serves, and one belongs to another cluster
      */
     void fetchRing(boolean waitsForCluster) throws InterruptedException {
