@@ -53,13 +53,15 @@ def own_library():
 
 
 def java_command(peer, library):
+    if peer.store == "Mongo" and not shutil.which("mongod"):
+        raise Failure(f"{peer.name}: mongod is not on the PATH; install MongoDB, or choose the other stores with --peers")
     class_path = compiled(peer.store)
     # A compiler thread that ended would take its CPU time with it, and spoil the compilers' share.
     options = ["-XX:-UseDynamicNumberOfCompilerThreads", "-Djava.net.preferIPv4Stack=true", *peer.options.split()]
     if peer.store == "Dynamo":
         class_path += f":{library or own_library()}"
-    else:
-        options.append(f"@{HERE}/jvm/{peer.store}.options")
+    if (file := HERE / "jvm" / f"{peer.store}.options").exists():
+        options.append(f"@{file}")
     options += [f"-javaagent:{jar}" for jar in class_path.split(":") if Path(jar).name.startswith("jamm-")]  # Cassandra weighs objects with it.
     return ["java", *options, *shlex.split(os.environ.get("JAVA_OPTS", "")), "-cp", class_path, "peers.Main", peer.store]
 
@@ -80,6 +82,7 @@ class Cluster(contextlib.AbstractContextManager):
         self.port = next(FIRST_PORTS)
         self.command = [*java_command(peer, library), str(peer.nodes), str(self.port), str(self.data)]
         self.processes = []
+        self.servers = []  # the ids of the processes that the members have started, such as mongod
         self.killed = None  # the index of a member
 
     def start(self):
@@ -87,6 +90,7 @@ class Cluster(contextlib.AbstractContextManager):
         self.data.mkdir(parents=True)
         for member in [self._spawn(str(index)) for index in range(self.peer.nodes)]:
             self._answer_of(member)
+            self.servers += subprocess.run(["pgrep", "-P", str(member.pid)], capture_output=True, text=True).stdout.split()
         if not self.peer.embedded:
             self._answer_of(self._spawn("client"))
 
@@ -154,7 +158,8 @@ class Cluster(contextlib.AbstractContextManager):
                 return
 
     def cpu_seconds(self):
-        return sum(cpu_seconds(Path(f"/proc/{process.pid}/stat").read_text()) for process in self.processes)
+        pids = [process.pid for process in self.processes] + self.servers
+        return sum(cpu_seconds(Path(f"/proc/{pid}/stat").read_text()) for pid in pids)
 
     def _count_copies(self, case, seconds):
         before = self._allocated_bytes()

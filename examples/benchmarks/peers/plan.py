@@ -6,6 +6,7 @@ FULL_JVM = "-Xms1g -Xmx1g -XX:+UseG1GC -XX:+AlwaysPreTouch"  # Otherwise a store
 SMALL_JVM = "-Xms256m -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1"
 IN_MEMORY = f"{FULL_JVM} -Ddynamo.storage.memory.max-bytes=700MiB"
 BUFFERED = f"{FULL_JVM} -Ddynamo.storage.engine=rocksdb -Ddynamo.stores.values.durability=buffered"
+RECORDS = f"{FULL_JVM} -Ddynamo.storage.engine=rocksdb -Drecords=true"
 
 
 @dataclass(frozen=True)
@@ -43,21 +44,26 @@ class Case:
 
 DYNAMO_EMBEDDED = Peer("dynamo-embedded", "Dynamo", IN_MEMORY)
 DYNAMO_UPDATE = Peer("dynamo-update-embedded", "Dynamo", f"{IN_MEMORY} -Dsiblings=true")
-DYNAMO_RECORDS = Peer("dynamo-rocksdb-records-embedded", "Dynamo", f"{FULL_JVM} -Ddynamo.storage.engine=rocksdb -Drecords=true")
+DYNAMO_RECORDS = Peer("dynamo-rocksdb-records-embedded", "Dynamo", RECORDS, warm_share=4)  # Records run the most code.
+DYNAMO_RECORDS_CLIENT = replace(DYNAMO_RECORDS, name="dynamo-rocksdb-records", warm_share=5)
 HAZELCAST_EMBEDDED = Peer("hazelcast-embedded", "Hazelcast")
 DYNAMO_BUFFERED = Peer("dynamo-rocksdb-buffered-embedded", "Dynamo", BUFFERED)
-IGNITE = Peer("ignite-persist-embedded", "Ignite")
+IGNITE = Peer("ignite-persist-embedded", "Ignite", f"{FULL_JVM} -Dwal=LOG_ONLY")
+IGNITE_FSYNC = Peer("ignite-fsync-embedded", "Ignite", f"{FULL_JVM} -Dwal=FSYNC", warm_share=2.5)
+MONGO = Peer("mongodb", "Mongo")
 DYNAMO = Peer("dynamo", "Dynamo", IN_MEMORY)
 HAZELCAST = Peer("hazelcast", "Hazelcast")
 CASSANDRA = Peer("cassandra", "Cassandra")
 BY_SIZE = {nodes: Peer(f"dynamo-{nodes}", "Dynamo", SMALL_JVM, nodes, keys_max=10_000, warm_share=(nodes + 1) / 25) for nodes in (3, 6, 12)}
 
 # The clusters of a group are up at the same time, and take turns.
-GROUPS = [[DYNAMO, HAZELCAST], [DYNAMO_BUFFERED, IGNITE], [DYNAMO_EMBEDDED, DYNAMO_UPDATE, DYNAMO_RECORDS, HAZELCAST_EMBEDDED], [CASSANDRA]]
+GROUPS = [[DYNAMO, HAZELCAST], [DYNAMO_BUFFERED, IGNITE], [DYNAMO_EMBEDDED, DYNAMO_UPDATE, HAZELCAST_EMBEDDED], [CASSANDRA]]
+GROUPS += [[DYNAMO_RECORDS_CLIENT, MONGO], [DYNAMO_RECORDS, IGNITE_FSYNC]]
 GROUPS += [[peer] for peer in BY_SIZE.values()]
 
 A = Case("A", 0.5, samples=2)
 C = Case("C", 1, samples=2)
+DURABLE = [replace(case, name=f"{case.name}-durable", keys=20_000, samples=3) for case in (A, C)]
 C_R1 = replace(C, name="C-r1", table="values/r1")
 # With the same callers on more connections, fewer messages would share a send.
 LOAD_BY_SIZE = {nodes: [replace(case, name=f"{case.name}-{nodes}", threads=32 * nodes // 3) for case in (A, C)] for nodes in BY_SIZE}
@@ -100,8 +106,11 @@ COPIES = [replace(case, name=f"copies-{verb}", copies=True) for verb, case in zi
 
 # Each suite lists cases and the peers that run them, in the order in which they run.
 SUITES = {
+    "durable": [
+        (DURABLE, [DYNAMO_RECORDS_CLIENT, MONGO, DYNAMO_RECORDS, IGNITE_FSYNC]),
+    ],
     "basics": [
-        ([A, C], [DYNAMO_EMBEDDED, DYNAMO_UPDATE, DYNAMO_RECORDS, HAZELCAST_EMBEDDED, DYNAMO_BUFFERED, IGNITE, DYNAMO, HAZELCAST, CASSANDRA]),
+        ([A, C], [DYNAMO_EMBEDDED, DYNAMO_UPDATE, HAZELCAST_EMBEDDED, DYNAMO_BUFFERED, IGNITE, DYNAMO, HAZELCAST, CASSANDRA]),
         ([C_R1], [DYNAMO]),
         (ONE_CALLER, [DYNAMO, HAZELCAST]),
         ([PACED], [DYNAMO, HAZELCAST, CASSANDRA]),

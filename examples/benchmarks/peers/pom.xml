@@ -55,6 +55,16 @@
       </dependencies>
     </profile>
     <profile>
+      <id>Mongo</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.mongodb</groupId>
+          <artifactId>mongodb-driver-sync</artifactId>
+          <version>5.15.0</version>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
       <id>Cassandra</id>
       <dependencies>
         <dependency>

@@ -62,6 +62,15 @@ def table(header, rows):
     print()
 
 
+def print_durable(results):
+    def compilers(peer, case):
+        return results.cell(peer, case, lambda sample: f"{sample['compiler_share'] * 100:.0f}")
+
+    [(cases, peers)] = plan.SUITES["durable"]
+    table(["synced to disk", "A, per second", "C, per second", "A, CPU µs", "C, CPU µs", "A, JIT compilers, % of the CPU", "C"],
+          [[peer.name, *(figure(peer, case) for figure in (results.per_second, results.cpu, compilers) for case in cases)] for peer in peers])
+
+
 def print_basics(results):
     def ratios(ours, theirs):
         return [results.ratio(ours, case, theirs, case) for case in (A, C)]
@@ -153,4 +162,4 @@ def print_gaps(results):
     print_command(results)
 
 
-PRINTERS = {"basics": print_basics, "questions": print_questions, "gaps": print_gaps}
+PRINTERS = {"durable": print_durable, "basics": print_basics, "questions": print_questions, "gaps": print_gaps}

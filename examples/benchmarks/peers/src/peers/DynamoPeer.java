@@ -130,11 +130,7 @@ final class DynamoPeer implements Peer {
         Records<Page> pages = Records.open(dynamo, "values", new Page(0, ""));
         return new Table(
                 key -> pages.get(key).isPresent(),
-                (key, value) -> pages.update(key, page -> new Page(page.visits() + 1, textOfSameSize(value))));
-    }
-
-    private static String textOfSameSize(byte[] value) {
-        return Table.text(value).substring(0, value.length);
+                (key, value) -> pages.update(key, page -> new Page(page.visits() + 1, Table.textOfSameSize(value))));
     }
 
     private Table records() {

@@ -14,8 +14,8 @@ import org.apache.ignite.spi.discovery.tcp.TcpDiscoverySpi;
 import org.apache.ignite.spi.discovery.tcp.ipfinder.vm.TcpDiscoveryVmIpFinder;
 
 /**
- * Ignite with three copies on disk. A write waits until all three have passed it to the operating system (LOG_ONLY,
- * the promise of Dynamo's "buffered"), and a read asks the primary.
+ * Ignite with three copies on disk. A read asks the primary. A write waits until all three have synced it (system
+ * property {@code wal=FSYNC}), or passed it to the operating system ({@code wal=LOG_ONLY}, like Dynamo's "buffered").
  */
 final class IgnitePeer implements Peer {
     private static final String CACHE = "values";
@@ -41,7 +41,7 @@ final class IgnitePeer implements Peer {
                 .setLocalPort(layout.port(index))
                 .setIpFinder(new TcpDiscoveryVmIpFinder().setAddresses(layout.addresses()));
         DataStorageConfiguration storage = new DataStorageConfiguration()
-                .setWalMode(WALMode.LOG_ONLY)
+                .setWalMode(WALMode.valueOf(System.getProperty("wal")))
                 .setDefaultDataRegionConfiguration(
                         new DataRegionConfiguration().setMaxSize(1L << 30).setPersistenceEnabled(true));
         CacheConfiguration<String, byte[]> cache = new CacheConfiguration<String, byte[]>(CACHE)

@@ -29,4 +29,8 @@ record Table(Predicate<String> read, BiConsumer<String, byte[]> write, BiConsume
     static String text(byte[] value) {
         return Base64.getEncoder().encodeToString(value);
     }
+
+    static String textOfSameSize(byte[] value) {
+        return text(value).substring(0, value.length);
+    }
 }
