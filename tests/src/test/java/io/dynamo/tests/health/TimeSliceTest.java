@@ -137,7 +137,8 @@ class TimeSliceTest {
         KEYS.subList(1, KEYS.size()).forEach(notes::delete);
         slowDown(0);
 
-        assertThat(notes.keys()).containsExactly(KEYS.get(0));
+        // With R = 2, the complete page of the other replica would hide a truncated one.
+        assertThat(notes.keys(Option.r(1))).containsExactly(KEYS.get(0));
     }
 
     @ParameterizedTest
