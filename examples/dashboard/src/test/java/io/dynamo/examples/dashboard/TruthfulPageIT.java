@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.ReducedMotion;
 import io.dynamo.api.DynamoConfig;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -131,6 +133,28 @@ class TruthfulPageIT extends PageFixture {
             assertThat(api.get("/api/events").json().toString())
                     .containsPattern("F copied \\d+ keys? of partition")
                     .doesNotContain("with 0 hashes");
+        }
+        assertThat(faults).isEmpty();
+    }
+
+    @Test
+    void responseAfterAnotherKeyWasOpened_isNotShownForThatKey() {
+        try (BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
+            Page page = open(context);
+            List<Route> held = new ArrayList<>();
+            page.route("**/api/data/first", held::add);
+            page.fill("#key", "first");
+            page.fill("#value", "1");
+            page.click("#put");
+            page.waitForCondition(() -> !held.isEmpty());
+            page.fill("#key", "second");
+            page.locator("#key").blur();
+            assertThat(page.locator("#said h2")).containsText("will store second");
+
+            held.get(0).resume();
+
+            assertThat(page.locator("#value")).not().hasValue("1"); // the page has handled the response
+            assertThat(page.textContent("#said h2")).contains("will store second");
         }
         assertThat(faults).isEmpty();
     }

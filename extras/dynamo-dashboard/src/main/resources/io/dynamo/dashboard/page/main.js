@@ -97,7 +97,7 @@ const put = (given) => attempt(async () => {
   await page.opening; // the versions to replace are known only once the key is open
   const done = await cluster.put(page.key, value, page.chosen, page.via);
   if (!done.ok) return done;
-  page.chosen = done.version ? [done.version.dot] : cluster.heads(page.key).map(({ dot }) => dot);
+  if (done.key === page.key) page.chosen = done.version ? [done.version.dot] : cluster.heads(page.key).map(({ dot }) => dot);
   page.example++;
   $("value").value = given ?? JSON.stringify({ item: EXAMPLES[page.example % EXAMPLES.length] });
   render();
@@ -106,7 +106,7 @@ const put = (given) => attempt(async () => {
 
 const get = () => attempt(async () => {
   const done = await cluster.get(page.key, page.via);
-  if (done.ok) page.chosen = done.seen.map(({ dot }) => dot);
+  if (done.ok && done.key === page.key) page.chosen = done.seen.map(({ dot }) => dot);
   render();
   return done;
 });
@@ -114,7 +114,7 @@ const get = () => attempt(async () => {
 const erase = () => attempt(async () => {
   await page.opening;
   const done = await cluster.delete(page.key, page.chosen, page.via);
-  if (done.version) page.chosen = [done.version.dot];
+  if (done.version && done.key === page.key) page.chosen = [done.version.dot];
   render();
   return done;
 });
@@ -210,7 +210,7 @@ const heal = () => attempt(async () => {
 // --- cluster events
 
 function handleClusterEvent(event) {
-  if (event.type === "trace") replay(event.trace);
+  if (event.type === "trace" && event.trace.key === page.key) replay(event.trace);
   if (event.type === "foreign" && event.trace.key === page.key) handleForeignRequest(event.trace);
   if (event.type === "movement" && concernsOpenKey(event.movement) && !player.isPaused) replay(event.movement);
   if (event.type === "gossip" && (page.tab === "gossip" || cluster.workload.running)) animateGossip();
