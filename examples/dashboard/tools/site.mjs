@@ -1,7 +1,7 @@
 // Records the stories from real nodes, assembles the static site, and checks that it shows the same captions:
 //   node examples/dashboard/tools/site.mjs DIRECTORY [STORY...]
 // Needs target/dashboard.jar and Chromium. With REPOSITORY_URL, the tour links to documents there instead of to copies.
-import { deepEqual, doesNotMatch, equal, ok } from "node:assert/strict";
+import { deepEqual, doesNotMatch, equal, match, ok } from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -90,7 +90,9 @@ const record = (story) => withDashboard(story === "regions" ? ["--regions"] : []
     writeFileSync(join(site, "recordings", `${story}.json`), JSON.stringify(await page.evaluate("playback.finish()")));
     if (story === "start") {
       await api("DELETE", "workload");
-      await page.until("/^[\\d,]+ accepted, 0 unchecked, 0 lost$/.test(document.getElementById('counts').textContent)");
+      const counts = "document.getElementById('counts').textContent";
+      await page.until(`/ 0 unchecked/.test(${counts})`);
+      match(await page.evaluate(counts), /^[\d,]+ accepted, 0 unchecked, 0 lost$/);
     }
     return captions;
   } finally {
