@@ -23,7 +23,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -203,20 +205,32 @@ class ThreadLimitIT {
         List<AutoCloseable> threads = new ArrayList<>();
         try {
             while (threads.size() < 100) {
-                CompletableFuture<Void> end = new CompletableFuture<>();
-                Thread thread = new Thread(end::join);
-                thread.setDaemon(true);
-                thread.start();
-                threads.add(() -> {
-                    end.complete(null);
-                    thread.join();
-                });
+                threads.add(occupyThread());
             }
             throw new AssertionError("the limit has no effect");
         } catch (OutOfMemoryError limitReached) {
             closeAll(threads.subList(0, spare));
             return () -> closeAll(threads);
         }
+    }
+
+    /** Closing waits until the native thread has ended: {@link Thread#join} returns while its stack is still in use. */
+    private static AutoCloseable occupyThread() {
+        CompletableFuture<Void> end = new CompletableFuture<>();
+        FutureTask<Path> task = new FutureTask<>(() -> {
+            end.join();
+            return Path.of("/proc/thread-self").toRealPath();
+        });
+        Thread thread = new Thread(task);
+        thread.setDaemon(true);
+        thread.start();
+        return () -> {
+            end.complete(null);
+            Path nativeThread = task.get();
+            while (Files.exists(nativeThread)) {
+                LockSupport.parkNanos(50_000);
+            }
+        };
     }
 
     private static void closeAll(List<AutoCloseable> threads) throws Exception {
