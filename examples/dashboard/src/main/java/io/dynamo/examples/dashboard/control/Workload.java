@@ -1,13 +1,13 @@
 package io.dynamo.examples.dashboard.control;
 
 import io.dynamo.api.Context;
-import io.dynamo.dashboard.backend.ClusterBackend;
 import io.dynamo.dashboard.backend.NodeAccess.Found;
 import io.dynamo.dashboard.http.Json;
 import io.dynamo.dashboard.model.ClusterOverview.Config;
 import io.dynamo.dashboard.model.ClusterWatch;
 import io.dynamo.dashboard.model.Journal;
 import java.time.Clock;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -19,7 +19,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -170,12 +169,10 @@ final class Workload implements AutoCloseable {
         }
     }
 
-    private DemoNode anyNode() {
-        List<DemoNode> serving = backend.serving();
-        if (serving.isEmpty()) {
-            throw ClusterBackend.noNodeRunning();
-        }
-        return serving.get(ThreadLocalRandom.current().nextInt(serving.size()));
+    private Iterator<DemoNode> nodesInRandomOrder() {
+        List<DemoNode> serving = new ArrayList<>(backend.serving());
+        Collections.shuffle(serving);
+        return serving.iterator();
     }
 
     private MeasuredSetting measured() {
@@ -225,11 +222,12 @@ final class Workload implements AutoCloseable {
             Set<Long> list = writesIn(seen);
             list.add(write);
             long began = System.nanoTime();
+            Iterator<DemoNode> nodes = nodesInRandomOrder();
             try {
-                anyNode().put(key, Json.write(list), seen.context());
+                nodes.next().put(key, Json.write(list), seen.context());
             } catch (RuntimeException e) {
                 // The node may just have been killed. Any client would try another one.
-                anyNode().put(key, Json.write(list), seen.context());
+                nodes.next().put(key, Json.write(list), seen.context());
             }
             setting.wrote(System.nanoTime() - began);
             writes.add(key, write);
@@ -240,7 +238,7 @@ final class Workload implements AutoCloseable {
         private void read(long write) {
             MeasuredSetting setting = measured();
             long began = System.nanoTime();
-            seen = anyNode().get(key);
+            seen = nodesInRandomOrder().next().get(key);
             setting.read(System.nanoTime() - began, !writesIn(seen).contains(write));
         }
     }
@@ -280,7 +278,7 @@ final class Workload implements AutoCloseable {
 
     private void check(String key) {
         Set<Long> due = writes.of(key);
-        DemoNode node = anyNode();
+        DemoNode node = nodesInRandomOrder().next();
         Found all = node.getFromAll(key);
         int count = writes.checked(due, writesIn(all), clock.millis());
         foundInRound += count;
