@@ -114,16 +114,17 @@ final class PurgeChecker {
         byte[] shown = machine.wipes == 0 ? null : machine.disk.visibleValue(space, key.bytes());
         List<Version> before = Disks.decode(space, shown).versions();
         for (Purge purge : purges.getOrDefault(key.toString(), List.of())) {
-            if (set.context().equals(purge.context())
-                    && !DotLedger.visible(key.store(), set).hasValue()) {
-                // A primary that missed the purge may send the tombstone again, with the values that lost to it.
+            List<Version> purged = set.versions().stream()
+                    .filter(version -> purge.context().contains(version.dot()))
+                    .toList();
+            if (!DotLedger.visible(key.store(), VersionSet.of(purge.context(), purged))
+                    .hasValue()) {
+                // A primary that missed the purge keeps the tombstone, with the values that lost to it. It may send
+                // them again, also beside newer writes. No read returns such a value while its tombstone is there.
                 continue;
             }
-            for (Version version : set.versions()) {
-                if (!version.isTombstone()
-                        && purge.context().contains(version.dot())
-                        && !before.contains(version)
-                        && !disks.isOnAcceptedSnapshot(version)) {
+            for (Version version : purged) {
+                if (!version.isTombstone() && !before.contains(version) && !disks.isOnAcceptedSnapshot(version)) {
                     violated.accept("I5 " + key + ": " + version + " was purged by " + purge.node() + ", and " + node
                             + " stores it again" + (space == KeySpace.HINTS ? " as a hint" : ""));
                 }

@@ -48,6 +48,24 @@ class PurgeCheckerTest {
         assertThat(checker.judge()).isNotEmpty().allMatch(found -> found.endsWith("b stores it again"));
     }
 
+    @Test
+    void valueThatLostToADelete_besideANewWrite_stillNeedsItsTombstone() {
+        Version later = new Version(
+                new Dot(new Actor(7, 8, 9), 1),
+                3,
+                0,
+                new WriteId(1, 3),
+                TestValues.of("k", 3).getBytes(StandardCharsets.UTF_8));
+        cluster.ids().forEach(id -> store(id, LOSER, TOMBSTONE));
+        write("a", new WriteBatch().delete(KeySpace.RECORDS, KEY.bytes()));
+
+        store("c", LOSER, TOMBSTONE, later);
+        assertThat(checker.judge()).isEmpty();
+
+        store("a", LOSER, later);
+        assertThat(checker.judge()).isNotEmpty().allMatch(found -> found.endsWith("a stores it again"));
+    }
+
     private void store(String id, Version... versions) {
         byte[] set = VersionSet.of(CausalContext.EMPTY, List.of(versions)).encoded();
         byte[] record = ByteBuffer.allocate(6 + set.length).put(6, set).array();
