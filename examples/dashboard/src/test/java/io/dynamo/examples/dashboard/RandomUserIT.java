@@ -81,7 +81,12 @@ class RandomUserIT extends PageFixture {
                 System.out.println(action + ": " + wrong);
             }
             System.out.println(page.evaluate("user.checked") + " claims checked");
-            assertThat(List.copyOf(errors.list)).as("logged errors").isEmpty();
+            List<ILoggingEvent> unexpected = new ArrayList<>(errors.list);
+            if ((boolean) page.evaluate("user.removedWhileDown > 0")) {
+                // The page forces such a removal, and a node must report it if the other replicas are down, too.
+                unexpected.removeIf(error -> error.getFormattedMessage().matches(".* forced .* lose their last .*"));
+            }
+            assertThat(unexpected).as("logged errors").isEmpty();
             assertThat(problems).isEmpty();
 
             ApiClient api = new ApiClient(server.port());
