@@ -112,24 +112,33 @@ final class PurgeChecker {
         SimulatedMachine machine = cluster.machine(node);
         // Versions that an old copy of a disk contains may stay there, but must not spread.
         byte[] shown = machine.wipes == 0 ? null : machine.disk.visibleValue(space, key.bytes());
-        List<Version> before = Disks.decode(space, shown).versions();
+        VersionSet before = Disks.decode(space, shown);
         for (Purge purge : purges.getOrDefault(key.toString(), List.of())) {
-            List<Version> purged = set.versions().stream()
-                    .filter(version -> purge.context().contains(version.dot()))
-                    .toList();
-            if (!DotLedger.visible(key.store(), VersionSet.of(purge.context(), purged))
-                    .hasValue()) {
-                // A primary that missed the purge keeps the tombstone, with the values that lost to it. It may send
-                // them again, also beside newer writes. No read returns such a value while its tombstone is there.
-                continue;
-            }
-            for (Version version : purged) {
-                if (!version.isTombstone() && !before.contains(version) && !disks.isOnAcceptedSnapshot(version)) {
+            for (Version version : exposedValues(key, set, purge)) {
+                if (!exposedValues(key, before, purge).contains(version) && !disks.isOnAcceptedSnapshot(version)) {
                     violated.accept("I5 " + key + ": " + version + " was purged by " + purge.node() + ", and " + node
                             + " stores it again" + (space == KeySpace.HINTS ? " as a hint" : ""));
                 }
             }
         }
+    }
+
+    /**
+     * Returns the purged values in a record, unless a purged tombstone still hides them. A primary that missed the
+     * purge keeps the tombstone and the values that lost to it, and may send them again, also beside newer writes.
+     */
+    private static List<Version> exposedValues(StoredKey key, VersionSet set, Purge purge) {
+        List<Version> purged = set.versions().stream()
+                .filter(version -> purge.context().contains(version.dot()))
+                .toList();
+        List<Version> values =
+                purged.stream().filter(version -> !version.isTombstone()).toList();
+        VersionSet alone = DotLedger.visible(key.store(), VersionSet.of(purge.context(), purged));
+        // A retry that was not purged can change the winner.
+        boolean isRead = DotLedger.visible(key.store(), set).versions().stream()
+                .anyMatch(read ->
+                        values.stream().anyMatch(value -> value.writeId().equals(read.writeId())));
+        return alone.hasValue() || isRead ? values : List.of();
     }
 
     /**

@@ -18,6 +18,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the checker for purges on hand-made disks. */
 class PurgeCheckerTest {
@@ -48,22 +50,34 @@ class PurgeCheckerTest {
         assertThat(checker.judge()).isNotEmpty().allMatch(found -> found.endsWith("b stores it again"));
     }
 
-    @Test
-    void valueThatLostToADelete_besideANewWrite_stillNeedsItsTombstone() {
-        Version later = new Version(
-                new Dot(new Actor(7, 8, 9), 1),
-                3,
-                0,
-                new WriteId(1, 3),
-                TestValues.of("k", 3).getBytes(StandardCharsets.UTF_8));
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void valueThatLostToADelete_besideANewWrite_stillNeedsItsTombstone(int wipes) {
+        Version later = value(3, new WriteId(1, 3));
         cluster.ids().forEach(id -> store(id, LOSER, TOMBSTONE));
         write("a", new WriteBatch().delete(KeySpace.RECORDS, KEY.bytes()));
+        cluster.machine("a").wipes = wipes;
 
-        store("c", LOSER, TOMBSTONE, later);
+        store("a", LOSER, TOMBSTONE, later);
         assertThat(checker.judge()).isEmpty();
 
         store("a", LOSER, later);
-        assertThat(checker.judge()).isNotEmpty().allMatch(found -> found.endsWith("a stores it again"));
+        assertThat(checker.judge()).anyMatch(found -> found.endsWith("a stores it again"));
+    }
+
+    @Test
+    void valueThatLostToADelete_butWinsThroughItsRetry_hasComeBack() {
+        cluster.ids().forEach(id -> store(id, LOSER, TOMBSTONE));
+        write("a", new WriteBatch().delete(KeySpace.RECORDS, KEY.bytes()));
+
+        store("a", LOSER, TOMBSTONE, value(3, LOSER.writeId()));
+
+        assertThat(checker.judge()).anyMatch(found -> found.endsWith("a stores it again"));
+    }
+
+    private static Version value(long timestamp, WriteId id) {
+        byte[] bytes = TestValues.of("k", 3).getBytes(StandardCharsets.UTF_8);
+        return new Version(new Dot(new Actor(7, 8, 9), 1), timestamp, 0, id, bytes);
     }
 
     private void store(String id, Version... versions) {
