@@ -83,8 +83,8 @@ class RandomUserIT extends PageFixture {
             System.out.println(page.evaluate("user.checked") + " claims checked");
             List<ILoggingEvent> unexpected = new ArrayList<>(errors.list);
             if ((boolean) page.evaluate("user.removedWhileDown > 0")) {
-                // The page forces such a removal, and a node must report it if the other replicas are down, too.
-                unexpected.removeIf(error -> error.getFormattedMessage().matches(".* forced .* lose their last .*"));
+                // The page forces such a removal, and a node must report it if other nodes are down, too.
+                unexpected.removeIf(error -> error.getFormattedMessage().contains("a change was forced although"));
             }
             assertThat(unexpected).as("logged errors").isEmpty();
             assertThat(problems).isEmpty();
