@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -18,6 +19,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Nodes and clients connect from a fat jar, which keeps only one file of each name. */
 @Tag("deep")
 class FatJarIT {
+
+    /**
+     * Keeps the class loaders from being collected. When Netty's native library is unloaded with one of them, it
+     * unregisters the native methods of the Netty on the class path, which the other tests of this JVM use.
+     */
+    private static final List<ClassLoader> RETAINED = new CopyOnWriteArrayList<>();
 
     /** Runs in the class loader of the fat jar. */
     public static final class Program implements Runnable {
@@ -71,6 +78,7 @@ class FatJarIT {
         Thread thread = Thread.currentThread();
         ClassLoader before = thread.getContextClassLoader();
         try (FatJar jar = new FatJar(classPath.toArray(URL[]::new), keepsLast)) {
+            RETAINED.add(jar);
             thread.setContextClassLoader(jar);
             Object program = jar.loadClass(Program.class.getName())
                     .getDeclaredConstructor()
