@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +54,13 @@ final class Engines {
         if (failure != null) {
             throw failure;
         }
+    }
+
+    /** Rebuilds an engine, and returns the failure, if any. */
+    static @Nullable StorageException rebuild(StorageEngine engine, Consumer<StorageEngine.Sink> content) {
+        CompletableFuture<@Nullable StorageException> ended = new CompletableFuture<>();
+        engine.rebuild(content, ended::complete);
+        return ended.orTimeout(30, TimeUnit.SECONDS).join();
     }
 
     static byte[] bytes(String text) {
