@@ -16,6 +16,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** A client refuses a renewal that the nodes would refuse. Its trust file starts with the CA "nodes" alone. */
 class ClientRenewalTest {
 
+    @TempDir
+    private Path folder;
+
     @ParameterizedTest
     @CsvSource({
         "nodes,   nodes,   server,            nodes,   client authentication",
@@ -30,17 +33,31 @@ class ClientRenewalTest {
         "nodes,   nodes,   client,            clients,"
     })
     void renewal_isRefusedOnlyIfItIsWorse(
-            String issuer,
-            String nextIssuer,
-            String properties,
-            String nextTrusted,
-            String reason,
-            @TempDir Path folder)
+            String issuer, String nextIssuer, String properties, String nextTrusted, String reason) throws Exception {
+        renew(issuer, "client server", nextIssuer, properties, nextTrusted, reason);
+    }
+
+    /** The nodes may trust the CA "clients", which the client cannot know. */
+    @ParameterizedTest
+    @CsvSource({
+        "until:PT1H, client,          not in tls.trust",
+        "until:PT1M, client,",
+        "until:-P1D, client,",
+        "until:PT1M, client from:P1D, not valid yet"
+    })
+    void renewal_fromAnUnknownAuthority_isAdoptedJustBeforeExpiry(String expiry, String properties, String reason)
+            throws Exception {
+        renew("nodes", "client " + expiry, "clients", properties, "nodes", reason);
+    }
+
+    /** Renews the certificate, and expects a warning with the reason, or none if the reason is null. */
+    private void renew(
+            String issuer, String first, String nextIssuer, String properties, String nextTrusted, String reason)
             throws Exception {
         Map<String, Issued> cas = Map.of("nodes", Issued.authority("nodes"), "clients", Issued.authority("clients"));
         Path trust =
                 Files.writeString(folder.resolve("trust.pem"), cas.get("nodes").pem());
-        cas.get(issuer).issue("shop", "client server").write(folder);
+        cas.get(issuer).issue("shop", first).write(folder);
         DynamoConfig config = Clusters.clientConfig("127.0.0.1:1")
                 .with("client.tls.cert", folder.resolve("cert.pem"))
                 .with("client.tls.key", folder.resolve("key.pem"))
