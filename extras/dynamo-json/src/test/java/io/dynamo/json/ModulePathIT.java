@@ -77,7 +77,7 @@ class ModulePathIT {
 
     @Test
     @Timeout(120)
-    void modularApplication_findsCoreAndPlugins(@TempDir Path directory) throws IOException, InterruptedException {
+    void modularApplication_usesThePublicFeatures(@TempDir Path directory) throws IOException, InterruptedException {
         String classes = directory.resolve("classes").toString();
         String jars = JARS.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
         String[] javac = {"-p", jars, "-d", classes, SOURCES + "module-info.java", SOURCES + "game/Game.java"};
@@ -98,7 +98,8 @@ class ModulePathIT {
             int status = game.waitFor();
             assertThat(directory.resolve("output"))
                     .content(UTF_8)
-                    .contains("Player[name=Alice, coins=5]", "\"healthy\":", "\"coins\":5", "<!doctype html>");
+                    .contains("Player[name=Alice, coins=5]", "\"healthy\":", "\"coins\":5", "<!doctype html>")
+                    .contains("restored: 7 likes, a sword and a sword");
             assertThat(status).isZero();
         } finally {
             game.destroyForcibly();
