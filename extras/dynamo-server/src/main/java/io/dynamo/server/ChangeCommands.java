@@ -4,7 +4,10 @@ import io.dynamo.api.admin.ClusterChange;
 import io.dynamo.api.admin.MembershipChange;
 import io.dynamo.api.admin.StoreDrop;
 import io.dynamo.api.admin.StoreQuorum;
+import io.dynamo.internal.store.Stores;
+import java.util.Objects;
 import java.util.concurrent.ExecutionException;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -82,14 +85,17 @@ abstract class ChangeCommands {
             @Option(
                             names = "--store",
                             paramLabel = "STORE",
-                            defaultValue = "",
                             description = "The store to change. Default: all stores without their own N, R and W.")
+                    @Nullable
                     String store,
             @Parameters(paramLabel = "N", description = "The number of replicas of each key.") int n,
             @Parameters(paramLabel = "R", description = "The number of replicas that must answer a read.") int r,
             @Parameters(paramLabel = "W", description = "The number of replicas that must acknowledge a write.") int w)
             throws ExecutionException, InterruptedException {
-        run(new StoreQuorum(store, n, r, w));
+        if (store != null) {
+            Stores.checkName(store); // To StoreQuorum, an empty name means all stores.
+        }
+        run(new StoreQuorum(Objects.requireNonNullElse(store, ""), n, r, w));
     }
 
     @Command(

@@ -54,8 +54,10 @@ record CommandLineCluster(LocalCluster nodes, String seed) implements AutoClosea
 
     static Run dynamo(String line, byte[] input, ByteArrayOutputStream out) {
         StringWriter err = new StringWriter();
-        String[] args =
-                Stream.of(line.split(" ")).filter(word -> !word.isEmpty()).toArray(String[]::new);
+        String[] args = Stream.of(line.split(" "))
+                .filter(word -> !word.isEmpty())
+                .map(word -> word.equals("''") ? "" : word)
+                .toArray(String[]::new);
         int exitCode = Main.commandLine(new ByteArrayInputStream(input), out, args)
                 .setColorScheme(Help.defaultColorScheme(Help.Ansi.OFF))
                 .setErr(new PrintWriter(err))
