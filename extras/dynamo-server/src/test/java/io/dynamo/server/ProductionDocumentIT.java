@@ -10,6 +10,7 @@ import io.dynamo.api.Store;
 import io.dynamo.client.DynamoClient;
 import io.dynamo.testsupport.ChildProcess;
 import io.dynamo.testsupport.FreePorts;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -73,7 +74,9 @@ class ProductionDocumentIT {
         new Shell(directory.resolve("backup")).run(client + scripts.next());
 
         assertThat(scripts).isExhausted();
-        try (InputStream saved = new GZIPInputStream(Files.newInputStream(directory.resolve("backup/shop.jsonl.gz")))) {
+        File[] backups = directory.resolve("backup").toFile().listFiles((in, name) -> name.matches("shop-\\d{8}T.*"));
+        assertThat(backups).hasSize(1);
+        try (InputStream saved = new GZIPInputStream(Files.newInputStream(backups[0].toPath()))) {
             assertThat(saved).asString(StandardCharsets.UTF_8).contains("green tea");
         }
     }
