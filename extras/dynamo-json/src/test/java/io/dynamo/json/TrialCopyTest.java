@@ -12,6 +12,9 @@ import io.dynamo.api.Codec;
 import io.dynamo.api.document.Document;
 import java.lang.management.ManagementFactory;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,6 +22,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.IntUnaryOperator;
 import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -99,6 +104,36 @@ class TrialCopyTest {
         }
     }
 
+    /** Only its id is stored, and its creator returns a constant whose rank equals that id. */
+    static final class Tag {
+        private static final List<Tag> ALL = List.of(new Tag(0, 0), new Tag(1, 1));
+
+        @JsonValue
+        final int id;
+
+        final int rank;
+
+        Tag(int id, int rank) {
+            this.id = id;
+            this.rank = rank;
+        }
+
+        @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+        static Tag of(int id) {
+            return ALL.get(id);
+        }
+    }
+
+    @Test
+    void repeatedConstant_doesNotHideTheLossOfAnEqualDetail() {
+        record Tags(List<Tag> all) {}
+        Tags tags = new Tags(List.of(Tag.of(1), Tag.of(1), new Tag(0, 1)));
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Json.codec(Tags.class).encode(tags))
+                .withMessageContaining("Tags.all.rank");
+    }
+
     private static <T> T draw(Random random, LongFunction<T> shared, LongFunction<T> computed) {
         return (random.nextBoolean() ? shared : computed).apply(random.nextInt(2));
     }
@@ -120,9 +155,50 @@ class TrialCopyTest {
         Link right;
     }
 
-    /** The graph has 2^60 paths, so this test ends only if a large object is visited once. */
     @Test
     void graph_withManyPathsToEachObject_isStored() {
+        Codec<Link> codec = Json.codec(Link.class);
+
+        Link read = codec.decode(codec.encode(chain()));
+
+        assertThat(read.left).isNotNull().isSameAs(read.right);
+    }
+
+    static class Rate {
+        int percent;
+    }
+
+    @JsonIdentityInfo(generator = ObjectIdGenerators.IntSequenceGenerator.class)
+    static class Product {
+        List<Rate> rates;
+    }
+
+    record Order(@Whole List<Product> lines) {}
+
+    /** The products share their rates in the value, but not in its copy. */
+    @Test
+    void objectsWithAnIdentity_thatShareTheirParts_areStored() {
+        for (int size = 1; size < 30; size++) {
+            Product first = new Product();
+            Product second = new Product();
+            first.rates = Stream.generate(Rate::new).limit(size).toList();
+            second.rates = first.rates;
+
+            assertStored(Order.class, new Order(List.of()), new Order(List.of(first, second, second)));
+        }
+    }
+
+    @Test
+    void graph_withManyPathsAndALoss_isRefused() {
+        record Lossy(Link link, Object time) {}
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Json.codec(Lossy.class).encode(new Lossy(chain(), Instant.EPOCH)))
+                .withMessageContaining("Lossy.time");
+    }
+
+    /** Returns a graph with 2^60 paths, so a test ends only if the comparison does not follow them all. */
+    private static Link chain() {
         Link first = null;
         for (int i = 0; i < 60; i++) {
             Link link = new Link();
@@ -130,11 +206,7 @@ class TrialCopyTest {
             link.right = first;
             first = link;
         }
-        Codec<Link> codec = Json.codec(Link.class);
-
-        Link read = codec.decode(codec.encode(first));
-
-        assertThat(read.left).isNotNull().isSameAs(read.right);
+        return first;
     }
 
     static Stream<Object> writtenAsStrings() {
@@ -188,22 +260,42 @@ class TrialCopyTest {
                 writers.update(Document.EMPTY, new Event(Map.of()), old -> new Event(Map.of("tags", strings))));
     }
 
-    /** Compares CPU times, which do not depend on other load. A quadratic comparison costs over 100 times as much. */
-    private static void assertCollisionsAreCheap(Consumer<List<String>> write) {
-        long ordinary = cpuNanos(write, "Ab");
-        long colliding = cpuNanos(write, "BB"); // "Aa" and "BB" have the same hash code
+    @Test
+    void timesWithOneHashCode_costAboutAsMuchAsOthers() {
+        record Log(List<LocalDateTime> times) {}
+        // The hash code of a LocalDateTime is that of its date XOR that of its time.
+        Function<IntUnaryOperator, Runnable> write = nanosByHash -> () -> Json.codec(Log.class)
+                .encode(new Log(IntStream.range(0, 1 << 14)
+                        .mapToObj(LocalDate::ofEpochDay)
+                        .map(day -> day.atTime(LocalTime.ofNanoOfDay(nanosByHash.applyAsInt(day.hashCode()))))
+                        .toList()));
 
-        assertThat(colliding).isLessThan(30 * Math.max(ordinary, 20_000_000));
+        assertCostsAboutAsMuch(write.apply(hash -> 1), write.apply(hash -> hash));
     }
 
-    /** Measures a write of all 8,192 strings that consist of 13 pairs, each of which is "Aa" or the given one. */
-    private static long cpuNanos(Consumer<List<String>> write, String pair) {
-        List<String> strings = IntStream.range(1 << 13, 1 << 14)
+    private static void assertCollisionsAreCheap(Consumer<List<String>> write) {
+        // "Aa" and "BB" have the same hash code.
+        assertCostsAboutAsMuch(() -> write.accept(strings("Ab")), () -> write.accept(strings("BB")));
+    }
+
+    /** Returns all 8,192 strings that consist of 13 pairs, each of which is "Aa" or the given one. */
+    private static List<String> strings(String pair) {
+        return IntStream.range(1 << 13, 1 << 14)
                 .mapToObj(
                         bits -> Integer.toBinaryString(bits).replace("0", "Aa").replace("1", pair))
                 .toList();
+    }
+
+    /** Compares CPU times, which do not depend on other load. A quadratic comparison costs over 100 times as much. */
+    private static void assertCostsAboutAsMuch(Runnable ordinary, Runnable colliding) {
+        long limit = 30 * Math.max(cpuNanos(ordinary), 20_000_000);
+
+        assertThat(cpuNanos(colliding)).isLessThan(limit);
+    }
+
+    private static long cpuNanos(Runnable task) {
         long start = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
-        write.accept(strings);
+        task.run();
         return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - start;
     }
 }
