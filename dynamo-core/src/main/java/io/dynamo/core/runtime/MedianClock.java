@@ -120,7 +120,7 @@ public final class MedianClock {
                 ? ""
                 : "its clock is " + skew + " ms " + (skew == ahead ? "ahead of" : "behind")
                         + " the median of the members' clocks; allowed: clock.skew-max = "
-                        + skewMillisMax + " ms; synchronise the clocks";
+                        + skewMillisMax + " ms; synchronize the clocks";
     }
 
     /** Returns the lower or upper median of all clocks, or {@code own} if that is within the allowed skew of it. */

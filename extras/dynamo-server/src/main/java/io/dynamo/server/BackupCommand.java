@@ -79,8 +79,8 @@ final class BackupCommand implements Callable<Integer> {
         }
         err.printf(
                 Locale.ROOT,
-                "Saved %,d keys of %s. %s%n",
-                saved.keys(),
+                "Saved %s of %s. %s%n",
+                ProgressBar.keysText(saved.keys()),
                 saved.stores(),
                 describeCompleteness(saved.completeBefore()));
         return ExitCode.OK;

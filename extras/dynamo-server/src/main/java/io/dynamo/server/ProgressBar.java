@@ -54,8 +54,12 @@ final class ProgressBar implements Consumer<Progress>, AutoCloseable {
         err.println(line);
     }
 
+    static String keysText(long keys) {
+        return String.format(Locale.ROOT, keys == 1 ? "%d key" : "%,d keys", keys);
+    }
+
     static String text(Progress progress) {
-        String text = String.format(Locale.ROOT, "%,d keys, %s", progress.done(), progress.step());
+        String text = keysText(progress.done()) + ", " + progress.step();
         if (progress.total() == 0) {
             return text; // the total is unknown
         }

@@ -34,6 +34,7 @@ class BackupCommandsIT {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
             assertThat(cluster.run("backup --store notes", bytes).err())
                     .contains("Saved 2 keys of [notes]", "acknowledged before 2");
+            assertThat(cluster.run("backup --store other").err()).contains("Saved 1 key of [other]");
             String restore = "restore " + Files.write(directory.resolve("backup"), bytes.toByteArray());
             List.of("put notes a 2", "delete notes b", "put notes c 1").forEach(cluster::run);
 
