@@ -11,10 +11,12 @@ from pathlib import Path
 
 import chart
 import plan
+import ratios
 import report
-from cluster import TARGET, Cluster, Failure
+from cluster import HERE, TARGET, Cluster, Failure
 
 STARTED = time.time()
+CHART = HERE.parents[2] / "docs/images/throughput.svg"
 
 
 def log(text):
@@ -85,7 +87,7 @@ def parse_options():
     parser.add_argument("--keys", type=int, default=200_000, help="most keys of a case")
     parser.add_argument("--results", type=Path, default=TARGET / "results.jsonl", help="samples are appended; the last run of each cell is printed")
     parser.add_argument("--print", action="store_true", help="measure nothing, and print the tables")
-    parser.add_argument("--chart", type=Path, metavar="FILE", help="also draw the throughput of the suite basics, as SVG")
+    parser.add_argument("--publish", action="store_true", help="add the ratios to ratios.csv, and redraw the chart of the manual")
     parser.add_argument("--without-compilers", action="store_true", help="print the CPU time without that of the JVMs' compiler threads")
     return parser.parse_args()
 
@@ -105,9 +107,11 @@ def main():
     results = report.Results(options.results, options.without_compilers)
     for suite in options.suites:
         report.PRINTERS[suite](results)
-    if options.chart:
-        options.chart.write_text(chart.draw(results), encoding="utf-8")
+    report.print_ratios(results)
     problems += results.problems()
+    if options.publish and not problems:
+        ratios.publish(results)
+        CHART.write_text(chart.draw(), encoding="utf-8")
     sys.exit("\n".join(f"FAILED {problem}" for problem in problems) or None)
 
 

@@ -1,44 +1,53 @@
-"""Draws the operations per second of each peer as an SVG bar chart."""
-from statistics import mean
+"""Draws the published ratios of each pair of stores as an SVG chart, on a logarithmic scale."""
+from itertools import groupby
+from math import log2
 
 import plan
+import ratios
 
-GROUPS = {
-    "Embedded, in memory": {"Dynamo": plan.DYNAMO_EMBEDDED, "Dynamo, keeping siblings": plan.DYNAMO_UPDATE, "Hazelcast": plan.HAZELCAST_EMBEDDED},
-    "Embedded, on disk": {"Dynamo on RocksDB": plan.DYNAMO_BUFFERED, "Ignite": plan.IGNITE},
-    "Remote client": {"Dynamo": plan.DYNAMO, "Hazelcast": plan.HAZELCAST, "Cassandra, on disk": plan.CASSANDRA},
-}
-# The title, the case and the left edge of each panel.
-PANELS = [("50% writes", plan.A, 220), ("Reads only", plan.C, 530)]
-WIDTH, BAR_MAX, ROW = 850, 240, 24
+WIDTH, ROW, TOP = 900, 28, 84
+PANELS, PANEL_WIDTH = (270, 600), 280  # the left edge for each workload
+TICKS = {0.25: "¼", 0.5: "½", 1: "1", 2: "2", 4: "4", 8: "8", 16: "16"}
 
 
-def text(x, y, content, weight="normal"):
-    return f'<text x="{x:.0f}" y="{y}" font-weight="{weight}">{content}</text>'
+def text(x, y, content, weight="normal", anchor="start"):
+    return f'<text x="{x:.0f}" y="{y}" font-weight="{weight}" text-anchor="{anchor}">{content}</text>'
 
 
-def bar(x, y, rates, scale, is_ours):
-    """The bar is the mean of the samples, and the line their range."""
-    if not rates:
-        return text(x, y, "not measured")
-    return (f'<rect x="{x}" y="{y - 14}" width="{mean(rates) * scale:.0f}" height="18" fill="{"#3b82e0" if is_ours else "#b4bcc6"}"/>'
-            f'<path d="M{x + min(rates) * scale:.0f} {y - 5}H{x + max(rates) * scale:.0f}" stroke="#1a212b" stroke-width="2"/>'
-            + text(x + max(rates) * scale + 6, y, f"{round(mean(rates), -2):,.0f}"))
+def position(left, ratio):
+    return left + PANEL_WIDTH * log2(ratio / min(TICKS)) / log2(max(TICKS) / min(TICKS))
 
 
-def draw(results):
-    rates = {(peer, case): [sample["per_second"] for sample in results.samples(peer, case)]
-             for peers in GROUPS.values() for peer in peers.values() for _, case, _ in PANELS}
-    scale = BAR_MAX / max((rate for samples in rates.values() for rate in samples), default=1)
-    parts = [text(16, 26, "Operations per second (more is better). The thin lines show the range of the samples.")]
-    parts += [text(x, 60, title, "bold") for title, _, x in PANELS]
-    y = 60
-    for title, peers in GROUPS.items():
-        parts.append(text(16, y, title, "bold"))
-        for name, peer in peers.items():
+def axis(left, title, bottom):
+    parts = [text(left, TOP - 22, title.capitalize(), "bold")]
+    for tick, label in TICKS.items():
+        x = position(left, tick)
+        parts += [f'<path d="M{x:.0f} {TOP - 12}V{bottom}" stroke="{"#1a212b" if tick == 1 else "#e1e5ea"}"/>', text(x, bottom + 18, label, anchor="middle")]
+    return parts
+
+
+def dots(left, y, runs):
+    """Draws a dot for each run, and a band over their range. The label stays clear of the line at 1, and of the edge."""
+    low, high = position(left, min(runs)), position(left, max(runs))
+    start = max(high, position(left, 1)) + 10
+    is_left = start > left + PANEL_WIDTH - 70
+    return [f'<path d="M{low:.0f} {y - 5}H{high:.0f}" stroke="#bcd5f5" stroke-width="14" stroke-linecap="round"/>',
+            *(f'<circle cx="{position(left, ratio):.0f}" cy="{y - 5}" r="3.5" fill="#1d5fb8"/>' for ratio in runs),
+            text(low - 10 if is_left else start, y, ratios.span(runs), anchor="end" if is_left else "start")]
+
+
+def draw():
+    rows, y = [], TOP + 6
+    for title, pairs in groupby(plan.PAIRS, lambda pair: pair.kind):
+        rows.append(text(16, y, title, "bold"))
+        for pair in pairs:
             y += ROW
-            parts.append(text(16, y, name))
-            parts += [bar(x, y, rates[peer, case], scale, peer.store == "Dynamo") for _, case, x in PANELS]
-        y += ROW + 12
-    return "\n".join([f'<svg xmlns="http://www.w3.org/2000/svg" width="{WIDTH}" height="{y - 16}" viewBox="0 0 {WIDTH} {y - 16}"'
-                      ' font-family="sans-serif" font-size="14" fill="#1a212b">', '<rect width="100%" height="100%" fill="#fff"/>', *parts, "</svg>\n"])
+            rows.append(text(16, y, pair.name))
+            for left, runs in zip(PANELS, ratios.published(pair)):
+                rows += dots(left, y, runs) if runs else []
+        y += ROW + 8
+    axes = [part for left, title in zip(PANELS, ratios.WORKLOADS) for part in axis(left, title, y - ROW + 8)]
+    title = text(16, 26, "Dynamo's operations per second ÷ those of the other store. Above 1, Dynamo is faster. Each dot is one run.")
+    return "\n".join([f'<svg xmlns="http://www.w3.org/2000/svg" width="{WIDTH}" height="{y + 12}" viewBox="0 0 {WIDTH} {y + 12}"'
+                      ' font-family="sans-serif" font-size="14" fill="#1a212b">', '<rect width="100%" height="100%" fill="#fff"/>',
+                      title, *axes, *rows, "</svg>\n"])

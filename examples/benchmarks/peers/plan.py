@@ -42,6 +42,16 @@ class Case:
     job: str = ""  # handles each key once: fill, putAll, getAll, backup or restore
 
 
+@dataclass(frozen=True)
+class Pair:
+    """Two peers whose rates are published as a ratio."""
+    kind: str
+    name: str  # also its name in ratios.csv
+    ours: Peer
+    theirs: Peer
+    cases: list  # 50 % writes, and reads only
+
+
 DYNAMO_EMBEDDED = Peer("dynamo-embedded", "Dynamo", IN_MEMORY)
 DYNAMO_UPDATE = Peer("dynamo-update-embedded", "Dynamo", f"{IN_MEMORY} -Dsiblings=true")
 DYNAMO_RECORDS = Peer("dynamo-rocksdb-records-embedded", "Dynamo", RECORDS, warm_share=4)  # Records run the most code.
@@ -79,6 +89,16 @@ RECORD = Case("record", 0, "records", keys=1000, value_bytes=75)  # 100 characte
 COUNTER = Case("counter", 0, "counters", keys=1000, value_bytes=0)
 HOT = replace(COUNTER, name="hot", keys=1)
 HOT_PACED = replace(HOT, name="hot-paced", threads=128, rate=2000)
+
+PAIRS = [
+    Pair("Records, each write synced", "client ÷ MongoDB", DYNAMO_RECORDS_CLIENT, MONGO, DURABLE),
+    Pair("Records, each write synced", "embedded ÷ Ignite FSYNC", DYNAMO_RECORDS, IGNITE_FSYNC, DURABLE),
+    Pair("Bytes on disk, not synced", "embedded ÷ Ignite LOG_ONLY", DYNAMO_BUFFERED, IGNITE, [A, C]),
+    Pair("Bytes in memory", "embedded ÷ Hazelcast", DYNAMO_EMBEDDED, HAZELCAST_EMBEDDED, [A, C]),
+    Pair("Bytes in memory", "embedded siblings ÷ Hazelcast", DYNAMO_UPDATE, HAZELCAST_EMBEDDED, [A, C]),
+    Pair("Bytes in memory", "client ÷ Hazelcast's client", DYNAMO, HAZELCAST, [A, C]),
+    Pair("Bytes in memory", "client ÷ Cassandra on disk", DYNAMO, CASSANDRA, [A, C]),
+]
 
 FILL = Case("fill", 0, job="fill")
 PUT_ALL_COLD = Case("putAll-cold", 0, value_bytes=200, job="putAll")

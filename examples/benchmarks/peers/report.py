@@ -3,6 +3,7 @@ import json
 from statistics import mean
 
 import plan
+import ratios
 from plan import A, C, C_R1, DYNAMO, HAZELCAST
 
 PERCENTILES = ("p50", "p99", "p99.9")
@@ -62,6 +63,15 @@ def table(header, rows):
     print()
 
 
+def print_ratios(results):
+    def cells(pair):
+        for ratio, runs in zip(ratios.measured(results, pair), ratios.published(pair)):
+            yield from (ratios.span([ratio]), ratios.span(runs) if runs else "–")
+
+    if rows := [[pair.name, *cells(pair)] for pair in plan.PAIRS if ratios.run_of(results, pair)]:
+        table(["operations per second, Dynamo ÷ the other store", *(title for name in ratios.WORKLOADS for title in (name, "published runs"))], rows)
+
+
 def print_durable(results):
     def compilers(peer, case):
         return results.cell(peer, case, lambda sample: f"{sample['compiler_share'] * 100:.0f}")
@@ -72,14 +82,14 @@ def print_durable(results):
 
 
 def print_basics(results):
-    def ratios(ours, theirs):
+    def costs(ours, theirs):
         return [results.ratio(ours, case, theirs, case) for case in (A, C)]
 
     table(["CPU for each operation, with the same quorum", "A", "C"],
           [["`DynamoClient`, R = 1 ÷ Hazelcast's client", "", results.ratio(DYNAMO, C_R1, HAZELCAST, C)],
-           ["`DynamoClient`, R = W = 2 ÷ Cassandra's driver", *ratios(DYNAMO, plan.CASSANDRA)]])
+           ["`DynamoClient`, R = W = 2 ÷ Cassandra's driver", *costs(DYNAMO, plan.CASSANDRA)]])
     table(["we read two copies, and they read one", "A", "C"],
-          [*([title, *ratios(ours, theirs)] for title, ours, theirs in STRONGER),
+          [*([title, *costs(ours, theirs)] for title, ours, theirs in STRONGER),
            ["the clients with one caller", *(results.ratio(DYNAMO, case, HAZELCAST, case) for case in plan.ONE_CALLER)]])
 
     _, peers = plan.SUITES["basics"][0]
@@ -132,12 +142,12 @@ def print_jobs(results):
     def seconds(peer, case):
         return results.cell(peer, case, lambda sample: f"{sample['seconds']:.1f}")
 
-    def ratios(*cells):
+    def costs(*cells):
         return [results.ratio(*cells, figure) for figure in ("seconds", "cpu_micros")]
 
     rows = [[case.name, seconds(DYNAMO, case), seconds(HAZELCAST, case), results.cpu(DYNAMO, case), results.cpu(HAZELCAST, case),
-             *ratios(DYNAMO, case, HAZELCAST, case)] for series in plan.SERIES for case in series]
-    rows.append(["restore ÷ backup", "", "", "", "", *ratios(DYNAMO, plan.RESTORE, DYNAMO, plan.BACKUP)])
+             *costs(DYNAMO, case, HAZELCAST, case)] for series in plan.SERIES for case in series]
+    rows.append(["restore ÷ backup", "", "", "", "", *costs(DYNAMO, plan.RESTORE, DYNAMO, plan.BACKUP)])
     table(["", "seconds: Dynamo", "Hazelcast", "CPU µs for each key: Dynamo", "Hazelcast", "ratio of the time", "of the CPU"], rows)
 
 

@@ -1,0 +1,50 @@
+"""Divides Dynamo's operations per second by those of other stores, and keeps the ratios of all published runs."""
+import csv
+import time
+from pathlib import Path
+from statistics import mean
+
+import plan
+
+FILE = Path(__file__).with_name("ratios.csv")
+WORKLOADS = ("50% writes", "reads only")
+
+
+def published(pair):
+    """Returns, for each workload, the ratios of all published runs."""
+    with FILE.open(encoding="utf-8", newline="") as file:
+        rows = [row for row in csv.DictReader(file) if row["pair"] == pair.name]
+    return [[float(row[workload]) for row in rows] for workload in WORKLOADS]
+
+
+def samples(results, pair):
+    return [[results.samples(peer, case) for peer in (pair.ours, pair.theirs)] for case in pair.cases]
+
+
+def run_of(results, pair):
+    """Returns the start time of the run that measured a pair, or None unless one run has taken all its samples."""
+    cells = [(case, cell) for case, both in zip(pair.cases, samples(results, pair)) for cell in both]
+    runs = {sample["run"] for _, cell in cells for sample in cell}
+    return runs.pop() if len(runs) == 1 and all(len(cell) == case.samples for case, cell in cells) else None
+
+
+def measured(results, pair):
+    """Returns, for each workload, the ratio of the mean rates."""
+    return [mean(sample["per_second"] for sample in ours) / mean(sample["per_second"] for sample in theirs) for ours, theirs in samples(results, pair)]
+
+
+def span(ratios):
+    """Formats the range of some ratios."""
+    ends = (f"{ratio:.2g}" if ratio < 1 else f"{ratio:.1f}" for ratio in (min(ratios), max(ratios)))
+    return " to ".join(dict.fromkeys(ends))
+
+
+def publish(results):
+    """Adds each pair that was measured completely to the published runs, unless it is there already."""
+    known = FILE.read_text(encoding="utf-8")
+    with FILE.open("a", encoding="utf-8", newline="") as file:
+        for pair in plan.PAIRS:
+            if start := run_of(results, pair):
+                run = time.strftime("%Y-%m-%d %H:%M", time.gmtime(start))
+                if f"{run},{pair.name}," not in known:
+                    print(run, pair.name, *(f"{ratio:.4f}" for ratio in measured(results, pair)), sep=",", file=file)
