@@ -25,7 +25,7 @@ import jdk.jfr.consumer.RecordingFile;
 /**
  * Where the CPU time of a put goes: three nodes over gRPC in this process, threads that put 1 KiB blindly, and the flight
  * recorder's Java samples by cause. A sample belongs to the innermost of its frames that belongs to a cause. It is run from
- * its source, as docs/internals/measurements.md says: the gates of the build let nothing of {@code jdk.*} pass.
+ * its source, as the README beside it says: the gates of the build let nothing of {@code jdk.*} pass.
  */
 public final class CpuByCause {
 

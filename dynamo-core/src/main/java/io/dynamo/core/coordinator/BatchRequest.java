@@ -179,7 +179,7 @@ abstract class BatchRequest<R> extends CoordinatedRequest {
             count += call.hasLostData() ? 0 : 1;
         }
         // A ring change replaces the routing table. Then no key succeeds, as it would need a quorum of the new
-        // primaries too (T17 in docs/internals/traps.md). The quorum size is capped at the number of primaries.
+        // primaries too (traps T17). The quorum size is capped at the number of primaries.
         return routing == coordinator.routing()
                 && count
                         >= PreferenceList.of(routing, store.name(), item.key.partition())

@@ -18,7 +18,7 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Writes the format of docs/internals/backup-format.md: gzipped JSON Lines with a header, keys and a trailer. */
+/** Writes the backup file of docs/internals/formats.md: gzipped JSON Lines with a header, keys and a trailer. */
 final class BackupWriter {
     static final String FORMAT = "dynamo-backup";
     static final int VERSION = 1;

@@ -2,7 +2,7 @@ package io.dynamo.json;
 
 /**
  * The ways in which two concurrent calls on a record may differ from both of their serial orders. Each has one sentence
- * in {@code docs/internals/corner-cases.md}, which begins as given here.
+ * in {@code docs/corner-cases.md}, which begins as given here.
  */
 enum Anomaly {
     PUT_IS_A_DIFFERENCE("A put stores only what differs from the record that it read"),

@@ -56,7 +56,7 @@ class SerialOrderTest {
 
     @Test
     void everyAnomaly_isDocumented() throws Exception {
-        String page = Files.readString(Path.of("../../docs/internals/corner-cases.md"));
+        String page = Files.readString(Path.of("../../docs/corner-cases.md"));
 
         assertThat(Anomaly.values()).allSatisfy(anomaly -> assertThat(page).containsOnlyOnce(anomaly.sentence));
     }

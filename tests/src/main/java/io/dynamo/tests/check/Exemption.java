@@ -2,7 +2,7 @@ package io.dynamo.tests.check;
 
 /**
  * Lists every reason for which a checker accepts a result that would otherwise be a violation. The table "Exemptions" in
- * docs/internals/invariants.md quotes, for each of them, the sentence of the user documentation that allows it.
+ * docs/internals/simulation.md quotes, for each of them, the sentence of the user documentation that allows it.
  */
 public enum Exemption {
     /** A write is lost, after faults destroyed data on W nodes and left no copy of it on any disk or snapshot. */

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Checks a history of client operations against the invariants of docs/internals/invariants.md:
+ * Checks a history of client operations against the invariants of docs/internals/simulation.md:
  *
  * <ul>
  * <li>I1: no acknowledged write is lost.

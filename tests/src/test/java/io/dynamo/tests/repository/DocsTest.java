@@ -51,10 +51,9 @@ class DocsTest {
     @ParameterizedTest
     @CsvSource({
         "docs/internals/paper.md, 100",
-        "docs/internals/invariants.md, 85",
+        "docs/internals/simulation.md, 10",
         "docs/internals/scorecard.md, 60",
-        "docs/internals/resource-bounds.md, 60",
-        "docs/internals/traps.md, 5",
+        "docs/internals/resources.md, 60",
         "docs/internals/formats.md, 30",
         "docs/reliability.md, 0"
     })
@@ -77,7 +76,7 @@ class DocsTest {
     @ParameterizedTest
     @EnumSource
     void exemption_ofTheSimulation_quotesTheUserDocumentation(Exemption exemption) {
-        Path table = document("docs/internals/invariants.md");
+        Path table = document("docs/internals/simulation.md");
         String row = Repository.read(table)
                 .lines()
                 .filter(line -> line.startsWith("| `" + exemption + "` |"))
