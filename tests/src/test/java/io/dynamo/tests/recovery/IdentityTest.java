@@ -29,7 +29,6 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A node refuses a data directory of another node or cluster, and members refuse nodes of another cluster or
@@ -111,23 +110,26 @@ class IdentityTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 99})
-    void directoryOfAnotherFormat_isRefusedWithBothValues(int format) {
+    @CsvSource({
+        "1, 'has format 1; allowed: .*Start the version that wrote it'",
+        "x, 'has format x; allowed: .*Start the version that wrote it'",
+        "99, 'written by a newer release: it has format 99, and this release writes format \\d+'"
+    })
+    void directoryOfAnUnknownFormat_isRefusedWithBothValues(String format, String message) {
         try (TestCluster cluster = TestCluster.of(1)) {
             cluster.kill("a");
-            changeIdentity(cluster, "format=2", "format=" + format);
+            changeIdentity(cluster, "format=\\d+", "format=" + format);
 
             assertThatThrownBy(() -> cluster.start("a"))
                     .isInstanceOf(StorageException.class)
-                    .hasMessageContaining("the data directory has format " + format
-                            + "; allowed: 2. Start the version that wrote it");
+                    .hasMessageFindingMatch(message);
         }
     }
 
-    private static void changeIdentity(TestCluster cluster, String from, String to) {
+    private static void changeIdentity(TestCluster cluster, String regex, String to) {
         byte[] key = MetaKey.IDENTITY.bytes();
         String identity = new String(cluster.engine("a").get(KeySpace.META, key), StandardCharsets.UTF_8);
-        byte[] other = identity.replace(from, to).getBytes(StandardCharsets.UTF_8);
+        byte[] other = identity.replaceAll(regex, to).getBytes(StandardCharsets.UTF_8);
         cluster.engine("a").write(new WriteBatch().put(KeySpace.META, key, other), Durability.SYNC, e -> {});
     }
 
