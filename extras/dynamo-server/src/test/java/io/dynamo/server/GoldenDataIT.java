@@ -22,9 +22,8 @@ import io.dynamo.json.Counters;
 import io.dynamo.json.Id;
 import io.dynamo.json.Records;
 import io.dynamo.json.Sum;
+import io.dynamo.testsupport.Frozen;
 import java.io.IOException;
-import java.nio.file.FileSystem;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -78,9 +77,7 @@ class GoldenDataIT {
     @ParameterizedTest
     @MethodSource("directories")
     void nodes_onTheDirectoriesOfARelease_keepTheirClusterAndData(Path golden, @TempDir Path data) throws IOException {
-        try (FileSystem zip = FileSystems.newFileSystem(golden)) {
-            copy(zip.getPath("/"), data);
-        }
+        Frozen.unzip(golden, data);
         try (LocalCluster cluster = open(2, data)) {
             for (DynamoNode node : cluster.nodes()) {
                 assertThat(node.health().ready()).as("%s", node.health()).isTrue();
@@ -172,9 +169,7 @@ class GoldenDataIT {
             boards(b).put("team", BOARD);
             Backup.of(b).writeTo(release.resolve(BACKUP));
         }
-        try (FileSystem zip = FileSystems.newFileSystem(release.resolve(DIRECTORIES), Map.of("create", "true"))) {
-            copy(data, zip.getPath("/"));
-        }
+        Frozen.zip(data, release.resolve(DIRECTORIES));
     }
 
     private static LocalCluster open(int nodes, Path data) {
@@ -211,18 +206,5 @@ class GoldenDataIT {
 
     static Stream<Path> backups() throws IOException {
         return Files.walk(GOLDEN).filter(file -> file.endsWith(BACKUP));
-    }
-
-    /** Leaves out RocksDB's diagnostic files, which describe the machine. */
-    private static void copy(Path from, Path to) throws IOException {
-        try (Stream<Path> files = Files.walk(from)) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                if (!file.getFileName().toString().matches("LOG.*|OPTIONS.*")) {
-                    Path target = to.resolve(from.relativize(file).toString());
-                    Files.createDirectories(target.getParent());
-                    Files.copy(file, target);
-                }
-            }
-        }
     }
 }
