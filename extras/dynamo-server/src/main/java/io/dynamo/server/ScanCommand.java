@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -25,21 +24,18 @@ final class ScanCommand extends DataCommand {
     @Parameters(
             index = "1",
             paramLabel = "PREFIX",
-            arity = "0..1",
+            defaultValue = "",
             description = "Lists only the keys with this prefix.")
-    private @Nullable String prefix;
+    private String prefix;
 
     @Option(names = "--keys", description = "Lists only the keys.")
     private boolean isKeysOnly;
 
     @Override
     void run(Store<byte[]> store) throws IOException {
-        if ("".equals(prefix)) {
-            throw new IllegalArgumentException("PREFIX is empty; to list all keys, leave it out");
-        }
         try (Stream<String> lines = isKeysOnly
                 ? keys(store).map(ScanCommand::escapedKey)
-                : store.scan(prefix == null ? "" : prefix).flatMap(ScanCommand::rows)) {
+                : store.scan(prefix).flatMap(ScanCommand::rows)) {
             for (Iterator<String> each = lines.iterator(); each.hasNext(); ) {
                 dynamo.output.write((each.next() + "\n").getBytes(StandardCharsets.UTF_8));
             }
@@ -47,7 +43,7 @@ final class ScanCommand extends DataCommand {
     }
 
     private Stream<String> keys(Store<byte[]> store) {
-        return prefix == null ? store.keys() : store.scan(prefix).map(Entry::key);
+        return prefix.isEmpty() ? store.keys() : store.scan(prefix).map(Entry::key);
     }
 
     private static Stream<String> rows(Entry<byte[]> entry) {

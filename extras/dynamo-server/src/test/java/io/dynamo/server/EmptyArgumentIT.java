@@ -8,11 +8,12 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An empty name or prefix, as from a shell variable that is not set, never selects all stores, keys or members. */
+/** An empty name, as from a shell variable that is not set, never selects all stores, keys or members. */
 @Tag("deep")
 class EmptyArgumentIT {
     private static CommandLineCluster cluster;
@@ -32,6 +33,14 @@ class EmptyArgumentIT {
         cluster.close();
     }
 
+    @Test
+    void scan_withAnEmptyPrefix_listsAllKeys() {
+        assertThat(cluster.run("scan notes ''")).returns(0, Run::exitCode).returns("todo\tnew\n", Run::out);
+        assertThat(cluster.run("scan --keys notes ''"))
+                .returns(0, Run::exitCode)
+                .returns("todo\n", Run::out);
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -40,8 +49,6 @@ class EmptyArgumentIT {
                 "plan quorum --store '' 1 1 1",
                 "drop '' --force",
                 "scan ''",
-                "scan notes ''",
-                "scan --keys notes ''",
                 "watch notes '' --prefix",
                 "get notes ''",
                 "put notes '' value",
