@@ -19,6 +19,14 @@ updates:
     directory: /examples/node-client
     schedule:
       interval: weekly
+  - package-ecosystem: npm
+    directory: /.ci/javascript
+    schedule:
+      interval: monthly
+    # ESLint 10 does not run on Debian 12's Node 18, and check.js uses the compiler API of TypeScript 6.
+    ignore:
+      - dependency-name: "*"
+        update-types: ["version-update:semver-major"]
   - package-ecosystem: github-actions
     directory: /
     schedule:
