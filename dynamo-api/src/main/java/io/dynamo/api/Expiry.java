@@ -8,11 +8,15 @@ package io.dynamo.api;
  *
  * @param afterMillis the lifetime; 0 if there is none
  * @param atMillis the fixed time, in milliseconds since the Unix epoch; 0 if there is none
+ * @param isKept whether this is {@link #KEEP}
  * @hidden
  */
-public record Expiry(long afterMillis, long atMillis) {
+public record Expiry(long afterMillis, long atMillis, boolean isKept) {
     /** The value never expires. */
     public static final Expiry NEVER = new Expiry(0, 0);
+
+    /** The value expires with the one that its writer has read. If there was none, the store's setting applies. */
+    public static final Expiry KEEP = new Expiry(0, 0, true);
 
     // 3650 days, the limit of Option.expiresAfter.
     private static final long AFTER_MILLIS_MAX = 3_650L * 24 * 60 * 60 * 1_000;
@@ -22,6 +26,11 @@ public record Expiry(long afterMillis, long atMillis) {
         if (afterMillis < 0 || afterMillis > AFTER_MILLIS_MAX || atMillis < 0) {
             throw new IllegalArgumentException("afterMillis = " + afterMillis + ", atMillis = " + atMillis);
         }
+    }
+
+    /** Creates an expiry that a write sets. */
+    public Expiry(long afterMillis, long atMillis) {
+        this(afterMillis, atMillis, false);
     }
 
     /**

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param r the number of responses that a read needs
  * @param pr how many of them must come from primary replicas
- * @param needsPrimary whether to raise {@code pr} to 1 if the option or the configuration sets it to 0
+ * @param primary whether the read needs a primary replica
  * @param askAll whether a read asks all N replicas at once
  * @param session the versions that a read must include; {@link Context#none()} without a session
  * @param after the key after which a scan begins; empty to begin at the start
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 public record RequestOptions(
         @Nullable Integer r,
         @Nullable Integer pr,
-        boolean needsPrimary,
+        PrimaryNeed primary,
         boolean askAll,
         Context session,
         String after,
@@ -49,6 +49,21 @@ public record RequestOptions(
 
     /** No options. */
     public static final RequestOptions NONE = new Builder(/* verb= */ null).build();
+
+    private static final RequestOptions IGNORING_VALUE = new Builder(Verb.REPLACE).build();
+
+    /**
+     * Says whether a read needs a response from a primary replica. Fallback nodes usually do not have the key, and
+     * would report it as missing (ADR 0022). A higher {@code pr} always applies.
+     */
+    public enum PrimaryNeed {
+        /** The call neither shows the stored value nor depends on it, so {@code pr} defaults to 0. */
+        NONE,
+        /** {@code pr} defaults to 1. */
+        BY_DEFAULT,
+        /** The call would have a wrong effect without one, so {@code pr} is at least 1. */
+        ALWAYS
+    }
 
     /** The operations, each with the options that apply to it besides the timeouts. */
     public enum Verb {
@@ -85,6 +100,14 @@ public record RequestOptions(
             this.options = List.of((options + " timeout timeoutAtMost").split(" "));
         }
 
+        /** Puts and deletes read only to learn which versions they replace. */
+        private PrimaryNeed primary() {
+            return switch (this) {
+                case PUT_ALL, PUT, DELETE, REPLACE, REMOVE -> PrimaryNeed.NONE;
+                case GET, KEYS, SCAN, WATCH_GROUP, GET_ALL, UPDATE -> PrimaryNeed.BY_DEFAULT;
+            };
+        }
+
         /** {@return the name of the store's method} */
         @Override
         public String toString() {
@@ -99,7 +122,7 @@ public record RequestOptions(
      */
     public static RequestOptions of(Verb verb, Option... options) {
         if (options.length == 0) {
-            return NONE;
+            return verb.primary() == PrimaryNeed.NONE ? IGNORING_VALUE : NONE;
         }
         Builder builder = new Builder(verb);
         for (Option option : options) {
@@ -137,7 +160,7 @@ public record RequestOptions(
     /** {@return the same options with neither timeout set} */
     public RequestOptions withoutTimeouts() {
         return new RequestOptions(
-                r, pr, needsPrimary, askAll, session, after, w, pw, durable, expiry, id, null, null, restored, trace);
+                r, pr, primary, askAll, session, after, w, pw, durable, expiry, id, null, null, restored, trace);
     }
 
     /** {@return the same options with no expiry set} */
@@ -145,7 +168,7 @@ public record RequestOptions(
         return new RequestOptions(
                 r,
                 pr,
-                needsPrimary,
+                primary,
                 askAll,
                 session,
                 after,
@@ -160,13 +183,18 @@ public record RequestOptions(
                 trace);
     }
 
-    /**
-     * {@return one option that combines the given ones and also requires a response from a primary replica} Use it for
-     * an operation that must not mistake an unreachable key for a missing one: fallback nodes usually do not have the
-     * key, and would report it as missing (ADR 0022). A higher {@code pr} still applies.
-     */
+    /** {@return one option that combines the given ones with {@link PrimaryNeed#ALWAYS}} */
     public static Option needingPrimary(Option... options) {
-        Consumer<Builder> setter = Builder::needsPrimary;
+        return combined(PrimaryNeed.ALWAYS, options);
+    }
+
+    /** {@return one option that combines the given ones with {@link PrimaryNeed#NONE}} */
+    public static Option ignoringValue(Option... options) {
+        return combined(PrimaryNeed.NONE, options);
+    }
+
+    private static Option combined(PrimaryNeed need, Option... options) {
+        Consumer<Builder> setter = builder -> builder.primary(need);
         for (Option option : Objects.requireNonNull(options, "options")) {
             setter = setter.andThen(Objects.requireNonNull(option, "options").setter);
         }
@@ -193,7 +221,7 @@ public record RequestOptions(
         private final @Nullable Verb verb;
         private @Nullable Integer r;
         private @Nullable Integer pr;
-        private boolean needsPrimary;
+        private PrimaryNeed primary;
         private boolean askAll;
         private Context session = Context.none();
         private String after = "";
@@ -210,6 +238,7 @@ public record RequestOptions(
         /** Creates a builder for an operation. If the verb is null, all options apply. */
         public Builder(@Nullable Verb verb) {
             this.verb = verb;
+            this.primary = verb == null ? PrimaryNeed.BY_DEFAULT : verb.primary();
         }
 
         /** Implements {@link Option#r}. */
@@ -230,9 +259,9 @@ public record RequestOptions(
             return checkApplies("pr");
         }
 
-        /** Implements {@link RequestOptions#needingPrimary}. */
-        public Builder needsPrimary() {
-            needsPrimary = true;
+        /** Implements {@link RequestOptions#needingPrimary} and {@link RequestOptions#ignoringValue}. */
+        public Builder primary(PrimaryNeed need) {
+            primary = need;
             return checkApplies("pr");
         }
 
@@ -307,6 +336,12 @@ public record RequestOptions(
             return checkApplies("neverExpires");
         }
 
+        /** Keeps the expiry of the value that the context of the write has seen. */
+        public Builder keepExpiry() {
+            expiry = Expiry.KEEP;
+            return checkApplies("expiresAt");
+        }
+
         /** Implements {@link Option#writeId}. */
         public Builder writeId(WriteId id) {
             this.id = new Id(Objects.requireNonNull(id, "id"), /* isRetry= */ false);
@@ -336,7 +371,7 @@ public record RequestOptions(
             return new RequestOptions(
                     r,
                     pr,
-                    needsPrimary,
+                    primary,
                     askAll,
                     session,
                     after,

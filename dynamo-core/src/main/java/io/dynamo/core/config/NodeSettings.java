@@ -205,7 +205,10 @@ public record NodeSettings(
      * @param durable the acknowledgements that must be synced to disk
      * @param askAll whether reads contact all N replicas at once
      */
-    public record RequestDefaults(int r, int w, int pr, int pw, int durable, Duration timeout, boolean askAll) {}
+    public record RequestDefaults(int r, int w, int pr, int pw, int durable, Duration timeout, boolean askAll) {
+        /** The value of {@code pr} if no setting gives one. It then depends on the call. */
+        public static final int PR_BY_CALL = -1;
+    }
 
     /** Returns the same settings with another address, weight or zone of this node, and other seeds. */
     public NodeSettings with(Member self, List<Address> seeds) {

@@ -91,7 +91,7 @@ public final class Quorums {
     }
 
     private static void check(StoreQuorum wanted, StoreSettings store, StoreQuorum now, String advice) {
-        int primaries = store.defaults().pr() + store.defaults().pw();
+        int primaries = Math.max(0, store.defaults().pr()) + store.defaults().pw();
         if (primaries > now.n() && primaries <= wanted.n()) {
             throw new IllegalArgumentException("n = " + wanted.n() + "; allowed: less than pr + pw = " + primaries
                     + ", as configured, so that reads see the last write"

@@ -118,7 +118,7 @@ final class StoresReader {
         int majority = n.value() / 2 + 1;
         Count r = readCount(store, "r", majority);
         Count w = readCount(store, "w", majority);
-        Count pr = readCount(store, "pr", 0);
+        Count pr = readCount(store, "pr", RequestDefaults.PR_BY_CALL);
         Count pw = readCount(store, "pw", 0);
         Count durable = new Count(key(store, "durable"), store.isEmpty() ? 0 : config.number(key(store, "durable")));
         checkAtMost(r, n);

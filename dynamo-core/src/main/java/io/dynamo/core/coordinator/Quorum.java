@@ -414,6 +414,12 @@ final class Quorum {
 
     /** Returns the failure of the request. It names the option that was not met, and why an answer did not count. */
     QuorumException failure(String operation, Outcome outcome, @Nullable WriteId id, long elapsedNanos) {
+        return failure(operation, outcome, id, elapsedNanos, /* isPrDefault= */ false);
+    }
+
+    /** If {@code isPrDefault}, a failure for lack of a primary also says how to do without one. */
+    QuorumException failure(
+            String operation, Outcome outcome, @Nullable WriteId id, long elapsedNanos, boolean isPrDefault) {
         PreferenceList list = unmetList();
         // If R or W is met, then PR or PW is the cause. The list is null if the quorum is met but did not suffice.
         boolean primariesOnly = list != null && hasEnoughAnswers(list);
@@ -438,9 +444,10 @@ final class Quorum {
             answers.set(i, new ReplicaAnswer(answer.node(), call.okStatus(), answer.elapsed(), detail));
         }
         String option = primariesOnly ? " with " + (isWrite() ? "pw" : "pr") + " = " + needed : "";
+        String advice = primariesOnly && isPrDefault ? " (the default; pr = 0 accepts what fallback nodes hold)" : "";
         String primaries =
                 list != null && list != firstList() ? " at the replicas that are taking over its partition" : "";
-        return new QuorumException(operation + option + primaries, outcome, needed, counted, answers, id);
+        return new QuorumException(operation + option + advice + primaries, outcome, needed, counted, answers, id);
     }
 
     /** Returns why a successful answer does not count in a list; empty if it counts. */

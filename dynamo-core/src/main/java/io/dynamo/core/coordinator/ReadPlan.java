@@ -8,6 +8,7 @@ package io.dynamo.core.coordinator;
  * @param askAll whether all N replicas are asked at once
  * @param session the writes that the result must include
  * @param isForClient whether the caller is a remote client, which can try another node
+ * @param isPrDefault whether {@code pr} is 1 only by default, so that the caller may lower it
  */
 public record ReadPlan(
         int r,
@@ -16,10 +17,19 @@ public record ReadPlan(
         long timeoutNanos,
         boolean trace,
         SessionGuarantee session,
-        boolean isForClient) {
+        boolean isForClient,
+        boolean isPrDefault) {
 
     /** Creates the plan of this node's own read without a session. */
     public ReadPlan(int r, int pr, boolean askAll, long timeoutNanos, boolean trace) {
-        this(r, pr, askAll, timeoutNanos, trace, SessionGuarantee.NONE, /* isForClient= */ false);
+        this(
+                r,
+                pr,
+                askAll,
+                timeoutNanos,
+                trace,
+                SessionGuarantee.NONE,
+                /* isForClient= */ false,
+                /* isPrDefault= */ false);
     }
 }

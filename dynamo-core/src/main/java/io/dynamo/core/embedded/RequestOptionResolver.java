@@ -3,6 +3,7 @@ package io.dynamo.core.embedded;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.QuorumException;
 import io.dynamo.api.RequestOptions;
+import io.dynamo.api.RequestOptions.PrimaryNeed;
 import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.config.NodeSettings.RequestDefaults;
@@ -46,10 +47,14 @@ final class RequestOptionResolver {
         StoreQuorum quorum = routing.quorum(store);
         int members = routing.preferenceList(0).length; // every preference list contains all members
         int r = replicaCount("r", 1, options.r(), quorum.r(), quorum.n(), members);
-        int prMin = options.needsPrimary() ? 1 : 0;
-        int pr = Math.max(prMin, replicaCount("pr", 0, options.pr(), storeDefaults.pr(), quorum.n(), members));
+        boolean isByCall = storeDefaults.pr() == RequestDefaults.PR_BY_CALL;
+        int prDefault = !isByCall ? storeDefaults.pr() : options.primary() == PrimaryNeed.NONE ? 0 : 1;
+        int prMin = options.primary() == PrimaryNeed.ALWAYS ? 1 : 0;
+        int pr = Math.max(prMin, replicaCount("pr", 0, options.pr(), prDefault, quorum.n(), members));
+        boolean isPrDefault = isByCall && options.pr() == null && options.primary() == PrimaryNeed.BY_DEFAULT;
         boolean askAll = options.askAll() || storeDefaults.askAll();
-        return new ReadPlan(Math.max(r, pr), pr, askAll, timeoutNanos, options.trace(), session, isForClient);
+        return new ReadPlan(
+                Math.max(r, pr), pr, askAll, timeoutNanos, options.trace(), session, isForClient, isPrDefault);
     }
 
     /** While the cluster moves to a new N or W, a write must satisfy both quorums, so it uses the larger values. */

@@ -78,7 +78,7 @@ final class SettingsReaderTest {
                         Duration.ofMillis(200),
                         0.1,
                         Duration.ofSeconds(20)));
-        assertThat(node.storeDefaults()).isEqualTo(store(3, 2, 2, 0, 0, 0));
+        assertThat(node.storeDefaults()).isEqualTo(store(3, 2, 2, NodeSettings.RequestDefaults.PR_BY_CALL, 0, 0));
         assertThat(node.stores()).isEmpty();
         assertThat(read.storage().name()).isEqualTo("memory");
         assertThat(read.transport().name()).isEqualTo("in-process");
@@ -98,7 +98,7 @@ final class SettingsReaderTest {
         NodeSettings node = parse(THREE).require(List.of());
 
         assertThat(node.nodeId()).isEqualTo("b");
-        assertThat(node.storeDefaults()).isEqualTo(store(3, 2, 2, 0, 0, 0));
+        assertThat(node.storeDefaults()).isEqualTo(store(3, 2, 2, NodeSettings.RequestDefaults.PR_BY_CALL, 0, 0));
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.dynamo.client.mapping;
 import com.google.protobuf.ByteString;
 import io.dynamo.api.Expiry;
 import io.dynamo.api.RequestOptions;
+import io.dynamo.api.RequestOptions.PrimaryNeed;
 import io.dynamo.api.RequestOptions.Verb;
 import io.dynamo.client.proto.ReadOptions;
 import io.dynamo.client.proto.WriteOptions;
@@ -27,7 +28,8 @@ public final class OptionMapper {
 
     public static ReadOptions readOptions(RequestOptions options) {
         ReadOptions.Builder read = ReadOptions.newBuilder()
-                .setNeedsPrimary(options.needsPrimary())
+                .setNeedsPrimary(options.primary() == PrimaryNeed.ALWAYS)
+                .setIgnoresValue(options.primary() == PrimaryNeed.NONE)
                 .setAskAll(options.askAll())
                 .setTrace(options.trace())
                 .setSession(ByteString.copyFrom(options.session().toBytes()));
@@ -44,7 +46,9 @@ public final class OptionMapper {
         ifSet(options.pw(), write::setPw);
         ifSet(options.durable(), write::setDurable);
         ifSet(options.timeout(), limit -> write.setTimeoutMillis(millis(limit)));
-        if (expiry != null && expiry.afterMillis() > 0) {
+        if (Expiry.KEEP.equals(expiry)) {
+            write.setKeepExpiry(true);
+        } else if (expiry != null && expiry.afterMillis() > 0) {
             write.setExpiresAfterMillis(expiry.afterMillis());
         } else if (expiry != null) {
             write.setExpiresAtMillis(expiry.atMillis());
@@ -71,7 +75,9 @@ public final class OptionMapper {
             options.pr(read.getPr());
         }
         if (read.getNeedsPrimary()) {
-            options.needsPrimary();
+            options.primary(PrimaryNeed.ALWAYS);
+        } else if (read.getIgnoresValue()) {
+            options.primary(PrimaryNeed.NONE);
         }
         if (read.getAskAll()) {
             options.askAll();
@@ -108,6 +114,9 @@ public final class OptionMapper {
                     Long.compareUnsigned(write.getExpiresAfterMillis(), maxMillis) > 0
                             ? maxMillis
                             : write.getExpiresAfterMillis()));
+        }
+        if (write.getKeepExpiry()) {
+            options.keepExpiry();
         }
         if (write.hasExpiresAtMillis()) {
             long at = write.getExpiresAtMillis();

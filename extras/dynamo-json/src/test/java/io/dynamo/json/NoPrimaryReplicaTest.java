@@ -28,15 +28,15 @@ class NoPrimaryReplicaTest {
             SimulatedCluster.start(1, 5, DynamoConfig.empty().with("storage.engine", "memory"));
 
     @Test
-    void update_overwritesAPlainField_butAddsToASum() {
+    void update_withPrZero_overwritesAPlainField_butAddsToASum() {
         List<String> nodes = preferenceList("accounts");
         Records<Account> accounts = Records.open(cluster.open(nodes.get(4)), "accounts", new Account(0, 0));
         accounts.update("k", account -> account.plus(100));
 
         isolateFallbacks(nodes);
-        assertThatThrownBy(() -> accounts.update("k", account -> account.plus(1), Option.pr(1)))
+        assertThatThrownBy(() -> accounts.update("k", account -> account.plus(1)))
                 .isInstanceOf(QuorumException.class);
-        accounts.update("k", account -> account.plus(1));
+        accounts.update("k", account -> account.plus(1), Option.pr(0));
         heal();
 
         assertThat(accounts.get("k")).contains(new Account(1, 101));

@@ -82,7 +82,7 @@ class RecordRulesSimTest {
         cluster.run(LIMIT);
 
         for (int stars : List.of(5, 4, 5, 1)) {
-            orders(nodes.get(4)).update("k", inPlace(order -> order.stars.add(stars)));
+            orders(nodes.get(4)).update("k", inPlace(order -> order.stars.add(stars)), Option.pr(0));
         }
         cluster.reconnectAll();
         assertThat(cluster.settle()).isTrue();

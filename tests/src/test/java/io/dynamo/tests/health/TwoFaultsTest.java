@@ -84,7 +84,8 @@ class TwoFaultsTest {
 
         KEYS.forEach(key -> notes.put(key, "note"));
 
-        assertThat(KEYS).allMatch(key -> notes.get(key).value().isPresent());
+        // Some keys have no primary replica that can be read.
+        assertThat(KEYS).allMatch(key -> notes.get(key, Option.pr(0)).value().isPresent());
     }
 
     /** The full nodes cannot store the new cluster state, and reject all requests that assume it. */

@@ -114,7 +114,8 @@ class ForwardedWriteTest {
         cluster.run(Duration.ofSeconds(2));
         cluster.await(sender.put("k", "new", old.context()), SOON);
 
-        assertThat(cluster.await(sender.get("k"), SOON).siblings()).containsExactly("new");
+        assertThat(cluster.await(sender.get("k", Option.pr(0)), SOON).siblings())
+                .containsExactly("new");
     }
 
     @Test

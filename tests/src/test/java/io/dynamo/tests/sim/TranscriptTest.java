@@ -332,9 +332,9 @@ class TranscriptTest {
         List.of(first, second, third).forEach(story.cluster::crash);
         story.cluster.run(Duration.ofSeconds(6));
         story.put(outsider, KEY, "book", Context.none());
+        story.get(outsider, KEY, Option.pr(0));
+        story.narrate("Reads that require a primary replica, as they do by default, fail.");
         story.get(outsider, KEY);
-        story.narrate("Reads that require a primary replica (pr = 1) fail.");
-        story.get(outsider, KEY, Option.pr(1));
         story.narrate("The replicas come back and get the hints.");
         List.of(first, second, third).forEach(story.cluster::restart);
         story.cluster.settle();

@@ -96,7 +96,7 @@ class CompactionTest {
             String other = cluster.preferenceList(KEY).get(4);
             cluster.network.lose(sent -> sent.touches(fallback));
             cluster.awaitFailureDetection();
-            add(cluster, fallback, 1, Option.r(1), Option.w(1));
+            add(cluster, fallback, 1, Option.r(1), Option.pr(0), Option.w(1));
             cluster.network.heal();
             cluster.network.lose(sent -> sent.touches(fallback) && !sent.touches(other));
             // The low watermark does not rise by itself during a cut.
@@ -118,7 +118,7 @@ class CompactionTest {
             String fallback = cluster.preferenceList(KEY).get(3);
             cluster.network.lose(sent -> sent.touches(fallback));
             cluster.awaitFailureDetection();
-            add(cluster, fallback, 1, Option.r(1), Option.w(1));
+            add(cluster, fallback, 1, Option.r(1), Option.pr(0), Option.w(1));
             cluster.network.heal();
             cluster.network.lose(sent -> sent.is(PutReplicaRequest.class));
             cluster.time.run(COMPACTED);

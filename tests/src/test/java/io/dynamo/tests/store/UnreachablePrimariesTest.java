@@ -55,7 +55,7 @@ class UnreachablePrimariesTest {
     }
 
     @Test
-    void updates_withoutAPrimary_succeed_butDoNotShareTheirReadWithAPut() {
+    void updates_withPrZero_succeedWithoutAPrimary_butDoNotShareTheirReadWithAPut() {
         String key = key("users", 0);
         users.put(key, STORED, Option.w(3));
         partition();
@@ -65,8 +65,8 @@ class UnreachablePrimariesTest {
                 () -> users.async().updateIfPresent(key, old -> STORED),
                 () -> users.async().delete(key))) {
             // The second update reads after the third operation has arrived.
-            users.async().update(key, old -> new User(old.coins() + 1));
-            users.async().update(key, old -> new User(old.coins() + 1));
+            users.async().update(key, old -> new User(old.coins() + 1), Option.pr(0));
+            users.async().update(key, old -> new User(old.coins() + 1), Option.pr(0));
             assertFails(Outcome.NOT_APPLIED, () -> cluster.await(dependent.get(), LIMIT));
         }
 

@@ -163,8 +163,15 @@ public final class SimulatedSettings {
                 Optional.empty(), // clockTruncation
                 Optional.empty(), // expiresAfter
                 Optional.empty(), // reconciler
-                // The zeros: no minimum of responses from primary replicas (PR, PW), or of synced acknowledgements.
-                new NodeSettings.RequestDefaults(shape.r(), shape.w(), 0, 0, 0, Duration.ofSeconds(1), false),
+                // The zeros: no minimum of acknowledgements from primary replicas (PW), or of synced ones.
+                new NodeSettings.RequestDefaults(
+                        shape.r(),
+                        shape.w(),
+                        NodeSettings.RequestDefaults.PR_BY_CALL,
+                        0,
+                        0,
+                        Duration.ofSeconds(1),
+                        false),
                 /* explicitR= */ Optional.empty(),
                 /* explicitW= */ Optional.empty());
     }
