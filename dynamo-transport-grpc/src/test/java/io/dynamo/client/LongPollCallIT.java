@@ -13,6 +13,7 @@ import io.dynamo.api.Store;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.client.proto.OpenResponse;
 import io.dynamo.proto.Mode;
+import io.dynamo.spi.TokenLayout;
 import io.dynamo.testsupport.ChildProcess;
 import java.io.IOException;
 import java.time.Duration;
@@ -95,7 +96,9 @@ class LongPollCallIT {
                 Context read = store.get("{g}1").context();
 
                 var changes = remote.awaitGroup("{g}", 1, start.cursor(), nanos).join();
-                assertThat(changes.contexts()).isEqualTo(Map.of("{g}1", read));
+                assertThat(changes.contexts()).containsOnlyKeys("{g}1");
+                assertThat(TokenLayout.haveSameVersions(changes.contexts().get("{g}1"), read))
+                        .isTrue();
                 assertThat(remote.getAnnounced("{g}1", read, RequestOptions.NONE, nanos)
                                 .join()
                                 .values())

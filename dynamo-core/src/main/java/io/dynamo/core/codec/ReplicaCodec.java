@@ -15,6 +15,7 @@ import io.dynamo.core.codec.proto.Wire;
 import io.dynamo.core.codec.proto.Wire.Envelope.MessageCase;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.Dot;
+import io.dynamo.core.versioning.Lifetime;
 import io.dynamo.core.versioning.WriteCommand;
 import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaResponse;
@@ -263,7 +264,9 @@ final class ReplicaCodec {
                 .setPw(put.quorum().pw())
                 .setDurable(put.quorum().durable())
                 .setExpiresAfterMillis(write.expiry().afterMillis())
-                .setExpiresAtMillis(write.expiry().atMillis());
+                .setExpiresAtMillis(write.expiry().atMillis())
+                .setLifetime(wrap(write.lifetime().encoded()))
+                .setPrecedence(write.precedence());
         // A delete has no value, so that field carries the emptied CRDT that its tombstone keeps, if there is one.
         byte[] value = write.value() == null ? write.tombstoneMetadata() : write.value();
         return (value == null ? out : out.setValue(wrap(value))).setTombstone(write.value() == null);
@@ -280,7 +283,9 @@ final class ReplicaCodec {
                 in.getReadFirst() ? Attempt.RETRY_ELSEWHERE : in.getFirst() ? Attempt.FIRST : Attempt.RETRY,
                 in.getRestored(),
                 in.getSinceMillis(),
-                in.getTombstone() && !in.getValue().isEmpty() ? in.getValue().toByteArray() : null);
+                in.getTombstone() && !in.getValue().isEmpty() ? in.getValue().toByteArray() : null,
+                Lifetime.decode(in.getLifetime().toByteArray()),
+                in.getPrecedence());
         return new CoordinatePutRequest(
                 in.getStore(),
                 in.getKey().toByteArray(),

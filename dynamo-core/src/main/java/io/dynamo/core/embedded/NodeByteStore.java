@@ -25,6 +25,8 @@ import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.ContextTokens;
 import io.dynamo.core.versioning.HybridClock;
+import io.dynamo.core.versioning.Lifetime;
+import io.dynamo.core.versioning.Observed;
 import io.dynamo.core.versioning.Slice;
 import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
@@ -172,20 +174,20 @@ final class NodeByteStore implements ByteStore {
 
     /** Converts the result of a read. {@code generation} is the store's generation when the read began. */
     private Siblings siblings(long generation, byte[] key, CoordinatedRead read) {
-        StoreMode mode =
-                expectedMode == StoreMode.UNDECIDED ? node.stores().of(store).mode() : expectedMode;
-        VersionSet visible = mode == StoreMode.LWW ? read.set().lastWriteOnly() : read.set();
+        VersionSet visible = mode() == StoreMode.LWW ? read.set().lastWriteOnly() : read.set();
         List<Sibling> values = new ArrayList<>(1);
-        long expiryMillis = visible.expiresAtMillis();
-        for (Version version : visible.asOf(node.clock().earliestMillis()).distinctWrites()) {
+        long nowMillis = node.clock().earliestMillis();
+        Observed observed = Observed.of(visible, read.set().highestTimestamp(), nowMillis);
+        long expiryMillis = observed.endMillis();
+        for (Version version : visible.asOf(nowMillis).distinctWrites()) {
             Slice value = version.content();
             if (value != null) {
                 ByteBuffer bytes = ByteBuffer.wrap(value.array(), value.from(), value.length());
                 values.add(new Sibling(bytes, expiryMillis == Long.MAX_VALUE ? 0 : expiryMillis));
             }
         }
-        Context context = tokens.context(
-                scope(store, generation), key, read.set().context(), read.set().highestTimestamp());
+        Context context =
+                tokens.context(scope(store, generation), key, read.set().context(), observed);
         return new Siblings(
                 values,
                 context,
@@ -195,6 +197,14 @@ final class NodeByteStore implements ByteStore {
                 read.trace(),
                 node.lowWatermark().writersMillis(),
                 visible.tombstoneMetadataSeenBy(visible.context()));
+    }
+
+    private long skewMillis() {
+        return settings.requests().clockSkewMax().toMillis();
+    }
+
+    private StoreMode mode() {
+        return expectedMode == StoreMode.UNDECIDED ? node.stores().of(store).mode() : expectedMode;
     }
 
     /** Waits until a key has versions that {@code seen} lacks. Returns a session for reading them, or {@code seen}. */
@@ -263,17 +273,37 @@ final class NodeByteStore implements ByteStore {
         byte[] tombstoneMetadata = write.tombstoneMetadata();
         boolean keepsTombstoneMetadata = tombstoneMetadata != null
                 && tombstoneMetadata.length <= settings.limits().valueBytesMax();
+        Observed observed = seen == null ? Observed.NOTHING : seen.observed();
+        boolean isKept = Expiry.KEEP.equals(write.expiry());
+        Expiry expiry =
+                isKept ? observed.keptExpiry(defaultExpiry) : Objects.requireNonNullElse(write.expiry(), defaultExpiry);
+        boolean isDelete = write.value() == null;
+        boolean removesOnlySeen = isDelete && seen != null && !write.isByKey() && mode() != StoreMode.SIBLINGS;
         return new WriteCommand(
                 write.id(),
                 seen == null ? CausalContext.EMPTY : seen.causal(),
                 /* blind= */ seen == null,
-                seen == null ? 0 : seen.highestTimestamp(),
+                observed.timestamp(),
                 write.value(),
-                Objects.requireNonNullElse(write.expiry(), defaultExpiry),
+                expiry,
                 write.attempt(),
                 options.restored(),
                 write.sinceMillis(),
-                keepsTombstoneMetadata ? tombstoneMetadata : null);
+                keepsTombstoneMetadata ? tombstoneMetadata : null,
+                isDelete
+                        ? Lifetime.UNKNOWN
+                        : observed.nextLifetime(
+                                expiry, isKept, seen == null, write.id().epochMillis(), skewMillis()),
+                removesOnlySeen ? precedenceBelow(observed) : 0);
+    }
+
+    /**
+     * Returns the precedence of a tombstone that hides the versions that the winner seen has hidden, and no others. A
+     * winner from a wrong clock may have been replaced by any timestamp (ADR 0036).
+     */
+    private long precedenceBelow(Observed observed) {
+        long trustedMillis = node.clock().millis() + skewMillis();
+        return HybridClock.millis(observed.precedence()) > trustedMillis ? 1 : Math.max(1, observed.precedence() - 1);
     }
 
     @Override
@@ -324,7 +354,7 @@ final class NodeByteStore implements ByteStore {
         }
         long age = node.clock().millis() - write.id().epochMillis();
         long retentionMillis = settings.requests().idTtl().toMillis();
-        long skewMillis = settings.requests().clockSkewMax().toMillis();
+        long skewMillis = skewMillis();
         // An old retry is not refused here: the coordinator may still know its first attempt, and return that result.
         if (-age > skewMillis || (age > retentionMillis && !write.attempt().isRetry())) {
             throw new WriteIdException(
@@ -337,11 +367,9 @@ final class NodeByteStore implements ByteStore {
 
     /** The result's context is the caller's plus the new version's id (dot), so it covers no unseen sibling. */
     private WriteResult writeResult(long generation, byte[] key, WriteCommand command, CoordinatedWrite done) {
-        Context context = tokens.context(
-                scope(store, generation),
-                key,
-                command.seen().with(done.dot()),
-                Math.max(command.seenTimestamp(), done.timestamp()));
+        Observed observed = Observed.after(command, done.timestamp());
+        Context context =
+                tokens.context(scope(store, generation), key, command.seen().with(done.dot()), observed);
         List<String> acknowledged = new ArrayList<>(3);
         List<String> hinted = new ArrayList<>(0);
         for (ReplicaAnswer answer : done.answers()) {

@@ -75,6 +75,11 @@ final class Bytes {
             return this;
         }
 
+        /** Writes a signed number so that small magnitudes are short. */
+        Writer zigzag(long value) {
+            return varint(value << 1 ^ value >> 63);
+        }
+
         Writer raw(Slice source) {
             byte[] to = ensureRoom(source.length());
             if (to != null) {
@@ -149,6 +154,11 @@ final class Bytes {
                 }
             }
             throw malformed("a number over 64 bits");
+        }
+
+        long zigzag() {
+            long bits = varint();
+            return bits >>> 1 ^ -(bits & 1);
         }
 
         /** Reads a number of items, and checks that the input can hold that many of {@code bytesEach} bytes. */

@@ -2,6 +2,7 @@ package io.dynamo.core.versioning;
 
 import io.dynamo.api.Context;
 import io.dynamo.api.InvalidContextException;
+import io.dynamo.spi.TokenLayout;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -22,8 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ContextTokens {
 
-    private static final int FORMAT = 1;
-    private static final int MAC_BYTES = 12;
+    private static final int MAC_BYTES = TokenLayout.MAC_BYTES;
     private static final int KEY_BYTES_SHOWN = 64;
     private static final String MAC_ALGORITHM = "HmacSHA256";
 
@@ -45,8 +45,13 @@ public final class ContextTokens {
     }
 
     /** Returns the context for a caller that has seen the given versions. It is encoded as a token only on demand. */
+    public Context context(String store, byte[] key, CausalContext seen, Observed observed) {
+        return new Seen(this, store, key, seen, observed);
+    }
+
+    /** Returns a context that serves as a session, which needs only the highest timestamp of the versions. */
     public Context context(String store, byte[] key, CausalContext seen, long highestTimestamp) {
-        return new Seen(this, store, key, seen, highestTimestamp);
+        return context(store, key, seen, Observed.at(highestTimestamp));
     }
 
     /**
@@ -86,15 +91,18 @@ public final class ContextTokens {
 
     private Seen read(byte[] token, int end, String store, byte[] key) {
         Bytes.Reader in = new Bytes.Reader(token, 0, end);
-        if (in.u8() != FORMAT) {
+        int format = in.u8();
+        if (format != TokenLayout.PLAIN && format != TokenLayout.WITH_SUMMARY) {
             throw new InvalidContextException(
                     "the context token has a format that this version does not know; read the key again");
         }
         try {
+            Slice summary = format == TokenLayout.PLAIN ? null : in.slice(in.u8());
             long timestamp = in.varint();
+            Observed observed = summary == null ? Observed.at(timestamp) : Observed.decode(summary, timestamp);
             CausalContext seen = VersionSetCodec.readContext(in);
             in.end();
-            return new Seen(this, store, key, seen, timestamp);
+            return new Seen(this, store, key, seen, observed);
         } catch (IllegalArgumentException e) {
             // The MAC is valid, so the token was made with the secret, by another version or on purpose.
             throw new InvalidContextException(
@@ -103,7 +111,14 @@ public final class ContextTokens {
     }
 
     private byte[] encode(Seen seen) {
-        Bytes.Writer out = new Bytes.Writer(64).u8(FORMAT).varint(seen.highestTimestamp);
+        Bytes.Writer out = new Bytes.Writer(96);
+        if (seen.observed.equals(Observed.at(seen.highestTimestamp()))) {
+            out.u8(TokenLayout.PLAIN);
+        } else {
+            Slice summary = seen.observed.summary();
+            out.u8(TokenLayout.WITH_SUMMARY).u8(summary.length()).raw(summary);
+        }
+        out.varint(seen.highestTimestamp());
         VersionSetCodec.writeContext(out, seen.causal);
         byte[] body = out.toArray();
         byte[] token = Arrays.copyOf(body, body.length + MAC_BYTES);
@@ -143,14 +158,14 @@ public final class ContextTokens {
         private final String store;
         private final byte[] key;
         private final CausalContext causal;
-        private final long highestTimestamp;
+        private final Observed observed;
 
-        private Seen(ContextTokens tokens, String store, byte[] key, CausalContext causal, long highestTimestamp) {
+        private Seen(ContextTokens tokens, String store, byte[] key, CausalContext causal, Observed observed) {
             this.tokens = tokens;
             this.store = store;
             this.key = key;
             this.causal = causal;
-            this.highestTimestamp = highestTimestamp;
+            this.observed = observed;
         }
 
         public CausalContext causal() {
@@ -159,7 +174,11 @@ public final class ContextTokens {
 
         /** Returns the highest timestamp among the versions seen; 0 if none was seen. */
         public long highestTimestamp() {
-            return highestTimestamp;
+            return observed.timestamp();
+        }
+
+        public Observed observed() {
+            return observed;
         }
 
         @Override

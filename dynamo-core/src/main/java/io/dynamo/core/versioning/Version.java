@@ -10,11 +10,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param dot the version's unique id
  * @param timestamp the time of the write (see {@link HybridClock}); used only by last-write-wins
- * @param expiresAtMillis the wall-clock time at which it expires, unless a sibling lives longer; 0 for never
+ * @param expiresAtMillis the wall-clock time at which it expires, unless a sibling changes that; 0 for never
  * @param writeId the id that all attempts of the write share, by which a retry is recognized
  * @param content the value's bytes; null for a tombstone
  * @param tombstoneMetadata if the version deletes a CRDT, the emptied CRDT, which records what was removed so that a
  *     merge does not bring it back; otherwise null
+ * @param lifetime where the expiry comes from
+ * @param precedence the timestamp with which it competes under last-write-wins. It equals {@code timestamp}, except for
+ *     a delete with a context, which must not win over the versions that its caller has not seen
  */
 public record Version(
         Dot dot,
@@ -22,7 +25,9 @@ public record Version(
         long expiresAtMillis,
         WriteId writeId,
         @Nullable Slice content,
-        @Nullable Slice tombstoneMetadata) {
+        @Nullable Slice tombstoneMetadata,
+        Lifetime lifetime,
+        long precedence) {
 
     /**
      * Orders copies of a version that have the same dot but differ; a merge keeps the greatest. There are two causes:
@@ -30,16 +35,24 @@ public record Version(
      * <ul>
      *   <li>One replica has replaced an expired value by a tombstone, perhaps too early. The value wins.
      *   <li>All retries of a write share one dot, but each may have read the key again, and so have another timestamp
-     *       or other tombstone metadata. Any of them will do, as long as all replicas choose the same.
+     *       or other metadata. Any of them will do, as long as all replicas choose the same.
      * </ul>
      */
     static final Comparator<Version> PRECEDENCE = Comparator.comparing((Version one) -> !one.isExpiryTombstone())
             .thenComparingLong(Version::timestamp)
-            .thenComparingInt(Version::hashOfRetriedTombstoneMetadata);
+            .thenComparingInt(Version::hashOfRetriedMetadata);
 
-    /** Creates a version without tombstone metadata. The array is not copied; null creates a tombstone. */
+    /** Creates a version without metadata. The array is not copied; null creates a tombstone. */
     public Version(Dot dot, long timestamp, long expiresAtMillis, WriteId writeId, byte @Nullable [] value) {
-        this(dot, timestamp, expiresAtMillis, writeId, value == null ? null : Slice.of(value), null);
+        this(
+                dot,
+                timestamp,
+                expiresAtMillis,
+                writeId,
+                value == null ? null : Slice.of(value),
+                null,
+                Lifetime.UNKNOWN,
+                timestamp);
     }
 
     /** Returns the value's bytes, which the caller must not modify; null for a tombstone. */
@@ -55,7 +68,12 @@ public record Version(
 
     /** Returns a tombstone with the same dot and timestamp, which is what readers see after the expiry. */
     public Version asTombstone() {
-        return new Version(dot, timestamp, expiresAtMillis, writeId, null, null);
+        return withContent(null);
+    }
+
+    /** Returns the same version with another value, and without tombstone metadata. */
+    Version withContent(@Nullable Slice other) {
+        return new Version(dot, timestamp, expiresAtMillis, writeId, other, null, lifetime, precedence);
     }
 
     /** Returns whether this version was created by a retry of its write ({@link Dot#ofRetry}). */
@@ -68,9 +86,14 @@ public record Version(
         return PRECEDENCE.compare(this, other) < 0 ? other : this;
     }
 
-    /** Returns 0 unless this is a retry with tombstone metadata; only then can copies differ in that metadata. */
-    int hashOfRetriedTombstoneMetadata() {
-        return tombstoneMetadata != null && isRetry() ? Arrays.hashCode(tombstoneMetadata.bytes()) : 0;
+    /** Returns 0 unless this is a retry with metadata; only then can copies differ in that metadata. */
+    int hashOfRetriedMetadata() {
+        if (!isRetry()) {
+            return 0;
+        }
+        int hash = tombstoneMetadata == null ? 0 : Arrays.hashCode(tombstoneMetadata.bytes());
+        hash ^= lifetime.equals(Lifetime.UNKNOWN) ? 0 : Arrays.hashCode(lifetime.encoded());
+        return hash ^ Long.hashCode(timestamp - precedence);
     }
 
     public boolean isTombstone() {
@@ -79,7 +102,12 @@ public record Version(
 
     /** Returns whether this tombstone stands for an expired value rather than a delete. */
     public boolean isExpiryTombstone() {
-        return isTombstone() && expiresAtMillis != 0;
+        return isTombstone() && (expiresAtMillis != 0 || lifetime.isInherited());
+    }
+
+    /** Returns when this version expires if it has no siblings; {@link Long#MAX_VALUE} for never. */
+    long ownEndMillis() {
+        return expiresAtMillis == 0 ? Long.MAX_VALUE : expiresAtMillis;
     }
 
     /** Returns whether this version has expired. Readers use the key's expiry, {@link VersionSet#expiresAtMillis}. */
@@ -87,9 +115,9 @@ public record Version(
         return expiresAtMillis != 0 && expiresAtMillis <= wallMillis;
     }
 
-    /** Compares by last-write-wins: timestamp, then actor, then counter. */
+    /** Compares by last-write-wins: precedence, then actor, then counter. */
     public boolean winsOver(Version other) {
-        int byTime = Long.compare(timestamp, other.timestamp);
+        int byTime = Long.compare(precedence, other.precedence);
         return byTime != 0 ? byTime > 0 : dot.compareTo(other.dot) > 0;
     }
 

@@ -141,7 +141,7 @@ public final class VersionSet {
             return this;
         }
         List<Version> kept =
-                new ArrayList<>(rivalsOf(newest.writeId(), Math.min(beganAt, newest.timestamp()), trustedMax)
+                new ArrayList<>(rivalsOf(newest.writeId(), Math.min(beganAt, newest.precedence()), trustedMax)
                         .versions());
         kept.removeIf(version -> version == newest);
         kept.add(newest);
@@ -159,7 +159,7 @@ public final class VersionSet {
         for (Version version : versions) {
             Version latest = latestAttempt(version);
             // The stored versions were written earlier, so they lose if the timestamps are equal.
-            if (latest.timestamp() > beganAt && latest.timestamp() <= trustedMax) {
+            if (latest.precedence() > beganAt && latest.precedence() <= trustedMax) {
                 kept.add(version);
                 if (!version.writeId().equals(id)) {
                     winner = winner == null || latest.winsOver(winner) ? latest : winner;
@@ -325,7 +325,7 @@ public final class VersionSet {
             Version full = versions[i];
             bare[i] = full.isTombstone()
                     ? (full.isRetry() ? full : full.asTombstone())
-                    : new Version(full.dot(), full.timestamp(), full.expiresAtMillis(), full.writeId(), new byte[0]);
+                    : full.withContent(Slice.of(new byte[0]));
         }
         return new VersionSet(context, bare);
     }
@@ -337,69 +337,78 @@ public final class VersionSet {
      * @return {@link Long#MAX_VALUE} for never; 0 if there is no value
      */
     public long expiresAtMillis() {
+        List<Version> writes = distinctWrites();
         long last = 0;
-        for (Version version : distinctWrites()) {
-            if (!version.isTombstone()) {
-                last = Math.max(last, version.expiresAtMillis() == 0 ? Long.MAX_VALUE : version.expiresAtMillis());
-            }
+        for (long end : endsOf(writes, writes)) {
+            last = Math.max(last, end);
         }
         return last;
     }
 
-    /**
-     * Returns when the next value can be dropped (replaced by a tombstone): once both the key and the value itself have
-     * expired. The two times can differ either way: a sibling may extend the key's life, and in a last-write-wins store
-     * only the winner determines the key's expiry, while a hidden loser may expire later.
-     *
-     * @return {@link Long#MAX_VALUE} for never
-     */
-    public long nextDropMillis(boolean isLastWriteOnly) {
-        long first = Long.MAX_VALUE;
-        for (Version version : versions) {
-            if (!version.isTombstone() && version.expiresAtMillis() != 0) {
-                first = Math.min(first, version.expiresAtMillis());
-            }
-        }
-        return first == Long.MAX_VALUE
-                ? first
-                : Math.max(first, (isLastWriteOnly ? lastWriteOnly() : this).expiresAtMillis());
+    /** Like {@link SiblingExpiry#ends}, with a shortcut for a single version. */
+    static long[] endsOf(List<Version> versions, List<Version> writes) {
+        return versions.size() == 1
+                ? new long[] {
+                    versions.get(0).isTombstone() ? 0 : versions.get(0).ownEndMillis()
+                }
+                : SiblingExpiry.ends(versions, writes);
     }
 
     /**
-     * If the key has expired, removes all versions that have an expiry time. A key lives as long as its last value, so
-     * a new sibling would otherwise make the expired values visible again.
+     * Returns when each version can be dropped (replaced by a tombstone); 0 for a tombstone. In a last-write-wins store,
+     * that is once both the winner and the version itself have expired.
      */
+    private long[] dropMillis(boolean isLastWriteOnly) {
+        if (!isLastWriteOnly) {
+            return endsOf(versions(), distinctWrites());
+        }
+        long winnerMillis = lastWriteOnly().expiresAtMillis();
+        return Arrays.stream(versions)
+                .mapToLong(version -> version.isTombstone() ? 0 : Math.max(winnerMillis, version.ownEndMillis()))
+                .toArray();
+    }
+
+    /** Returns when the next value can be dropped; {@link Long#MAX_VALUE} for never. */
+    public long nextDropMillis(boolean isLastWriteOnly) {
+        long first = Long.MAX_VALUE;
+        for (long end : dropMillis(isLastWriteOnly)) {
+            first = end == 0 ? first : Math.min(first, end);
+        }
+        return first;
+    }
+
+    /** If the key has expired, removes all versions but its deletes, so that they do not count as siblings. */
     public VersionSet withoutExpired(long wallMillis) {
         return versions.length == 0 || wallMillis < expiresAtMillis()
                 ? this
                 : of(
                         context,
                         versions().stream()
-                                .filter(one -> one.expiresAtMillis() == 0)
+                                .filter(one -> one.isTombstone() && !one.isExpiryTombstone())
                                 .toList());
     }
 
-    /** Returns the siblings as readers see them at an instant: all values until the key expires, and then none. */
+    /** Returns the siblings as readers see them at an instant, with tombstones for the expired ones. */
     public VersionSet asOf(long wallMillis) {
         return asOf(wallMillis, /* isLastWriteOnly= */ false);
     }
 
     /**
-     * Drops the values of a key that has expired: they become tombstones with the same dot and timestamp. A replica
+     * Drops the values that have expired: they become tombstones with the same dot and timestamp. A replica
      * stores the result only once the instant has passed on the clocks of all members.
      *
      * @return the set; this if nothing is dropped
      */
     public VersionSet asOf(long wallMillis, boolean isLastWriteOnly) {
-        if (wallMillis < nextDropMillis(isLastWriteOnly)) {
-            return this;
+        long[] ends = dropMillis(isLastWriteOnly);
+        Version[] seen = versions;
+        for (int i = 0; i < ends.length; i++) {
+            if (ends[i] != 0 && ends[i] <= wallMillis) {
+                seen = seen == versions ? versions.clone() : seen;
+                seen[i] = versions[i].asTombstone();
+            }
         }
-        Version[] seen = versions.clone();
-        for (int i = 0; i < seen.length; i++) {
-            Version full = seen[i];
-            seen[i] = full.isExpiredAt(wallMillis) ? full.asTombstone() : full;
-        }
-        return new VersionSet(context, seen);
+        return seen == versions ? this : new VersionSet(context, seen);
     }
 
     /** Returns whether the key is unknown. The set of a deleted key is not empty. */

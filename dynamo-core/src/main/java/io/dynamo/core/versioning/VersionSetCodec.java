@@ -13,15 +13,19 @@ import java.util.List;
  *   <li>A context is three lists: its actors; the version vector, as one counter for each of the first actors; and the
  *       {@linkplain CausalContext detached dots}. Dots refer to actors by index.
  *   <li>A set is the format number, its context, and its versions. Each has a dot, timestamp, expiry, write id and
- *       kind, followed by the value or the {@linkplain Version tombstone metadata}, if any.
+ *       kind, followed by its {@link Lifetime}, its precedence, and the value or the {@linkplain Version tombstone
+ *       metadata}, if the kind says so. A set without lifetimes and precedences has format 1.
  * </ul>
  */
 public final class VersionSetCodec {
 
-    private static final int FORMAT = 1;
+    private static final int FORMAT = 2;
+    private static final int FORMAT_WITHOUT_FLAGS = 1;
     private static final int TOMBSTONE = 0;
     private static final int VALUE = 1;
     private static final int TOMBSTONE_METADATA = 2;
+    private static final int HAS_LIFETIME = 4;
+    private static final int HAS_PRECEDENCE = 8;
 
     private VersionSetCodec() {}
 
@@ -47,8 +51,22 @@ public final class VersionSetCodec {
         return count.size();
     }
 
+    private static int formatOf(VersionSet set) {
+        for (Version version : set.versions()) {
+            if (flagsOf(version) != 0) {
+                return FORMAT;
+            }
+        }
+        return FORMAT_WITHOUT_FLAGS;
+    }
+
+    private static int flagsOf(Version version) {
+        return (version.lifetime().equals(Lifetime.UNKNOWN) ? 0 : HAS_LIFETIME)
+                | (version.precedence() == version.timestamp() ? 0 : HAS_PRECEDENCE);
+    }
+
     private static void write(Bytes.Writer out, VersionSet set) {
-        out.u8(FORMAT);
+        out.u8(formatOf(set));
         ActorIndex actors = writeContext(out, set.context());
         out.varint(set.versions().size());
         for (Version version : set.versions()) {
@@ -57,12 +75,17 @@ public final class VersionSetCodec {
             out.varint(version.timestamp()).varint(version.expiresAtMillis());
             out.varint(version.writeId().epochMillis()).u64(version.writeId().random());
             Slice value = version.isTombstone() ? version.tombstoneMetadata() : version.content();
-            if (value == null) {
-                out.u8(TOMBSTONE);
-            } else {
-                out.u8(version.isTombstone() ? TOMBSTONE_METADATA : VALUE)
-                        .varint(value.length())
-                        .raw(value);
+            int kind = value == null ? TOMBSTONE : version.isTombstone() ? TOMBSTONE_METADATA : VALUE;
+            int flags = flagsOf(version);
+            out.u8(kind | flags);
+            if ((flags & HAS_LIFETIME) != 0) {
+                version.lifetime().write(out, HybridClock.millis(version.timestamp()));
+            }
+            if ((flags & HAS_PRECEDENCE) != 0) {
+                out.zigzag(version.timestamp() - version.precedence());
+            }
+            if (value != null) {
+                out.varint(value.length()).raw(value);
             }
         }
     }
@@ -72,22 +95,21 @@ public final class VersionSetCodec {
      * determines its value, so values are left out. Two things can differ under the same dots, and are included:
      *
      * <ul>
-     *   <li>the timestamp and tombstone metadata of a retried write, because all coordinators give it the same dot;
-     *   <li>which values were replaced by tombstones on expiry, but only if the set still has a value. A key lives as
-     *       long as its last value, so those were replaced too early, and another replica must restore them.
+     *   <li>the timestamp and metadata of a retried write, because all coordinators give it the same dot;
+     *   <li>which values were replaced by tombstones on expiry, but only if the set still has a value. Those may have
+     *       been replaced too early, and another replica must then restore them.
      * </ul>
      */
     public static byte[] encodeCausality(VersionSet set) {
         Bytes.Writer out = new Bytes.Writer(64);
-        out.u8(FORMAT);
+        out.u8(FORMAT_WITHOUT_FLAGS);
         ActorIndex actors = writeContext(out, set.context());
         out.varint(set.versions().size());
         for (Version version : set.versions()) {
             out.varint(actors.indexOf(version.dot().actor()))
                     .varint(version.dot().counter());
             if (version.isRetry()) {
-                out.varint(version.timestamp())
-                        .varint(Integer.toUnsignedLong(version.hashOfRetriedTombstoneMetadata()));
+                out.varint(version.timestamp()).varint(Integer.toUnsignedLong(version.hashOfRetriedMetadata()));
             }
         }
         for (int i = 0; i < set.versions().size(); i++) {
@@ -116,8 +138,9 @@ public final class VersionSetCodec {
      */
     public static VersionSet decode(Slice bytes) {
         Bytes.Reader in = new Bytes.Reader(bytes.array(), bytes.from(), bytes.from() + bytes.length());
-        if (in.u8() != FORMAT) {
-            throw in.malformed("not format " + FORMAT + " of a version set");
+        int format = in.u8();
+        if (format != FORMAT && format != FORMAT_WITHOUT_FLAGS) {
+            throw in.malformed("not format " + FORMAT_WITHOUT_FLAGS + " or " + FORMAT + " of a version set");
         }
         Actor[] actors = readActors(in);
         CausalContext context = readContext(in, actors);
@@ -129,7 +152,11 @@ public final class VersionSetCodec {
             }
         }
         in.end();
-        return VersionSet.ofEncoded(context, versions, bytes);
+        VersionSet set = VersionSet.ofEncoded(context, versions, bytes);
+        if (format != formatOf(set)) {
+            throw in.malformed("versions that do not match format " + format);
+        }
+        return set;
     }
 
     public static byte[] encode(CausalContext context) {
@@ -159,9 +186,17 @@ public final class VersionSetCodec {
         long timestamp = in.varint();
         long expiresAtMillis = in.varint();
         WriteId id = new WriteId(in.varint(), in.u64());
-        int kind = in.u8();
+        int flags = in.u8();
+        int kind = flags & ~(HAS_LIFETIME | HAS_PRECEDENCE);
         if (kind != TOMBSTONE && kind != VALUE && kind != TOMBSTONE_METADATA) {
             throw in.malformed("kind " + kind);
+        }
+        boolean hasLifetime = (flags & HAS_LIFETIME) != 0;
+        boolean hasPrecedence = (flags & HAS_PRECEDENCE) != 0;
+        Lifetime lifetime = hasLifetime ? Lifetime.read(in, HybridClock.millis(timestamp)) : Lifetime.UNKNOWN;
+        long precedence = hasPrecedence ? timestamp - in.zigzag() : timestamp;
+        if ((hasLifetime && lifetime.equals(Lifetime.UNKNOWN)) || (hasPrecedence && precedence == timestamp)) {
+            throw in.malformed("a version that is not in normal form");
         }
         Slice value = kind == TOMBSTONE ? null : in.slice(in.count(1));
         return new Version(
@@ -170,7 +205,9 @@ public final class VersionSetCodec {
                 expiresAtMillis,
                 id,
                 kind == VALUE ? value : null,
-                kind == TOMBSTONE_METADATA ? value : null);
+                kind == TOMBSTONE_METADATA ? value : null,
+                lifetime,
+                precedence);
     }
 
     static ActorIndex writeContext(Bytes.Writer out, CausalContext context) {

@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * @param sinceMillis the time of the oldest CRDT change in the write, or 0 for no check. The write is refused if CRDT
  *     metadata of that age may already have been compacted
  * @param tombstoneMetadata for the delete of a CRDT, the emptied CRDT that its tombstone carries; otherwise null
+ * @param lifetime where the expiry of the value comes from
+ * @param precedence for a delete that removes only what it has seen from a last-write-wins store, the
+ *     {@linkplain Version#precedence precedence} of its tombstone; otherwise 0
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record WriteCommand(
@@ -32,7 +35,9 @@ public record WriteCommand(
         Attempt attempt,
         boolean restored,
         long sinceMillis,
-        byte @Nullable [] tombstoneMetadata) {
+        byte @Nullable [] tombstoneMetadata,
+        Lifetime lifetime,
+        long precedence) {
     // The longest assumed delay between the creation of a write's id and the creation of its version.
     private static final long LATE_MICROS_MAX = TimeUnit.SECONDS.toMicros(10);
 
@@ -46,12 +51,35 @@ public record WriteCommand(
 
     public WriteCommand withAttempt(Attempt other) {
         return new WriteCommand(
-                id, seen, blind, seenTimestamp, value, expiry, other, restored, sinceMillis, tombstoneMetadata);
+                id,
+                seen,
+                blind,
+                seenTimestamp,
+                value,
+                expiry,
+                other,
+                restored,
+                sinceMillis,
+                tombstoneMetadata,
+                lifetime,
+                precedence);
     }
 
     /** Returns the same delete with other tombstone metadata. */
     public WriteCommand withTombstoneMetadata(byte @Nullable [] other) {
-        return new WriteCommand(id, seen, blind, seenTimestamp, value, expiry, attempt, restored, sinceMillis, other);
+        return new WriteCommand(
+                id,
+                seen,
+                blind,
+                seenTimestamp,
+                value,
+                expiry,
+                attempt,
+                restored,
+                sinceMillis,
+                other,
+                lifetime,
+                precedence);
     }
 
     /**
@@ -71,7 +99,12 @@ public record WriteCommand(
 
     /** Returns the timestamp at which the write began: the time of its id, but at most ten seconds ago. */
     public long startTimestamp(long wallMicros) {
-        return HybridClock.at(Math.max(writeIdMicros(), wallMicros - LATE_MICROS_MAX));
+        return precedence != 0 ? precedence : HybridClock.at(Math.max(writeIdMicros(), wallMicros - LATE_MICROS_MAX));
+    }
+
+    /** Returns the timestamp above which this write removes an unseen version as coming from a wrong clock. */
+    public long replacesAbove(long trustedMax) {
+        return precedence != 0 ? Long.MAX_VALUE : trustedMax;
     }
 
     /** Returns the last microsecond of the millisecond in which the write id was created. */
@@ -81,9 +114,14 @@ public record WriteCommand(
 
     /** Creates this write's version. Its expiry time is computed here, from {@code startMillis}, for all replicas. */
     public Version version(Dot dot, long timestamp, long startMillis) {
-        return value == null
-                ? new Version(
-                        dot, timestamp, 0, id, null, tombstoneMetadata == null ? null : Slice.of(tombstoneMetadata))
-                : new Version(dot, timestamp, expiry.endMillis(startMillis), id, value);
+        return new Version(
+                dot,
+                timestamp,
+                value == null ? 0 : expiry.endMillis(startMillis),
+                id,
+                value == null ? null : Slice.of(value),
+                value != null || tombstoneMetadata == null ? null : Slice.of(tombstoneMetadata),
+                lifetime,
+                precedence == 0 ? timestamp : Math.min(precedence, timestamp));
     }
 }

@@ -95,7 +95,8 @@ final class Mutation<V> {
                 before.isEmpty() ? id : before.write().id(),
                 Attempt.FIRST,
                 sinceMillis,
-                tombstoneMetadata);
+                tombstoneMetadata,
+                /* isByKey= */ encoded == null);
         return new Result<>(value, encoded, new Changes(before.read(), write, dot), /* isNoOp= */ false);
     }
 
@@ -110,14 +111,16 @@ final class Mutation<V> {
         return stamped.document();
     }
 
-    /** An existing value keeps its expiry unless an option sets one. Null selects the store's setting. */
+    /** A key keeps its expiry unless an option sets one. Null selects the store's setting. */
     private @Nullable Expiry expiry(DecodedRead<V> current) {
         if (options.expiry() != null) {
             return options.expiry();
         }
-        // The value of an earlier change has its expiry only in the unsent write.
-        boolean isUnsentValue = !before.isEmpty() && current.value().isPresent();
-        return isUnsentValue ? before.write().expiry() : current.read().expiry();
+        if (current.value().isPresent()) {
+            return before.isEmpty() ? Expiry.KEEP : before.write().expiry();
+        }
+        // The values that the read has seen may have been deleted since, by an earlier change or a concurrent call.
+        return before.read().values().isEmpty() ? Expiry.KEEP : null;
     }
 
     private boolean isAlreadyStored(Siblings read, byte @Nullable [] encoded) {

@@ -132,8 +132,7 @@ public final class StoreWriter<V> {
      * lost to a concurrent delete. Nothing waits for this delete: if it fails, the next reader tries again.
      */
     public void deleteLeftovers(String key, Siblings read) {
-        // A last-write-wins delete could also remove a write that the read has not seen.
-        if (!read.values().isEmpty() && !isLastWriteWins()) {
+        if (!read.values().isEmpty()) {
             var unused =
                     Failures.attempt(() -> delete(key, DocumentContext.of(read)).start());
         }
@@ -222,7 +221,8 @@ public final class StoreWriter<V> {
     }
 
     private static Write newDelete(Operation<?> operation, Context seen) {
-        return newWrite(operation, /* value= */ null, seen, /* isDocument= */ false);
+        Write delete = newWrite(operation, /* value= */ null, seen, /* isDocument= */ false);
+        return operation instanceof QueuedOperation ? delete.byKey() : delete;
     }
 
     /** Builds a write with the caller's id or a new one. The time in a caller's id counts as a document's stamp. */

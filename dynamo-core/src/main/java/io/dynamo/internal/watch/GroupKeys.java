@@ -7,6 +7,7 @@ import io.dynamo.api.Option;
 import io.dynamo.internal.runtime.NodeRuntime;
 import io.dynamo.spi.ByteStore.Siblings;
 import io.dynamo.spi.KeyGroups;
+import io.dynamo.spi.TokenLayout;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -81,7 +82,7 @@ final class GroupKeys {
     /** Reads a key for which the long poll numbered {@code rank} has reported a context, unless that is known. */
     synchronized void onAnnounced(String name, int rank, Context context) {
         Key key = findOrCreate(name);
-        if (!context.equals(key.reader.seen())) {
+        if (!TokenLayout.haveSameVersions(context, key.reader.seen())) {
             markDue(key, rank, context);
         }
     }
@@ -89,7 +90,7 @@ final class GroupKeys {
     /** Uses a scan's result if the key is new or unchanged. Otherwise reads the key, because a scan may be stale. */
     synchronized void onScanned(String name, Siblings read) {
         Key key = findOrCreate(name);
-        boolean isSame = read.context().equals(key.reader.seen());
+        boolean isSame = TokenLayout.haveSameVersions(read.context(), key.reader.seen());
         boolean isTrusted = isSame
                 ? KeyReader.hash(read).equals(key.hash)
                 : key.reader.seen().isNone();

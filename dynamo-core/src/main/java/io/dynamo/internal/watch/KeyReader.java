@@ -16,6 +16,7 @@ import io.dynamo.spi.ByteStore.CompleteRead;
 import io.dynamo.spi.ByteStore.Sibling;
 import io.dynamo.spi.ByteStore.Siblings;
 import io.dynamo.spi.Hashes;
+import io.dynamo.spi.TokenLayout;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.HexFormat;
@@ -71,7 +72,7 @@ final class KeyReader {
     }
 
     void remember(Siblings read) {
-        boolean isNew = !read.context().equals(seen);
+        boolean isNew = !TokenLayout.haveSameVersions(read.context(), seen);
         if (isNew || read.isConverged()) {
             witnesses = read.answered();
             isUnanimous = read.isConverged();
@@ -155,7 +156,7 @@ final class KeyReader {
     boolean hasExpiredElsewhere(Siblings read) {
         long soonMillis = store.environment().millis() + CLOCK_SKEW_MILLIS;
         boolean hasExpired = read.values().stream().anyMatch(one -> one.expiresAtMillis() < soonMillis);
-        return wasEmpty && hasExpired && read.context().equals(seen);
+        return wasEmpty && hasExpired && TokenLayout.haveSameVersions(read.context(), seen);
     }
 
     /** Returns a hash of the values, by which a watch recognizes that its listener already has them. */

@@ -10,6 +10,7 @@ import io.dynamo.internal.operation.StoreHandle;
 import io.dynamo.internal.operation.TypedReadResult;
 import io.dynamo.internal.runtime.NodeRuntime;
 import io.dynamo.spi.ByteStore.Siblings;
+import io.dynamo.spi.TokenLayout;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -187,8 +188,10 @@ final class WatchLoop {
         if (reason == Reason.CHANGE_REPORTED) {
             // If the read missed the change, the next long poll would report it again at once, so the loop pauses
             // longer to avoid spinning.
-            pausedUntilNanos =
-                    runtime.nanoTime() + (read.context().equals(seen) ? watches.retryNanos() : READ_INTERVAL_NANOS_MIN);
+            pausedUntilNanos = runtime.nanoTime()
+                    + (TokenLayout.haveSameVersions(read.context(), seen)
+                            ? watches.retryNanos()
+                            : READ_INTERVAL_NANOS_MIN);
         }
         isFailing = false;
         List<KeyWatch<?, ?>> targets = leavePosition();

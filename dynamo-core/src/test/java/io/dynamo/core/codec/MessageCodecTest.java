@@ -19,6 +19,7 @@ import io.dynamo.core.merkle.TreeNodeId;
 import io.dynamo.core.versioning.Actor;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.Dot;
+import io.dynamo.core.versioning.Lifetime;
 import io.dynamo.core.versioning.Slice;
 import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
@@ -159,7 +160,19 @@ class MessageCodecTest {
             samples.add(new CoordinatePutRequest(
                     "carts",
                     KEY,
-                    new WriteCommand(ID, SEEN, value == null, 76, value, Expiry.NEVER, earlier, false, 0, null),
+                    new WriteCommand(
+                            ID,
+                            SEEN,
+                            value == null,
+                            76,
+                            value,
+                            Expiry.NEVER,
+                            earlier,
+                            false,
+                            0,
+                            null,
+                            Lifetime.UNKNOWN,
+                            0),
                     new CoordinatePutRequest.Acks(2, 1, 0)));
         }
         for (CoordinatePutResponse.Failure failure : CoordinatePutResponse.Failure.values()) {
@@ -338,7 +351,18 @@ class MessageCodecTest {
                 "carts",
                 KEY,
                 new WriteCommand(
-                        ID, SEEN, false, 76, new byte[] {4}, new Expiry(60_000, 0), Attempt.FIRST, false, 0, null),
+                        ID,
+                        SEEN,
+                        false,
+                        76,
+                        new byte[] {4},
+                        new Expiry(60_000, 0),
+                        Attempt.FIRST,
+                        false,
+                        0,
+                        null,
+                        Lifetime.UNKNOWN,
+                        0),
                 new CoordinatePutRequest.Acks(2, 1, 0));
     }
 

@@ -15,6 +15,7 @@ import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.versioning.Actor;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.Dot;
+import io.dynamo.core.versioning.Lifetime;
 import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.versioning.WriteCommand;
@@ -74,7 +75,9 @@ abstract class CoordinatorFixture {
                 Attempt.ANONYMOUS,
                 false,
                 0,
-                null);
+                null,
+                Lifetime.UNKNOWN,
+                0);
     }
 
     CompletableFuture<CoordinatedRead> get(ReadPlan plan) {

@@ -22,6 +22,7 @@ import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.versioning.Actor;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.Dot;
+import io.dynamo.core.versioning.Lifetime;
 import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.versioning.WriteCommand;
@@ -98,7 +99,9 @@ class FallbackTest {
                 attempt,
                 false,
                 0,
-                null);
+                null,
+                Lifetime.UNKNOWN,
+                0);
     }
 
     private CompletableFuture<CoordinatedWrite> put(WriteCommand command) {

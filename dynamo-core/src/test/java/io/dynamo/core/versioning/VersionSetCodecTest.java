@@ -56,7 +56,8 @@ class VersionSetCodecTest {
             case "tombstone-metadata" ->
                 VersionSet.of(
                         CausalContext.EMPTY,
-                        List.of(new Version(new Dot(A, 1), 7, 0, id, null, Slice.of(new byte[] {'r'}))));
+                        List.of(new Version(
+                                new Dot(A, 1), 7, 0, id, null, Slice.of(new byte[] {'r'}), Lifetime.UNKNOWN, 7)));
             case "largest-numbers" ->
                 VersionSet.of(
                         CausalContext.of(List.of(new Dot(new Actor(-1, -1, -1), Long.MAX_VALUE - 1)), List.of()),

@@ -284,6 +284,8 @@ class VersionSetTest {
                         0,
                         id,
                         null,
-                        Slice.of(tombstoneMetadata.getBytes(StandardCharsets.UTF_8)))));
+                        Slice.of(tombstoneMetadata.getBytes(StandardCharsets.UTF_8)),
+                        Lifetime.UNKNOWN,
+                        timestamp)));
     }
 }

@@ -158,7 +158,8 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
                     identity.id(),
                     attempt(request.getName(), identity),
                     request.getOptions().getSinceMillis(),
-                    ApiMapper.tombstoneMetadata(request.getTombstoneMetadata()));
+                    ApiMapper.tombstoneMetadata(request.getTombstoneMetadata()),
+                    request.getByKey());
             return store.write(request.getKey(), delete, options, call.leftNanos(store.timeoutNanos(options, true)));
         });
     }

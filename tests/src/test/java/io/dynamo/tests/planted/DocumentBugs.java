@@ -36,7 +36,7 @@ final class DocumentBugs {
                     .in("UpdateQueue", " && other.arrival < arrivals", "")
                     .failsTest("CoalescedWriteTest", "updateThatArrivesDuringARead_seesWhatWasAcknowledgedBeforeIt"),
             named("a delete trusts a read that only fallbacks have answered")
-                    .in("RequestOptionResolver", "options.needsPrimary() ? 1 : 0", "0")
+                    .in("RequestOptionResolver", "options.primary() == PrimaryNeed.ALWAYS ? 1 : 0", "0")
                     .inProfile("swarm")
                     .failsTest("UnreachablePrimariesTest", "deletePutAndUpdateIfPresent_withoutAPrimary_areNotApplied"),
             named("a merge of documents ignores the context").in("document/Merge", "tree.hasSeen(cell.dot())", "false"),

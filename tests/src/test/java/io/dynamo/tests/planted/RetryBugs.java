@@ -58,7 +58,7 @@ final class RetryBugs {
                     .inProfile("forwarded")
                     .failsTest("WriteIdTest", "firstAttempt_thatArrivesAfterItsRetryWasReplaced_doesNotComeBack"),
             PlantedBug.named("a late last-write-wins write removes newer versions")
-                    .in("VersionSet", "Math.min(beganAt, newest.timestamp())", "newest.timestamp()")
+                    .in("VersionSet", "Math.min(beganAt, newest.precedence())", "newest.timestamp()")
                     .breaks("I12")
                     .inProfile("forwarded")
                     .failsTest("LastWriteWinsTest", "lww_firstAttemptArrivesLate_doesNotRemoveANewerWrite"));

@@ -37,7 +37,8 @@ final class VersionBugs {
             PlantedBug.named("a blind put replaces the versions of its coordinator")
                     .in("WriteRequest", "withTombstoneMetadata(),", """
         new WriteCommand(command.id(), command.blind() ? coordinator.replica().peek(key).context() : command.seen(),
-                command.blind(), command.seenTimestamp(), command.value(), command.expiry(), command.attempt(), false, 0, null),
+                command.blind(), command.seenTimestamp(), command.value(), command.expiry(), command.attempt(), false, 0, null,
+                command.lifetime(), command.precedence()),
         """)
                     .breaks("I1", "I6")
                     .inProfile("swarm")
@@ -70,7 +71,7 @@ final class VersionBugs {
                     .inProfile("swarm")
                     .failsTest("LastWriteWinsTest", "lww_winnerReplacedByALowerTimestamp_earlierLoserSurvives"),
             PlantedBug.named("siblings expire one by one")
-                    .in("VersionSet", "(isLastWriteOnly ? lastWriteOnly() : this).expiresAtMillis()", "0")
+                    .in("SiblingExpiry", "return sinceMillis < endMillis;", "return false;")
                     .breaks("I1", "I6")
                     .inProfile("swarm")
                     .failsTest("SiblingExpiryTest", "siblings_expireWithTheLast_forEveryReader"),
@@ -94,7 +95,7 @@ final class VersionBugs {
                     .inProfile("swarm")
                     .failsTest("ExpiryTest", "lastWriteWins_expiredWinner_staysTheWinner"),
             PlantedBug.named("an expired value is read until it is overwritten")
-                    .in("NodeByteStore", "visible.asOf(node.clock().earliestMillis())", "visible")
+                    .in("NodeByteStore", "visible.asOf(nowMillis)", "visible")
                     .breaks("I5")
                     .inProfile("swarm")
                     .failsTest("ExpiryTest", "value_isFoundUntilItExpires"),

@@ -6,6 +6,7 @@ import io.dynamo.api.Expiry;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.WriteId;
 import io.dynamo.core.versioning.CausalContext;
+import io.dynamo.core.versioning.Lifetime;
 import io.dynamo.core.versioning.WriteCommand;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse;
@@ -137,7 +138,9 @@ class CoordinationCheckerTest {
                                 earlier,
                                 false,
                                 0,
-                                null),
+                                null,
+                                Lifetime.UNKNOWN,
+                                0),
                         new CoordinatePutRequest.Acks(2, 0, 0)),
                 "k");
     }

@@ -17,6 +17,7 @@ import io.dynamo.core.wire.ReplicaProtocol.GroupChangesResponse;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.spi.ByteStore;
 import io.dynamo.spi.ByteStore.GroupChanges;
+import io.dynamo.spi.TokenLayout;
 import io.dynamo.tests.scripted.TestCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -81,7 +82,10 @@ class GroupPollTest {
         notes.put("{g}1", "v");
 
         Context read = notes.get("{g}1").context();
-        polls.forEach(poll -> assertThat(await(poll, AT_ONCE).contexts()).isEqualTo(Map.of("{g}1", read)));
+        polls.forEach(poll -> assertThat(await(poll, AT_ONCE).contexts())
+                .containsOnlyKeys("{g}1")
+                .allSatisfy((key, announced) -> assertThat(TokenLayout.haveSameVersions(announced, read))
+                        .isTrue()));
         assertThat(waitCounts()).containsOnly(0);
     }
 

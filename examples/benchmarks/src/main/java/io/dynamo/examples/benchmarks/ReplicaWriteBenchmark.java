@@ -20,6 +20,7 @@ import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.storage.MemoryStorageProvider;
 import io.dynamo.core.tombstone.PurgePolicy;
 import io.dynamo.core.versioning.CausalContext;
+import io.dynamo.core.versioning.Lifetime;
 import io.dynamo.core.versioning.Truncation;
 import io.dynamo.core.versioning.WriteCommand;
 import io.dynamo.internal.runtime.SystemRuntime;
@@ -136,7 +137,9 @@ public class ReplicaWriteBenchmark {
                 Attempt.ANONYMOUS,
                 false,
                 0,
-                null);
+                null,
+                Lifetime.UNKNOWN,
+                0);
         RecordPolicy policy = new RecordPolicy(durability, true, Truncation.OFF, false, 0);
         lane.executeFromApplication(
                 () -> replica.mint(key, mint, policy, ReplicaRole.PRIMARY, failure -> done.countDown()));

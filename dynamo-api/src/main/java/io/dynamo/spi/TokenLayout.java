@@ -1,0 +1,36 @@
+package io.dynamo.spi;
+
+import io.dynamo.api.Context;
+import java.util.Arrays;
+
+/**
+ * Defines the parts of a context token that clients need to know. A token is its format (1 byte), a summary of the
+ * expiry with its length (1 byte) before it, the versions, and a MAC. The format {@link #PLAIN} has no summary.
+ *
+ * <p><b>Internal:</b> only the modules of this library use it, and any release may change it.
+ *
+ * @hidden
+ */
+public final class TokenLayout {
+    /** The format of a token that has only versions. */
+    public static final int PLAIN = 1;
+
+    /** The format of a token that also has a summary. */
+    public static final int WITH_SUMMARY = 2;
+
+    /** The length of the MAC. */
+    public static final int MAC_BYTES = 12;
+
+    private TokenLayout() {}
+
+    /** {@return whether two contexts of a key cover the same versions} Their summaries may differ, as time passes. */
+    public static boolean haveSameVersions(Context one, Context other) {
+        return Arrays.equals(versions(one.toBytes()), versions(other.toBytes()));
+    }
+
+    private static byte[] versions(byte[] token) {
+        int end = token.length - MAC_BYTES;
+        int start = end > 1 && token[0] == WITH_SUMMARY ? 2 + Byte.toUnsignedInt(token[1]) : 1;
+        return start <= end ? Arrays.copyOfRange(token, start, end) : token;
+    }
+}
