@@ -180,7 +180,7 @@ final class GroupKeys {
             key.timer =
                     runtime.schedule(nanos, key.hasValue ? () -> rereadIfActive(key.name) : () -> rereadDeleted(key));
         }
-        key.due.values().removeIf(read.context()::equals);
+        key.due.values().removeIf(due -> TokenLayout.haveSameVersions(due, read.context()));
         key.isReading = false;
         if (!key.due.isEmpty()) {
             enqueueRead(key, false);
