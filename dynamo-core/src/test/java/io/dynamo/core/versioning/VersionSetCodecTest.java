@@ -113,9 +113,9 @@ class VersionSetCodecTest {
     @Test
     void set_ofAnotherFormat_isRefused() {
         byte[] bytes = VersionSet.EMPTY.encoded().clone();
-        bytes[0]++;
+        bytes[0] = 3;
 
-        assertRefused(bytes, "not format 1");
+        assertRefused(bytes, "not format 1 or 2");
     }
 
     @Test

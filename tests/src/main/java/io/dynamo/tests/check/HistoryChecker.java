@@ -82,6 +82,7 @@ public final class HistoryChecker {
             checkOnlyOne(end, "in the end");
             checkWinner(end);
             checkSomethingIsLeft(end);
+            checkLastPutIsLeft(end);
             return;
         }
         Set<Integer> known = past(end.allRoots());
@@ -247,6 +248,7 @@ public final class HistoryChecker {
                         : 0;
                 boolean mustWin = hadSeenIt
                         || (laterNanos > 0
+                                && !removesOnlySeen(write)
                                 && !history.exemptions.applies(
                                         Exemption.CLOCKS_CHOOSE_THE_WINNER, laterNanos <= history.skewNanosMax));
                 if (mustWin && mustSurvive(write) && !isRestored(value)) {
@@ -260,6 +262,32 @@ public final class HistoryChecker {
                 }
             }
         }
+    }
+
+    private static boolean removesOnlySeen(WriteEvent write) {
+        return write.isDelete && write.hasContext;
+    }
+
+    /** I12: a put that is later than all other writes wins, unless a delete has seen it or was given no context. */
+    private void checkLastPutIsLeft(ReadEvent end) {
+        List<WriteEvent> writes = history.writes.stream()
+                .filter(write -> write.key.equals(end.key()) && write.outcome() != Outcome.NOT_APPLIED)
+                .toList();
+        for (WriteEvent put : writes) {
+            if (!put.isDelete
+                    && put.outcome() == Outcome.OK
+                    && !end.allRoots().contains(put.number)
+                    && writes.stream().allMatch(other -> other == put || mustLoseTo(other, put))
+                    && mustSurvive(put)) {
+                add("I12", end.key(), "value #" + put.number + " was removed by a delete that had not seen it");
+            }
+        }
+    }
+
+    private boolean mustLoseTo(WriteEvent write, WriteEvent put) {
+        return removesOnlySeen(write)
+                ? !past(List.of(write.number)).contains(put.number)
+                : put.beganNanos - history.skewNanosMax > write.okNanos();
     }
 
     /** I1 in a last-write-wins store: if any write was acknowledged, a value or a tombstone remains. */

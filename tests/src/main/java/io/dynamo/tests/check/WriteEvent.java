@@ -29,6 +29,9 @@ public final class WriteEvent {
     final TreeSet<Integer> seen;
 
     final List<String> tries = new ArrayList<>(1);
+    /** Whether the client has passed a context, even an empty one. */
+    boolean hasContext;
+
     private Outcome outcome = Outcome.OPEN;
     private long okNanos = Long.MAX_VALUE;
     private List<String> acknowledgers = List.of();
@@ -67,6 +70,11 @@ public final class WriteEvent {
     public void acknowledgedBy(List<String> nodes, int n) {
         acknowledgers = List.copyOf(nodes);
         replicas = n;
+    }
+
+    /** Records that the client passes a context. */
+    public void passesContext() {
+        hasContext = true;
     }
 
     int replicas() {

@@ -110,6 +110,10 @@ final class ApplicationKey implements CallChecker.Evidence {
     void judgeLive(long found, TrueTime.Interval began) {
         observe();
         checker.expiry.judgeLive(name, versionsWith(found).toList(), began);
+        for (long rest = found; rest != 0; rest &= rest - 1) {
+            checker.expiry.judgeExtended(
+                    name, versionsWith(Long.lowestOneBit(rest)).toList(), began);
+        }
     }
 
     void judgeLifetime(long added, long lifetimeMillis, TrueTime.Interval began) {
@@ -124,7 +128,7 @@ final class ApplicationKey implements CallChecker.Evidence {
                 began);
     }
 
-    /** Checks that an update without a lifetime does not expire before any sibling that it has merged. */
+    /** Checks that an update without a lifetime does not expire before a sibling whose choice of expiry it has merged. */
     void judgeKeptExpiry(long added, long result) {
         versionsWith(added)
                 .findFirst()
@@ -132,7 +136,7 @@ final class ApplicationKey implements CallChecker.Evidence {
                 .ifPresent(update -> versionsWith(result)
                         .filter(sibling -> (marks(sibling) & ~result) == 0
                                 && checker.ledger.successorsOf(sibling).indexOf(update) == 0)
-                        .filter(sibling -> !sibling.isExpiredAt(update.expiresAtMillis())
+                        .filter(sibling -> checker.expiry.endMillis(sibling) > update.expiresAtMillis()
                                 && checker.ledger.dotsOf(sibling.writeId()).size() == 1)
                         .forEach(sibling -> checker.violated("I1 " + name + ": the update " + update
                                 + " has shortened the lifetime of " + sibling)));
@@ -172,7 +176,7 @@ final class ApplicationKey implements CallChecker.Evidence {
                 .filter(version -> checker.expiry.hadExpired(version, nanos))
                 .anyMatch(version -> exemptions.applies(
                                 Exemption.EXPIRED_VALUE_UNSEEN,
-                                versionsWith(-1).anyMatch(other -> outlives(other, version)))
+                                versionsWith(-1).anyMatch(other -> checker.expiry.mayExtend(other, version)))
                         || exemptions.applies(Exemption.NO_MAJORITY_OF_CLOCKS, checker.time.wasInDoubtSince(0)));
     }
 
@@ -183,8 +187,9 @@ final class ApplicationKey implements CallChecker.Evidence {
         return versionsWith(mark).anyMatch(version -> !version.isExpiredAt(readMillis));
     }
 
-    private static boolean outlives(Version later, Version earlier) {
-        return earlier.expiresAtMillis() != 0 && !later.isExpiredAt(earlier.expiresAtMillis());
+    private boolean outlives(Version later, Version earlier) {
+        long endMillis = checker.expiry.endMillis(earlier);
+        return endMillis != Long.MAX_VALUE && !later.isExpiredAt(endMillis);
     }
 
     @Override

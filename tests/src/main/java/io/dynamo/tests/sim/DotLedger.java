@@ -48,8 +48,6 @@ final class DotLedger {
     private final Map<Dot, Integer> numbers = new TreeMap<>();
     private final Map<Dot, VersionSet> firstRecords = new TreeMap<>();
     private final Set<Dot> rejectedDots = new TreeSet<>();
-    // The first record with each retry, by node.
-    private final Map<Dot, Map<String, VersionSet>> retryRecords = new TreeMap<>();
     // The key of each read, by coordinator and request.
     private final Map<String, String> reads = new LinkedHashMap<>();
     private final CoordinationChecker coordinationChecker;
@@ -122,11 +120,6 @@ final class DotLedger {
     /** Records the versions that a node sent, stored or returned. */
     void enter(String node, String key, VersionSet set) {
         for (Version version : set.versions()) {
-            if (version.isRetry()) {
-                retryRecords
-                        .computeIfAbsent(version.dot(), dot -> new TreeMap<>())
-                        .putIfAbsent(node, set);
-            }
             Version before = byDot.putIfAbsent(version.dot(), version);
             if (before == null) {
                 firstRecords.put(version.dot(), set);
@@ -299,14 +292,6 @@ final class DotLedger {
     /** Returns the record in which the coordinator of a version stored it. */
     VersionSet firstRecordOf(Version version) {
         return firstRecords.getOrDefault(version.dot(), VersionSet.EMPTY);
-    }
-
-    /** Returns whether a coordinator's record lacked a dot when it created a version. A retry may have several. */
-    boolean wasCreatedWithout(Version version, Dot dot) {
-        Collection<VersionSet> records = retryRecords.containsKey(version.dot())
-                ? retryRecords.get(version.dot()).values()
-                : List.of(firstRecordOf(version));
-        return records.stream().anyMatch(record -> !record.context().contains(dot));
     }
 
     List<Dot> dotsOf(WriteId id) {

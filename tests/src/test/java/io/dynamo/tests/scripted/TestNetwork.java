@@ -16,6 +16,7 @@ import io.dynamo.spi.Transport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
@@ -208,13 +209,25 @@ public final class TestNetwork {
         }
     }
 
+    /** A retry that has read the key again derives its lifetime from that read. */
+    private static boolean differInLifetimeAsRetries(Version one, Version other) {
+        return one.isRetry()
+                && one.timestamp() == other.timestamp()
+                && one.expiresAtMillis() == other.expiresAtMillis()
+                && Objects.equals(one.content(), other.content())
+                && !one.lifetime().equals(other.lifetime());
+    }
+
     void watchDots(VersionSet set) {
         for (Version version : set.versions()) {
             Version before = minted.putIfAbsent(version.dot(), version);
             boolean isExpired = before != null
-                    && before.expiresAtMillis() != 0
+                    && version.isExpiryTombstone()
                     && before.asTombstone().equals(version);
-            if (before != null && !before.equals(version) && !isExpired) {
+            if (before != null
+                    && !before.equals(version)
+                    && !isExpired
+                    && !differInLifetimeAsRetries(before, version)) {
                 reusedDots.add(version.dot() + " named " + before.writeId() + " and " + version.writeId());
             }
         }

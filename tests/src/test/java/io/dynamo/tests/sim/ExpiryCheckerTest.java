@@ -79,7 +79,6 @@ class ExpiryCheckerTest {
     void expiredValueThatReturnsWithALaterWrite_isFound() {
         written(KEY, 0, 1, LIFE);
         cluster.run(Duration.ofSeconds(2));
-        judge.writesBlindly(1);
         written(KEY, 1, 2, 0);
         judge.judge(KEY, List.of(0, 1), seen, time.now());
         assertThat(violations).singleElement().asString().endsWith("has returned with a later write");
@@ -90,37 +89,12 @@ class ExpiryCheckerTest {
         written(KEY, 0, 1, 0);
         written(KEY, 1, 2, LIFE);
         cluster.run(Duration.ofSeconds(2));
-        judge.writesBlindly(2);
         CausalContext all = CausalContext.of(List.of(written(KEY, 2, 3, 0).dot()), List.of());
 
         judge.judge(KEY, List.of(0, 1, 2), all, time.now());
         assertThat(violations).isEmpty();
         judge.judge(KEY, List.of(1, 2), all, time.now());
         assertThat(violations).singleElement().asString().endsWith("has returned with a later write");
-    }
-
-    @Test
-    void expiredValueThatReturnsWithARetry_isExemptOnlyIfOneOfItsCoordinatorsLackedIt() {
-        Version expired = written(KEY, 0, 1, LIFE);
-        cluster.run(Duration.ofSeconds(2));
-        judge.writesBlindly(1);
-        WriteId id = new WriteId(cluster.clock().millis(), 1);
-        Version retry =
-                new Version(Dot.ofRetry(id), 2, 0, id, TestValues.of(KEY, 1).getBytes(StandardCharsets.UTF_8));
-        VersionSet replacing = VersionSet.of(CausalContext.EMPTY.with(expired.dot()), List.of(retry));
-        VersionSet alone = VersionSet.of(CausalContext.EMPTY, List.of(retry));
-        ledger.enter("a", KEY, replacing);
-        ledger.enter("b", KEY, replacing);
-        // A node that forgets what the retry has replaced is no excuse.
-        ledger.enter("b", KEY, alone);
-        judge.judge(KEY, List.of(0, 1), replacing.context(), time.now());
-        assertThat(violations).singleElement().asString().endsWith("has returned with a later write");
-
-        violations.clear();
-        ledger.enter("c", KEY, alone);
-        judge.judge(KEY, List.of(0, 1), replacing.context(), time.now());
-        assertThat(violations).isEmpty();
-        assertThat(exemptions.counts()).containsOnlyKeys(Exemption.EXPIRED_VALUE_UNSEEN);
     }
 
     @Test
