@@ -24,7 +24,8 @@ class VersionSetCodecTest {
     private static final Actor B = new Actor(-2, 3, 300);
 
     @ParameterizedTest
-    @ValueSource(strings = {"empty", "one-value", "siblings-and-gaps", "tombstone-metadata", "largest-numbers"})
+    @ValueSource(
+            strings = {"empty", "one-value", "siblings-and-gaps", "tombstone-metadata", "lifetimes", "largest-numbers"})
     void set_matchesItsGoldenBytes(String name) {
         VersionSet set = goldenSets(name);
         byte[] golden = Golden.check("version-set-" + name, set.encoded());
@@ -58,6 +59,17 @@ class VersionSetCodecTest {
                         CausalContext.EMPTY,
                         List.of(new Version(
                                 new Dot(A, 1), 7, 0, id, null, Slice.of(new byte[] {'r'}), Lifetime.UNKNOWN, 7)));
+            case "lifetimes" -> {
+                long millis = id.epochMillis();
+                Lifetime kept = new Lifetime(millis - 9, -millis, true, new Lifetime.End(millis - 300, millis - 500));
+                Slice value = Slice.of(new byte[] {'v'});
+                yield VersionSet.of(
+                        CausalContext.EMPTY,
+                        List.of(
+                                new Version(
+                                        new Dot(A, 1), millis << 16, millis + 7, id, value, null, kept, millis << 16),
+                                new Version(new Dot(B, 1), 900, 0, id, null, null, Lifetime.UNKNOWN, 7)));
+            }
             case "largest-numbers" ->
                 VersionSet.of(
                         CausalContext.of(List.of(new Dot(new Actor(-1, -1, -1), Long.MAX_VALUE - 1)), List.of()),

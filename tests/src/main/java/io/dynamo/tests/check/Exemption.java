@@ -18,8 +18,8 @@ public enum Exemption {
     /** A sibling expires, because a replica lacked the sibling that extends its lifetime. */
     EXTENSION_ARRIVED_LATE,
     /**
-     * An expired value returns beside a write whose context is from before the expiry, whose coordinator never had the
-     * value, or that has missed the shortening of the lifetime.
+     * An expired value returns beside a write whose context is from before the expiry, or that has
+     * missed the shortening of the lifetime.
      */
     EXPIRED_VALUE_UNSEEN,
     /** Most clocks are wrong, so a key expires early or late on some or all primaries, or a later {@code lww} write wins with a lower timestamp. */

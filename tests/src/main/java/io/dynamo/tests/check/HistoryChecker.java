@@ -273,6 +273,9 @@ public final class HistoryChecker {
         List<WriteEvent> writes = history.writes.stream()
                 .filter(write -> write.key.equals(end.key()) && write.outcome() != Outcome.NOT_APPLIED)
                 .toList();
+        if (writes.stream().noneMatch(HistoryChecker::removesOnlySeen)) {
+            return;
+        }
         for (WriteEvent put : writes) {
             if (!put.isDelete
                     && put.outcome() == Outcome.OK

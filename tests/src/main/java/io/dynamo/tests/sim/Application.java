@@ -84,7 +84,8 @@ final class Application {
                 SeededRandom random = cluster.scheduler().random("call/" + call.number());
                 List<DynamoNode> open = WatchChecker.open(cluster);
                 if (!open.isEmpty()) {
-                    Consistency usual = needsPrimary(call) ? Consistency.ONE_PRIMARY : Consistency.SLOPPY;
+                    boolean isSloppy = ignoresValue(call) || (!needsPrimary(call) && call.number() % 4 == 0);
+                    Consistency usual = isSloppy ? Consistency.SLOPPY : Consistency.ONE_PRIMARY;
                     new Invocation(
                                     call,
                                     open.get(random.below(open.size())),
@@ -95,6 +96,11 @@ final class Application {
         }
     }
 
+    private static boolean ignoresValue(Call call) {
+        return call.store().equals(VALUES) && call.method().storesValue();
+    }
+
+    /** Returns whether a call needs a primary replica even with {@code pr = 0}. */
     private static boolean needsPrimary(Call call) {
         return switch (call.method()) {
             case DELETE, UPDATE_IF_PRESENT, SCAN -> true;
@@ -222,6 +228,8 @@ final class Application {
                 if (call.method().storesValue() || call.method() == Method.DELETE) {
                     options.addAll(List.of(Option.w(w), Option.pw(n / 2 + 1)));
                 }
+            } else if (consistency == Consistency.SLOPPY && !ignoresValue(call)) {
+                options.add(Option.pr(0));
             }
             if (call.lifetimeMillis() > 0) {
                 options.add(Option.expiresAfter(Duration.ofMillis(call.lifetimeMillis())));

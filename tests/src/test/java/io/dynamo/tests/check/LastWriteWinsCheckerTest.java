@@ -77,6 +77,17 @@ class LastWriteWinsCheckerTest extends HistoryFixture {
     }
 
     @Test
+    void lastWriteWins_valueRemovedByADeleteThatHadNotSeenIt_isFound() {
+        promise(2, 2, true);
+        put(Outcome.OK);
+        history.clocksDifferBy(0);
+        history.begin("k", false, "c2", 10, new TreeSet<>()).answered(Outcome.OK, 12, "");
+        delete(Outcome.OK, 0).passesContext();
+        end(List.of(), 2);
+        assertThat(HistoryChecker.check(history)).singleElement().asString().contains("value #1 was removed");
+    }
+
+    @Test
     void lastWriteWins_twoValues_areFound() {
         promise(2, 2, true);
         put(Outcome.OK);

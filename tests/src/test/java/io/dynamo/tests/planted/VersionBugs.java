@@ -75,6 +75,16 @@ final class VersionBugs {
                     .breaks("I1", "I6")
                     .inProfile("swarm")
                     .failsTest("SiblingExpiryTest", "siblings_expireWithTheLast_forEveryReader"),
+            PlantedBug.named("a later life of a key extends an expired value")
+                    .in("SiblingExpiry", "return sinceMillis < endMillis;", "return true;")
+                    .breaks("I5")
+                    .inProfile("swarm")
+                    .failsTest("ExpiredValueStaysGoneTest", "plainValue"),
+            PlantedBug.named("a last-write-wins delete removes what it has not seen")
+                    .in("NodeByteStore", "removesOnlySeen ? precedenceBelow(observed) : 0", "0")
+                    .breaks("I12")
+                    .inProfile("swarm")
+                    .failsTest("LastWriteWinsTest", "lww_deleteWithAContext_removesOnlyWhatItsReadHasSeen"),
             PlantedBug.named("a dropped sibling is never restored")
                     .in("VersionSet", "versions[i].merge(other.versions[j])", "versions[i]")
                     .breaks("I4")

@@ -126,6 +126,24 @@ class IdentityTest {
         }
     }
 
+    @Test
+    void directoryOfFormat2_isRaisedDurably_andKeepsItsIdAndData() {
+        try (TestCluster cluster = TestCluster.of(1)) {
+            cluster.text("a").put("k", "kept", Option.durable(1));
+            cluster.stop("a");
+            byte[] current = cluster.engine("a").get(KeySpace.META, MetaKey.IDENTITY.bytes());
+            changeIdentity(cluster, "format=\\d+", "format=2");
+
+            cluster.start("a");
+            cluster.kill("a");
+
+            assertThat(cluster.engine("a").get(KeySpace.META, MetaKey.IDENTITY.bytes()))
+                    .isEqualTo(current);
+            cluster.start("a");
+            assertThat(cluster.text("a").get("k").value()).contains("kept");
+        }
+    }
+
     private static void changeIdentity(TestCluster cluster, String regex, String to) {
         byte[] key = MetaKey.IDENTITY.bytes();
         String identity = new String(cluster.engine("a").get(KeySpace.META, key), StandardCharsets.UTF_8);

@@ -7,6 +7,8 @@ import io.dynamo.core.versioning.Actor;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.Dot;
 import io.dynamo.core.versioning.HybridClock;
+import io.dynamo.core.versioning.Lifetime;
+import io.dynamo.core.versioning.Slice;
 import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.testkit.internal.SimulationProfile;
@@ -45,7 +47,7 @@ class ExpiryCheckerTest {
         time.now();
     }
 
-    /** Records a write whose coordinator has seen the earlier ones. A lifetime of 0 never ends. */
+    /** Records a write whose coordinator has seen the earlier ones, and that begins a life of the key. A lifetime of 0 never ends. */
     private Version written(String key, int number, long timestamp, long lifetimeMillis) {
         long now = cluster.clock().millis();
         Dot dot = new Dot(ACTOR, number + 1);
@@ -54,7 +56,10 @@ class ExpiryCheckerTest {
                 timestamp,
                 lifetimeMillis == 0 ? 0 : now + lifetimeMillis,
                 new WriteId(now, number),
-                TestValues.of(key, number).getBytes(StandardCharsets.UTF_8));
+                Slice.of(TestValues.of(key, number).getBytes(StandardCharsets.UTF_8)),
+                null,
+                new Lifetime(now, now, false, Lifetime.UNKNOWN.previous()),
+                timestamp);
         ledger.enter("a", key, VersionSet.of(CausalContext.of(List.of(dot), List.of()), List.of(version)));
         return version;
     }

@@ -379,6 +379,44 @@ class LastWriteWinsTest {
         }
     }
 
+    @Test
+    void lww_deleteWithAContext_removesOnlyWhatItsReadHasSeen() {
+        try (TestCluster cluster = TestCluster.of(3, LWW)) {
+            store(cluster, "a").put("k", "book");
+            Context old = store(cluster, "a").get("k").context();
+            store(cluster, "b").put("k", "book, pen");
+            cluster.time.run(TestCluster.SECOND);
+
+            store(cluster, "a").delete("k", old);
+            store(cluster, "c").delete("k", Context.fromToken(old.toToken()));
+            assertThat(store(cluster, "c").get("k").value()).contains("book, pen");
+
+            store(cluster, "a").delete("k", store(cluster, "a").get("k").context());
+            assertThat(store(cluster, "c").get("k").value()).isEmpty();
+        }
+    }
+
+    @Test
+    void lww_deleteWithAContext_keepsAWriteFromTheOtherSide_butNotOneThatHadLost() {
+        try (TestCluster cluster = TestCluster.of(3, LWW)) {
+            cluster.network.lose(message -> message.touches("a"));
+            store(cluster, "a").put("k", "loser", Context.none(), Option.w(1));
+            cluster.time.run(Duration.ofMillis(5));
+            store(cluster, "b").put("k", "seen");
+            store(cluster, "b").put("other", "seen");
+            Context seen = store(cluster, "b").get("other").context();
+            cluster.time.run(Duration.ofMillis(5));
+            store(cluster, "a").put("other", "unseen", Context.none(), Option.w(1));
+            cluster.time.run(Duration.ofMillis(5));
+            store(cluster, "b").delete("k", store(cluster, "b").get("k").context());
+            store(cluster, "b").delete("other", seen);
+            cluster.network.heal();
+
+            assertThat(store(cluster, "c").get("k", Option.r(3)).value()).isEmpty();
+            assertThat(store(cluster, "c").get("other", Option.r(3)).value()).contains("unseen");
+        }
+    }
+
     /** Otherwise each blind put would add a sibling that no read shows, until the key is full. */
     @Test
     void lastWriteWins_onAStoreThatKeepsSiblings_refused() {
