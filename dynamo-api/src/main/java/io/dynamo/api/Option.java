@@ -73,7 +73,7 @@ public final class Option {
     /**
      * Sets the time to live (TTL) of the value that a put or update writes. Once the value has expired, reads treat the
      * key as deleted, and older values do not reappear. A later put uses its own TTL or the store's default, whereas a
-     * later update keeps the existing expiry time. Siblings expire together, at the latest of their expiry times.
+     * later update keeps the existing expiry time. If concurrent writes set different times, the latest applies.
      *
      * <p>The coordinator computes the expiry time from its wall clock, and a reading node compares it with its own.
      * Clock skew therefore shifts the expiry. A node whose clock is off by more than {@code clock.skew-max} uses the

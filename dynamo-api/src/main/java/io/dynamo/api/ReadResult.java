@@ -37,8 +37,7 @@ public interface ReadResult<V> {
     Context context();
 
     /**
-     * Returns when the key expires. All siblings expire together, at the latest of the times that their writes have
-     * set.
+     * Returns when the key expires. If concurrent writes have set different times, this is the latest.
      *
      * @return the time; empty if there is no value, or it never expires
      */
