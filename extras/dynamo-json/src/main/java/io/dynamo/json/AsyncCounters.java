@@ -2,6 +2,7 @@ package io.dynamo.json;
 
 import io.dynamo.api.AsyncStore;
 import io.dynamo.api.Option;
+import io.dynamo.api.RequestOptions;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -20,6 +21,12 @@ public final class AsyncCounters {
     /** Adds to a counter; see {@link Counters#add}. */
     public CompletionStage<Long> add(String key, long amount, Option... options) {
         return records.update(key, Counters.plus(amount), options).thenApply(Counters.Counter::count);
+    }
+
+    /** Adds to a counter without returning its total; see {@link Counters#increment}. */
+    public CompletionStage<Void> increment(String key, long amount, Option... options) {
+        return records.update(key, Counters.plus(amount), RequestOptions.ignoringValue(options))
+                .thenAccept(partial -> {});
     }
 
     /** Reads a counter; see {@link Counters#get}. */

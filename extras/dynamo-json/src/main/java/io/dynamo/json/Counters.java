@@ -2,6 +2,7 @@ package io.dynamo.json;
 
 import io.dynamo.api.Dynamo;
 import io.dynamo.api.Option;
+import io.dynamo.api.RequestOptions;
 import io.dynamo.api.Store;
 import io.dynamo.api.Watch;
 import io.dynamo.api.document.Document;
@@ -80,8 +81,8 @@ public final class Counters {
     }
 
     /**
-     * Adds to a counter. To let it expire, pass the expiry option to every addition: an expiry that is set by a
-     * separate call is lost if another addition is concurrent with that call.
+     * Adds to a counter, and returns its total. The counter keeps its expiry time unless an option sets one. If you do
+     * not need the total, use {@link #increment}, which also works while no primary replica is reachable.
      *
      * @param amount the amount to add; negative to subtract
      * @return the total after this increment, excluding concurrent increments. Two calls may return the same total, so
@@ -89,6 +90,16 @@ public final class Counters {
      */
     public long add(String key, long amount, Option... options) {
         return records.update(key, plus(amount), options).count;
+    }
+
+    /**
+     * Adds to a counter like {@link #add}, but returns no total. It therefore needs no primary replica: fallback nodes
+     * accept the increment, and it is added to the total when the network recovers.
+     *
+     * @param amount the amount to add; negative to subtract
+     */
+    public void increment(String key, long amount, Option... options) {
+        records.update(key, plus(amount), RequestOptions.ignoringValue(options));
     }
 
     /** {@return the total; 0 if the key was never added to, was deleted or has expired} */
