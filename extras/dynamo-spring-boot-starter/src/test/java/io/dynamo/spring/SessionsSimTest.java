@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -90,14 +91,72 @@ class SessionsSimTest {
         DynamoSessionRepository fallback = repository(store("b"));
         DynamoSession session = fallback.findById(id);
         session.setAttribute("cart", "set");
-        List.of("a", "d", "e").forEach(cluster::isolate);
-        pass(DETECTION);
+        isolatePrimaries();
 
         assertThatThrownBy(() -> fallback.save(session)).isInstanceOf(QuorumException.class);
         fallback.deleteById(id);
 
         repair();
         assertThat(right.findById(id)).as("a logout needs no primary").isNull();
+    }
+
+    @Test
+    void withoutAPrimary_readingFails_andAChangeOfIdWritesNothing() {
+        DynamoSessionRepository fallback = repository(store("b"));
+        DynamoSession session = fallback.findById(id);
+        String formerId = id;
+        isolatePrimaries();
+
+        assertThatThrownBy(() -> fallback.findById(formerId)).isInstanceOf(QuorumException.class);
+        id = "another-id";
+        session.changeSessionId();
+        assertThatThrownBy(() -> fallback.save(session)).isInstanceOf(QuorumException.class);
+
+        repair();
+        assertThat(right.findById(formerId).getAttributeNames()).containsExactly("user");
+    }
+
+    @Test
+    void logout_withoutAPrimary_holds_evenIfTheOutageOutlastsTheDefaultTimeout() {
+        DynamoSession session = left.findById(id);
+        session.setMaxInactiveInterval(Duration.ofDays(1));
+        left.save(session);
+        pass(Duration.ofSeconds(1));
+        isolatePrimaries();
+
+        repository(store("b")).deleteById(id);
+        pass(TIMEOUT.multipliedBy(3));
+        repair();
+
+        assertThat(right.findById(id)).isNull();
+        pass(TIMEOUT.multipliedBy(3));
+        assertThat(right.findById(id)).isNull();
+    }
+
+    @Test
+    void newSession_withoutAPrimary_isSavedAndIndexed() {
+        id = withoutPrimaryOnBOrC(SessionIds::key);
+        String user = withoutPrimaryOnBOrC(name -> "{" + SessionIds.hash(name) + "}");
+        DynamoSessionRepository fallback = repository(store("b"));
+        isolatePrimaries();
+
+        DynamoSession session = fallback.createSession();
+        session.setAttribute("cart", "set");
+        fallback.save(session);
+        // Spring Session saves when the response is committed, and again when the request ends.
+        session.setAttribute(DynamoSessionRepository.PRINCIPAL_NAME_INDEX_NAME, user);
+        fallback.save(session);
+        repair();
+
+        assertThat(right.findById(id).getAttributeNames())
+                .containsExactlyInAnyOrder("cart", DynamoSessionRepository.PRINCIPAL_NAME_INDEX_NAME);
+        assertThat(cluster.await(
+                        cluster.node("e")
+                                .store("sessions", Document.CODEC, Document.RECONCILER)
+                                .async()
+                                .scan("{" + SessionIds.hash(user) + "}", 10),
+                        DETECTION))
+                .hasSize(1);
     }
 
     @Test
@@ -144,6 +203,23 @@ class SessionsSimTest {
         session.setLastAccessedTime(now);
         session.setAttribute(attribute, "set");
         instance.save(session);
+    }
+
+    private String withoutPrimaryOnBOrC(UnaryOperator<String> toKey) {
+        return IntStream.range(0, 1_000)
+                .mapToObj(i -> "name-" + i)
+                .filter(name -> NodeInspector.of(cluster.node("a"))
+                        .place("sessions", toKey.apply(name))
+                        .preferenceList()
+                        .subList(0, 3)
+                        .containsAll(List.of("a", "d", "e")))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private void isolatePrimaries() {
+        List.of("a", "d", "e").forEach(cluster::isolate);
+        pass(DETECTION);
     }
 
     private void cut() {
