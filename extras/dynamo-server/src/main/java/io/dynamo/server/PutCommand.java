@@ -3,6 +3,7 @@ package io.dynamo.server;
 import io.dynamo.api.Entry;
 import io.dynamo.api.QuorumException;
 import io.dynamo.api.ReadResult;
+import io.dynamo.api.RequestOptions;
 import io.dynamo.api.Store;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -45,7 +46,7 @@ final class PutCommand extends DataCommand {
     @Override
     void run(Store<byte[]> store) throws IOException {
         byte[] bytes = value.equals("-") ? dynamo.input.readAllBytes() : value.getBytes(StandardCharsets.UTF_8);
-        ReadResult<byte[]> read = store.get(key);
+        ReadResult<byte[]> read = store.get(key, RequestOptions.ignoringValue());
         if (!isRaw && holdsRecords(store, read)) {
             throw new IllegalArgumentException(
                     "store " + name + " holds records, and their readers would fail on this value:"
