@@ -66,13 +66,18 @@ final class InProcessCluster implements DemoCluster {
             Optional<Path> temporary = isTemporary ? Optional.of(Directories.createTemporary()) : Optional.empty();
             DynamoConfig placed = temporary.map(path -> config.with(PATH, path)).orElse(config);
             Regions regions = Regions.of(config);
-            DynamoConfig shared = withFaults(withStorage(nodes, placed, engine), faults);
+            DynamoConfig shared = withFaults(withStorage(nodes, withSloppyReads(placed), engine), faults);
             LocalCluster cluster = DynamoNode.local(nodes, shared, regions::zoneOf);
             return new InProcessCluster(cluster, faults, engine, regions, temporary);
         } catch (RuntimeException e) {
             faults.close();
             throw e;
         }
+    }
+
+    /** The demo shows the paper, in which fallback nodes alone can answer a read. The library's default refuses that. */
+    static DynamoConfig withSloppyReads(DynamoConfig config) {
+        return config.with("quorum.pr", config.get("quorum.pr").orElse("0"));
     }
 
     private static DynamoConfig withStorage(int nodes, DynamoConfig config, String engine) {

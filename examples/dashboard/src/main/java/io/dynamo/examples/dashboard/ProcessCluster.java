@@ -85,7 +85,8 @@ final class ProcessCluster implements DemoCluster {
     private static DynamoConfig shared(DynamoConfig config) {
         String interval = "anti-entropy.interval";
         String timeout = "request.timeout";
-        return config.with("storage.engine", "rocksdb")
+        return InProcessCluster.withSloppyReads(config)
+                .with("storage.engine", "rocksdb")
                 .with("transport.type", FaultyTransportProvider.NAME)
                 .with("transport." + FaultyTransportProvider.NAME + ".inner", "grpc")
                 .with(interval, config.get(interval).orElse(InProcessCluster.ANTI_ENTROPY_INTERVAL))

@@ -1,5 +1,7 @@
 package io.dynamo.examples.cart.service;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.cart.AddWinsCart;
 import java.util.List;
@@ -11,8 +13,13 @@ import java.util.Optional;
  *
  * @param items the quantities by SKU (product id), after merging
  * @param siblings the stored versions before merging; there are several after concurrent changes
+ * @param partial whether items may be missing, because no primary replica was reachable; in JSON only if true
  */
-public record Cart(String cartId, Map<String, Integer> items, List<Sibling> siblings) {
+public record Cart(
+        String cartId,
+        Map<String, Integer> items,
+        List<Sibling> siblings,
+        @JsonInclude(Include.NON_DEFAULT) boolean partial) {
 
     public record Sibling(Map<String, Integer> items) {}
 
@@ -27,6 +34,10 @@ public record Cart(String cartId, Map<String, Integer> items, List<Sibling> sibl
     private static Cart of(String id, Optional<AddWinsCart> merged, List<AddWinsCart> versions) {
         List<Sibling> siblings =
                 versions.stream().map(version -> new Sibling(version.items())).toList();
-        return new Cart(id, merged.orElse(AddWinsCart.EMPTY).items(), siblings);
+        return new Cart(id, merged.orElse(AddWinsCart.EMPTY).items(), siblings, /* partial= */ false);
+    }
+
+    Cart asPartial() {
+        return new Cart(cartId, items, siblings, /* partial= */ true);
     }
 }

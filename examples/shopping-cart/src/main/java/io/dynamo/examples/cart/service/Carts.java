@@ -3,6 +3,8 @@ package io.dynamo.examples.cart.service;
 import io.dynamo.api.Dynamo;
 import io.dynamo.api.DynamoException;
 import io.dynamo.api.Option;
+import io.dynamo.api.Outcome;
+import io.dynamo.api.QuorumException;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.Store;
 import io.dynamo.api.Watch;
@@ -20,8 +22,6 @@ public final class Carts {
     private static final Logger LOG = LoggerFactory.getLogger(Carts.class);
     /** An update keeps the old expiry time unless it sets a new one, so every update passes this. */
     private static final Option KEEP = Option.expiresAfter(Duration.ofDays(30));
-    /** Without a primary replica, a read would miss the cart. These calls then fail instead. */
-    private static final Option FROM_PRIMARY = Option.pr(1);
 
     private final Store<AddWinsCart> store;
 
@@ -34,20 +34,28 @@ public final class Carts {
     }
 
     public Cart add(String id, String sku, int quantity) {
-        return update(id, cart -> cart.add(sku, quantity), KEEP);
+        return addAll(id, Map.of(sku, quantity));
     }
 
-    /** Adds the items of a checkout again, after a failed payment. */
+    /** Adds items, even if no primary replica of the cart is reachable. The result is then marked as partial. */
     public Cart addAll(String id, Map<String, Integer> items) {
-        return update(id, cart -> cart.addAll(items), KEEP);
+        try {
+            return update(id, cart -> cart.addAll(items), KEEP);
+        } catch (QuorumException e) {
+            if (e.outcome() != Outcome.NOT_APPLIED) {
+                throw e;
+            }
+            // An addition does not depend on what the cart holds, so fallback nodes may accept it.
+            return update(id, cart -> cart.addAll(items), KEEP, Option.pr(0)).asPartial();
+        }
     }
 
     public Cart set(String id, String sku, int quantity) {
-        return update(id, cart -> cart.set(sku, quantity), KEEP, FROM_PRIMARY);
+        return update(id, cart -> cart.set(sku, quantity), KEEP);
     }
 
     public Cart remove(String id, String sku) {
-        return update(id, cart -> cart.remove(sku), KEEP, FROM_PRIMARY);
+        return update(id, cart -> cart.remove(sku), KEEP);
     }
 
     public Cart delete(String id) {
@@ -60,7 +68,7 @@ public final class Carts {
         if (guestId.equals(id)) {
             return get(id);
         }
-        ReadResult<AddWinsCart> guest = store.get(guestId, FROM_PRIMARY);
+        ReadResult<AddWinsCart> guest = store.get(guestId);
         Cart combined = addAll(id, Cart.of(guestId, guest).items());
         try {
             store.delete(guestId, guest.context());
@@ -73,7 +81,7 @@ public final class Carts {
 
     /** Takes the items out of the cart, and returns them. An item that is added meanwhile stays in the cart. */
     public Cart checkOut(String id) {
-        ReadResult<AddWinsCart> read = store.get(id, FROM_PRIMARY);
+        ReadResult<AddWinsCart> read = store.get(id);
         store.delete(id, read.context());
         return Cart.of(id, read);
     }

@@ -129,6 +129,22 @@ class CartsTest {
     }
 
     @RepeatedTest(1)
+    void addition_withoutAPrimaryReplica_succeeds_andItsResultIsPartial(RepetitionInfo run) {
+        cluster = SimulatedCluster.start(run.getCurrentRepetition(), 5, DynamoConfig.empty());
+        List<String> ids = IntStream.range(0, 30).mapToObj(i -> "cart-" + i).toList();
+        ids.forEach(id -> on("a").add(id, "lamp", 1));
+        split();
+        cluster.run(Duration.ofSeconds(5));
+
+        List<Cart> results = ids.stream().map(id -> on("c").add(id, "pen", 1)).toList();
+        heal();
+
+        assertThat(results).anyMatch(Cart::partial);
+        assertThat(results).allMatch(cart -> cart.partial() != cart.items().containsKey("lamp"));
+        assertThat(ids).allMatch(id -> on("a").get(id).items().equals(Map.of("lamp", 1, "pen", 1)));
+    }
+
+    @RepeatedTest(1)
     void move_whileItsNodeStops_canBeRetriedIfNotApplied() {
         for (int i = 0; i < 20; i++) {
             Carts carts = on("a");
