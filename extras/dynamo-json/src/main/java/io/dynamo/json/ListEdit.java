@@ -17,6 +17,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -29,6 +30,7 @@ import tools.jackson.databind.node.ObjectNode;
  * <ol>
  *   <li>Match the new elements with the stored ones ({@link ListDiff}). Matched elements keep their positions.
  *   <li>Treat each other new element as moved if an unmatched stored one has its identity, and otherwise as inserted.
+ *       What an update adds to a {@link CappedList} is always inserted.
  *   <li>Give those elements new {@link Position}s, and remove the stored elements that are left over.
  * </ol>
  *
@@ -156,12 +158,13 @@ record ListEdit(Edit edit, Node stored, @Nullable String id, List<Item> items) {
     /**
      * Inserts, moves and removes elements until the list equals {@code after}. Call it at most once.
      *
+     * @param before the list that the caller has read
      * @param reader returns a stored element as the caller would write it
      * @param writer is called for each element with an id, to write its other fields, and for each new element without
      *     one. The node of a new element has no value
      * @return whether it has inserted an element
      */
-    boolean write(JsonNode after, Function<Node, JsonNode> reader, BiConsumer<Node, JsonNode> writer) {
+    boolean write(JsonNode before, JsonNode after, Function<Node, JsonNode> reader, BiConsumer<Node, JsonNode> writer) {
         Map<Integer, String> ids = distinctIds(after.valueStream().toList());
         List<String> wanted = new ArrayList<>();
         for (int i = 0; i < after.size(); i++) {
@@ -172,6 +175,20 @@ record ListEdit(Edit edit, Node stored, @Nullable String id, List<Item> items) {
                 items.stream().map(item -> identity(item, known, reader)).toList();
         int[] oldIndexes = ListDiff.match(old, wanted); // by new index; -1 if inserted or moved
         Map<String, Queue<Item>> unmatched = unmatched(old, oldIndexes);
+        if (id == null && !edit.isPut && hasMove(wanted, oldIndexes, unmatched)) {
+            int[] capped = CappedList.match(old, wanted, i -> {
+                int equal = old.indexOf(wanted.get(i));
+                return equal >= 0
+                        && CappedList.isTakenFrom(
+                                before,
+                                after.get(i),
+                                reader.apply(items.get(equal).content()));
+            });
+            if (capped != null) {
+                oldIndexes = capped;
+                unmatched.clear();
+            }
+        }
         Map<String, Integer> counts = new HashMap<>();
         // By new index: the stored element (null if inserted), and its position (null if inserted or moved).
         List<@Nullable Item> storedItems = new ArrayList<>();
@@ -223,6 +240,12 @@ record ListEdit(Edit edit, Node stored, @Nullable String id, List<Item> items) {
         JsonNode value = reader.apply(item.content());
         String name = id != null && id.equals(item.id()) ? StoredList.name(id, value) : null;
         return name != null && wanted.contains(name) ? name : Jackson.text(value);
+    }
+
+    private static boolean hasMove(List<String> wanted, int[] oldIndexes, Map<String, Queue<Item>> unmatched) {
+        return !unmatched.isEmpty()
+                && IntStream.range(0, oldIndexes.length)
+                        .anyMatch(i -> oldIndexes[i] < 0 && unmatched.containsKey(wanted.get(i)));
     }
 
     /** Returns the elements that have moved or were removed, by identity. */
