@@ -6,6 +6,7 @@ import io.dynamo.core.replica.RecordCodec;
 import io.dynamo.core.replica.Replica;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.runtime.TimeSlice;
+import io.dynamo.core.versioning.StoredDocuments;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.wire.ReplicaProtocol.ScanRequest;
 import io.dynamo.core.wire.ReplicaProtocol.ScanRequest.Detail;
@@ -154,8 +155,9 @@ public final class LocalPage {
     }
 
     private void add(StoredKey key, VersionSet set) {
-        entries.add(new ScanResponse.Entry(
-                key.key(), Optional.of(request.detail() == Detail.VALUES ? set : set.withoutValues())));
+        // Only the merge of its documents shows whether a key exists.
+        boolean needsValues = request.detail() == Detail.VALUES || StoredDocuments.isAnyIn(set);
+        entries.add(new ScanResponse.Entry(key.key(), Optional.of(needsValues ? set : set.withoutValues())));
         bytes += key.bytes().length + set.encodedBytes();
     }
 

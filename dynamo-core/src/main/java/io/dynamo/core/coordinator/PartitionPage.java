@@ -15,7 +15,7 @@ public record PartitionPage(List<Entry> entries, byte @Nullable [] after) {
     /**
      * A key and its merged versions.
      *
-     * @param read meaningful only if the scan asked for values
+     * @param read in a key listing, it has only the values of documents, and is empty if the key certainly exists
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Entry(byte[] key, CoordinatedRead read) {}

@@ -28,12 +28,14 @@ import io.dynamo.core.versioning.HybridClock;
 import io.dynamo.core.versioning.Lifetime;
 import io.dynamo.core.versioning.Observed;
 import io.dynamo.core.versioning.Slice;
+import io.dynamo.core.versioning.StoredDocuments;
 import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.versioning.WriteCommand;
 import io.dynamo.core.wire.ReplicaProtocol.GroupChangesResponse;
 import io.dynamo.core.wire.ReplicaProtocol.ScanRequest.Detail;
 import io.dynamo.internal.operation.Failures;
+import io.dynamo.internal.operation.TombstoneMetadata;
 import io.dynamo.spi.ByteStore;
 import io.dynamo.spi.ByteStore.Attempt;
 import io.dynamo.spi.ByteStore.CompleteRead;
@@ -186,8 +188,9 @@ final class NodeByteStore implements ByteStore {
                 values.add(new Sibling(bytes, expiryMillis == Long.MAX_VALUE ? 0 : expiryMillis));
             }
         }
+        boolean hasDocument = StoredDocuments.isAnyIn(visible) && mode() != StoreMode.LWW;
         Context context =
-                tokens.context(scope(store, generation), key, read.set().context(), observed);
+                tokens.context(scope(store, generation), key, read.set().context(), observed, hasDocument);
         return new Siblings(
                 values,
                 context,
@@ -250,6 +253,37 @@ final class NodeByteStore implements ByteStore {
 
     @Override
     public CompletableFuture<WriteResult> write(String key, Write write, RequestOptions options, long leftNanos) {
+        if (write.value() != null
+                || write.tombstoneMetadata() != null
+                || write.seen().isNone()) {
+            return send(key, write, options, leftNanos);
+        }
+        ContextTokens.Seen seen = verify(write, node.stores().generation(store), encodeKey(key));
+        Write delete = write.after(seen);
+        if (!seen.hasDocument()) {
+            return send(key, delete, options, leftNanos);
+        }
+        TokenDelete byToken = new TokenDelete(node, delete, seen);
+        Optional<Write> outlined = byToken.fromOutline();
+        if (outlined.isPresent()) {
+            return send(key, outlined.get(), options, leftNanos);
+        }
+        long endNanos = node.runtime().nanoTime() + leftNanos;
+        return read(key, Context.none(), options, leftNanos / 2)
+                .thenComposeAsync(
+                        read -> send(
+                                key,
+                                byToken.fromRead(read, store + "/" + key),
+                                options,
+                                endNanos - node.runtime().nanoTime()),
+                        node.runtime().answers());
+    }
+
+    private ContextTokens.Seen verify(Write write, long generation, byte[] key) {
+        return tokens.verify(SessionTokens.unwrap(write.seen(), /* isWrite= */ true), scope(store, generation), key);
+    }
+
+    private CompletableFuture<WriteResult> send(String key, Write write, RequestOptions options, long leftNanos) {
         byte[] keyBytes = encodeKey(key, write);
         WritePlan plan = resolver.write(options, leftNanos);
         checkWrite(key, write);
@@ -266,9 +300,7 @@ final class NodeByteStore implements ByteStore {
     }
 
     private WriteCommand command(long generation, byte[] keyBytes, Write write, RequestOptions options) {
-        ContextTokens.Seen seen = write.seen().isNone()
-                ? null
-                : tokens.verify(SessionTokens.unwrap(write.seen(), true), scope(store, generation), keyBytes);
+        ContextTokens.Seen seen = write.seen().isNone() ? null : verify(write, generation, keyBytes);
         // A delete may carry CRDT metadata for its tombstone. If that is too large, drop it rather than fail.
         byte[] tombstoneMetadata = write.tombstoneMetadata();
         boolean keepsTombstoneMetadata = tombstoneMetadata != null
@@ -368,8 +400,10 @@ final class NodeByteStore implements ByteStore {
     /** The result's context is the caller's plus the new version's id (dot), so it covers no unseen sibling. */
     private WriteResult writeResult(long generation, byte[] key, WriteCommand command, CoordinatedWrite done) {
         Observed observed = Observed.after(command, done.timestamp());
+        byte[] value = command.value();
+        boolean hasDocument = value != null && Document.isEncoded(value) && mode() != StoreMode.LWW;
         Context context =
-                tokens.context(scope(store, generation), key, command.seen().with(done.dot()), observed);
+                tokens.context(scope(store, generation), key, command.seen().with(done.dot()), observed, hasDocument);
         List<String> acknowledged = new ArrayList<>(3);
         List<String> hinted = new ArrayList<>(0);
         for (ReplicaAnswer answer : done.answers()) {
@@ -391,8 +425,19 @@ final class NodeByteStore implements ByteStore {
         ReadPlan plan = resolver.read(options, leftNanos, SessionGuarantee.NONE);
         return convertResult(
                 new ClusterPage(node, store, new byte[0], Detail.KEYS, plan, page, new byte[0]).read(),
-                read -> new Page<>(read.entries.stream().map(NodeByteStore::key).toList(), read.next),
+                read -> new Page<>(
+                        read.entries.stream()
+                                .filter(this::exists)
+                                .map(NodeByteStore::key)
+                                .toList(),
+                        read.next),
                 () -> {});
+    }
+
+    /** Returns whether a get finds a listed key, whose documents may have lost their root to a delete. */
+    private boolean exists(PartitionPage.Entry entry) {
+        return !StoredDocuments.isAnyIn(entry.read().set())
+                || !TombstoneMetadata.isAbsent(siblings(openedGeneration, entry.key(), entry.read()));
     }
 
     @Override

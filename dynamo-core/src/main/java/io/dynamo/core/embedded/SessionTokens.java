@@ -7,6 +7,7 @@ import io.dynamo.core.versioning.ContextTokens;
 import io.dynamo.core.versioning.HybridClock;
 import io.dynamo.core.versioning.Incarnation;
 import io.dynamo.core.versioning.KnownIncarnations;
+import io.dynamo.internal.operation.DocumentContext;
 import io.dynamo.internal.update.OverwrittenContext;
 import java.util.function.LongSupplier;
 
@@ -62,6 +63,7 @@ final class SessionTokens {
      * check.
      */
     static Context unwrap(Context context, boolean isWrite) {
-        return context instanceof ContextTokens.Seen ? context : OverwrittenContext.unwrap(context, isWrite);
+        Context versions = DocumentContext.versionsOf(context);
+        return versions instanceof ContextTokens.Seen ? versions : OverwrittenContext.unwrap(versions, isWrite);
     }
 }

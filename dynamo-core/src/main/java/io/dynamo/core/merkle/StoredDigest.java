@@ -1,5 +1,6 @@
 package io.dynamo.core.merkle;
 
+import io.dynamo.core.versioning.StoredDocuments;
 import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
 import java.nio.ByteBuffer;
@@ -8,14 +9,15 @@ import java.util.Arrays;
 /**
  * Encodes the digest of a record for the storage engine: {@code [digest][time, 8 bytes]}. Until that time, all versions
  * of the record are unexpired values, so a listing of keys can include the key without reading its record. The time is
- * the earliest expiry, or 0 if the record has a tombstone or no value. It is omitted if it would be "forever".
+ * the earliest expiry, or 0 if the record has a tombstone, no value, or a document without a root. It is omitted if it
+ * would be "forever".
  */
 public final class StoredDigest {
     private StoredDigest() {}
 
     /** Encodes the digest of a record that is not empty. */
     public static byte[] encode(Digest digest, VersionSet set) {
-        long untilMillis = set.hasValue() ? Long.MAX_VALUE : 0;
+        long untilMillis = set.hasValue() && !StoredDocuments.lackRoot(set) ? Long.MAX_VALUE : 0;
         for (Version version : set.versions()) {
             if (version.isTombstone()) {
                 untilMillis = 0;

@@ -2,6 +2,7 @@ package io.dynamo.core.versioning;
 
 import io.dynamo.api.Context;
 import io.dynamo.api.InvalidContextException;
+import io.dynamo.spi.SealingContext;
 import io.dynamo.spi.TokenLayout;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -9,6 +10,7 @@ import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
@@ -17,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Encodes contexts as tokens for clients and verifies them when they come back (Dynamo §4.1). A token is bound to its
  * store and key and carries a MAC under the cluster's token key. Tokens that were altered, or made for another key, are
- * rejected.
+ * rejected. A token has only the first bytes of its MAC; the last ones are its {@linkplain SealingContext sealing key}.
  *
  * <p>Thread-safe.
  */
@@ -46,7 +48,12 @@ public final class ContextTokens {
 
     /** Returns the context for a caller that has seen the given versions. It is encoded as a token only on demand. */
     public Context context(String store, byte[] key, CausalContext seen, Observed observed) {
-        return new Seen(this, store, key, seen, observed);
+        return context(store, key, seen, observed, /* hasDocument= */ false);
+    }
+
+    /** Returns a context that also records whether the versions include a document, whose delete needs its outline. */
+    public Context context(String store, byte[] key, CausalContext seen, Observed observed, boolean hasDocument) {
+        return new Seen(this, store, key, seen, observed, hasDocument, /* attachment= */ null);
     }
 
     /** Returns a context that serves as a session, which needs only the highest timestamp of the versions. */
@@ -73,25 +80,28 @@ public final class ContextTokens {
             throw new InvalidContextException(
                     "Context.none() used for " + describeKey(store, key) + "; pass the context of a get of this key");
         }
-        byte[] token = context.toBytes();
+        byte[] whole = context.toBytes();
+        byte[] token = TokenLayout.withoutAttachment(whole);
         if (token.length > Context.MAX_BYTES || token.length <= MAC_BYTES) {
             throw new InvalidContextException(
                     "a context token of " + token.length + " bytes for " + describeKey(store, key)
                             + "; the length must be " + (MAC_BYTES + 1) + " to " + Context.MAX_BYTES + " bytes");
         }
         int end = token.length - MAC_BYTES;
-        byte[] expected = mac(store, key, Arrays.copyOf(token, end));
+        byte[] expected = Arrays.copyOf(mac(store, key, Arrays.copyOf(token, end)), MAC_BYTES);
         if (!MessageDigest.isEqual(expected, Arrays.copyOfRange(token, end, token.length))) {
             throw new InvalidContextException("the context token is not valid for " + describeKey(store, key)
                     + ": it was issued for another key or cluster, or before the store was"
                     + " dropped, or it was altered; read the key again");
         }
-        return read(token, end, store, key);
+        Seen seen = read(token, end, store, key);
+        return token.length == whole.length ? seen : seen.withAttachmentOf(whole);
     }
 
     private Seen read(byte[] token, int end, String store, byte[] key) {
         Bytes.Reader in = new Bytes.Reader(token, 0, end);
-        int format = in.u8();
+        int first = in.u8();
+        int format = first & ~TokenLayout.HAS_DOCUMENT;
         if (format != TokenLayout.PLAIN && format != TokenLayout.WITH_SUMMARY) {
             throw new InvalidContextException(
                     "the context token has a format that this version does not know; read the key again");
@@ -102,7 +112,8 @@ public final class ContextTokens {
             Observed observed = summary == null ? Observed.at(timestamp) : Observed.decode(summary, timestamp);
             CausalContext seen = VersionSetCodec.readContext(in);
             in.end();
-            return new Seen(this, store, key, seen, observed);
+            return new Seen(
+                    this, store, key, seen, observed, /* hasDocument= */ first != format, /* attachment= */ null);
         } catch (IllegalArgumentException e) {
             // The MAC is valid, so the token was made with the secret, by another version or on purpose.
             throw new InvalidContextException(
@@ -112,17 +123,22 @@ public final class ContextTokens {
 
     private byte[] encode(Seen seen) {
         Bytes.Writer out = new Bytes.Writer(96);
+        int flag = seen.hasDocument ? TokenLayout.HAS_DOCUMENT : 0;
         if (seen.observed.equals(Observed.at(seen.highestTimestamp()))) {
-            out.u8(TokenLayout.PLAIN);
+            out.u8(TokenLayout.PLAIN | flag);
         } else {
             Slice summary = seen.observed.summary();
-            out.u8(TokenLayout.WITH_SUMMARY).u8(summary.length()).raw(summary);
+            out.u8(TokenLayout.WITH_SUMMARY | flag).u8(summary.length()).raw(summary);
         }
         out.varint(seen.highestTimestamp());
         VersionSetCodec.writeContext(out, seen.causal);
         byte[] body = out.toArray();
         byte[] token = Arrays.copyOf(body, body.length + MAC_BYTES);
-        System.arraycopy(mac(seen.store, seen.key, body), 0, token, body.length, MAC_BYTES);
+        byte[] mac = mac(seen.store, seen.key, body);
+        System.arraycopy(mac, 0, token, body.length, MAC_BYTES);
+        if (seen.hasDocument) {
+            seen.sealingKey = Arrays.copyOfRange(mac, mac.length - SealingContext.KEY_BYTES, mac.length);
+        }
         return token;
     }
 
@@ -134,7 +150,7 @@ public final class ContextTokens {
         mac.update(key);
         byte[] signature = mac.doFinal(body);
         idleMac.set(mac);
-        return Arrays.copyOf(signature, MAC_BYTES);
+        return signature;
     }
 
     private Mac newMac() {
@@ -153,19 +169,55 @@ public final class ContextTokens {
     }
 
     /** A verified context, bound to its store and key. */
-    public static final class Seen extends Context {
+    public static final class Seen extends SealingContext {
+        private static final byte[] NO_KEY = {};
+
         private final ContextTokens tokens;
         private final String store;
         private final byte[] key;
         private final CausalContext causal;
         private final Observed observed;
+        private final boolean hasDocument;
+        private final byte @Nullable [] attachment;
+        // Set when the token is encoded, because both come from the same MAC.
+        private volatile byte[] sealingKey = NO_KEY;
 
-        private Seen(ContextTokens tokens, String store, byte[] key, CausalContext causal, Observed observed) {
+        private Seen(
+                ContextTokens tokens,
+                String store,
+                byte[] key,
+                CausalContext causal,
+                Observed observed,
+                boolean hasDocument,
+                byte @Nullable [] attachment) {
             this.tokens = tokens;
             this.store = store;
             this.key = key;
             this.causal = causal;
             this.observed = observed;
+            this.hasDocument = hasDocument;
+            this.attachment = attachment;
+        }
+
+        private Seen withAttachmentOf(byte[] sealed) {
+            return new Seen(tokens, store, key, causal, observed, hasDocument, unseal(sealed));
+        }
+
+        public boolean hasDocument() {
+            return hasDocument;
+        }
+
+        /** Returns what the reader has sealed into the token. Do not modify it. */
+        public Optional<byte[]> attachment() {
+            return Optional.ofNullable(attachment);
+        }
+
+        @Override
+        public byte[] sealingKey() {
+            if (hasDocument && sealingKey.length == 0) {
+                var unused = encoded();
+            }
+            return sealingKey.clone();
         }
 
         public CausalContext causal() {

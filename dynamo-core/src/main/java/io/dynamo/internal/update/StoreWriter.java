@@ -155,7 +155,7 @@ public final class StoreWriter<V> {
 
     private Step<WriteResult> sendPut(
             Operation<WriteResult> put, V value, byte[] encoded, Context context, long leftNanos) {
-        Context seen = context instanceof DocumentContext withDocuments ? withDocuments.read.context() : context;
+        Context seen = DocumentContext.versionsOf(context);
         return send(put, () -> newWrite(put, encoded, seen, value instanceof DocumentValue), leftNanos);
     }
 

@@ -17,6 +17,7 @@ import io.dynamo.spi.ByteStore.Page;
 import io.dynamo.spi.ByteStore.Scanned;
 import io.dynamo.spi.ByteStore.Sibling;
 import io.dynamo.spi.ByteStore.Siblings;
+import io.dynamo.spi.SealingContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -115,6 +116,9 @@ public final class ApiMapper {
                 .addAllAnswered(read.answered())
                 .setTrace(TraceMapper.toProto(read.trace()))
                 .setRing(ring);
+        if (read.context() instanceof SealingContext sealing) {
+            response.setSealingKey(UnsafeByteOperations.unsafeWrap(sealing.sealingKey()));
+        }
         read.tombstoneMetadata().forEach(metadata -> response.addTombstoneMetadata(tombstoneMetadata(metadata)));
         for (Sibling sibling : read.values()) {
             response.addValues(Value.newBuilder()
@@ -131,7 +135,9 @@ public final class ApiMapper {
         }
         return new Siblings(
                 values,
-                Context.ofBytes(response.getContext().toByteArray()),
+                SealingContext.of(
+                        response.getContext().toByteArray(),
+                        response.getSealingKey().toByteArray()),
                 response.getConverged(),
                 response.getSessionExpired(),
                 response.getAnsweredList(),

@@ -7,6 +7,7 @@ import io.dynamo.api.RequestOptions.PrimaryNeed;
 import io.dynamo.api.RequestOptions.Verb;
 import io.dynamo.client.proto.ReadOptions;
 import io.dynamo.client.proto.WriteOptions;
+import io.dynamo.internal.operation.DocumentContext;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import java.time.Duration;
@@ -32,7 +33,8 @@ public final class OptionMapper {
                 .setIgnoresValue(options.primary() == PrimaryNeed.NONE)
                 .setAskAll(options.askAll())
                 .setTrace(options.trace())
-                .setSession(ByteString.copyFrom(options.session().toBytes()));
+                .setSession(ByteString.copyFrom(
+                        DocumentContext.versionsOf(options.session()).toBytes()));
         ifSet(options.r(), read::setR);
         ifSet(options.pr(), read::setPr);
         ifSet(options.timeout(), limit -> read.setTimeoutMillis(millis(limit)));

@@ -107,6 +107,6 @@ class DeletedRecordsTest {
         var seen = raw.get("k").context();
         accounts.update("k", old -> new Account(old.balance + 1));
         raw.delete("k", seen);
-        assertThat(raw.keys()).contains("k");
+        assertThat(raw.keys()).doesNotContain("k");
     }
 }

@@ -65,7 +65,7 @@ class AbsentDocumentTest {
     private void lose(Loss loss) {
         notes.put(KEY, NOTE);
         loss.action.accept(this);
-        assertThat(documents.keys()).contains(KEY);
+        assertThat(documents.keys()).doesNotContain(KEY);
     }
 
     @ParameterizedTest
@@ -84,7 +84,23 @@ class AbsentDocumentTest {
             read.run();
             cluster.run(PAUSE);
             assertThat(documents.keys()).containsExactly(OTHER);
+            assertThat(StoredValues.count(cluster, "notes", KEY)).isZero();
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void keys_onSettledReplicas_listOnlyWhatGetFinds(Loss loss) {
+        notes.put(OTHER, NOTE);
+        notes.update(OTHER, old -> {
+            documents.delete(OTHER);
+            documents.update(OTHER, none -> Optional.of(Document.EMPTY.set("/text", "\"again\"")));
+            return new Note("edited");
+        });
+        lose(loss);
+        cluster.run(PAUSE);
+        assertThat(documents.keys()).containsExactly(OTHER);
+        assertThat(cluster.await(documents.async().keys(), PAUSE)).containsExactly(OTHER);
     }
 
     @ParameterizedTest

@@ -103,12 +103,12 @@ class ErasingTest {
     }
 
     @Test
-    void deleteByToken_besideAnUpdate_leavesTheWholeDocument() {
+    void deleteByToken_besideAnUpdate_wins() {
         String token = raw("b").get("k").context().toToken();
 
         updateBeside(() -> raw("b").delete("k", Context.fromToken(token)));
 
-        assertThat(profiles("c").get("k").orElseThrow().coins()).isEqualTo(FULL.coins() + 1);
+        assertGone();
     }
 
     @Test
@@ -129,12 +129,13 @@ class ErasingTest {
     void reader_thatFindsAnEditWhichHasLostToADelete_erasesIt(Reader reader) {
         updateBeside(() -> profiles("b").delete("k"));
         cluster.run(Duration.ofSeconds(1));
-        assertThat(raw("b").keys()).containsExactly("k");
+        assertThat(raw("b").keys()).isEmpty();
+        assertThat(StoredValues.count(cluster, "profiles", "k")).isPositive();
 
         reader.action.accept(profiles("c"));
         cluster.run(Duration.ofSeconds(1));
 
-        assertThat(raw("b").keys()).isEmpty();
+        assertThat(StoredValues.count(cluster, "profiles", "k")).isZero();
         assertThat(stored()).doesNotContain("secret", "Quay", "bob");
     }
 

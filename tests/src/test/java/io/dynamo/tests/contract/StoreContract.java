@@ -27,11 +27,13 @@ import io.dynamo.api.admin.StoreMode;
 import io.dynamo.api.admin.StoreView;
 import io.dynamo.api.cart.AddWinsCart;
 import io.dynamo.api.cart.UnionCart;
+import io.dynamo.api.document.Document;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -439,6 +441,29 @@ abstract class StoreContract extends WatchContract {
                 .isInstanceOfSatisfying(
                         InvalidContextException.class,
                         e -> assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED));
+    }
+
+    @Test
+    void checkout_byToken_leavesOnlyLaterAdditions() {
+        Store<AddWinsCart> carts = carts(dynamo);
+        carts.update("paid", old -> Optional.of(AddWinsCart.EMPTY.add("book", 1).add("tea", 4)));
+        Context read = carts.get("paid").context();
+        assertThat(carts.get("paid", Option.session(read)).context()).isEqualTo(read);
+        carts.update("paid", old -> old.map(cart -> cart.add("tea", 1)));
+        carts.delete("paid", Context.fromToken(read.toToken()));
+        assertThat(carts.get("paid").value().orElseThrow().items()).isEqualTo(Map.of("tea", 1));
+    }
+
+    @Test
+    void keys_omitADocumentWhoseEditHasLostToADelete() {
+        Store<Document> store = dynamo.store("lost-edits", Document.CODEC, Document.RECONCILER);
+        for (String key : List.of("kept", "deleted")) {
+            store.update(key, old -> Optional.of(Document.EMPTY.set("/name", "1")));
+        }
+        Context seen = store.get("deleted").context();
+        store.update("deleted", old -> old.map(document -> document.set("/name", "2")));
+        store.delete("deleted", seen);
+        assertThat(store.keys()).containsExactly("kept");
     }
 
     @Test
