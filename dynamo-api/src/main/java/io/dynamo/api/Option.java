@@ -42,7 +42,10 @@ public final class Option {
 
     /**
      * Sets how many of the R responses must come from {@linkplain io.dynamo.api primary replicas} rather than from
-     * fallback nodes, which stand in for unreachable ones. Some operations, such as
+     * fallback nodes, which stand in for unreachable ones.
+     *
+     * <p>Unless the store configures it, the number is 1 for a call that shows the stored value or depends on it, and 0
+     * for a put. With 0, a stored key can appear to be missing. Some operations, such as
      * {@link Store#delete(String, Option...)}, require at least one regardless of this option.
      *
      * @param replicas the number, 0 to N

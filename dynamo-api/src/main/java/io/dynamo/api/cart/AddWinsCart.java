@@ -120,9 +120,8 @@ public record AddWinsCart(Document document) implements DocumentValue<AddWinsCar
      * <p>If the cart already has this quantity, the call changes nothing, so it does not win over a concurrent change.
      * A web form can therefore safely submit all lines of a cart, including the unchanged ones.
      *
-     * <p>An update that reaches none of the key's primary replicas does not see the stored cart. The quantity that it
-     * sets is then added to the additions that it has missed. Pass {@code Option.pr(1)} to make such an update fail
-     * instead.
+     * <p>Do not call this in an update with {@code Option.pr(0)}, which may not see the stored cart. The quantity would
+     * then be added to the additions that the update has missed.
      *
      * @param quantity the new quantity, 1 to 1,000,000
      * @return a cart with the change pending

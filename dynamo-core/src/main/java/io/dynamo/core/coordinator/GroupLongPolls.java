@@ -1,5 +1,7 @@
 package io.dynamo.core.coordinator;
 
+import io.dynamo.api.Outcome;
+import io.dynamo.api.QuorumException;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.core.coordinator.ChangeLogs.Log;
 import io.dynamo.core.peer.Caller;
@@ -66,7 +68,8 @@ public final class GroupLongPolls {
                 .sorted(Comparator.comparingInt(peer -> peer.isSelf() ? -1 : Long.signum(peer.distanceNanos())))
                 .toList();
         if (primaries.isEmpty()) {
-            fail(prefix, "none of its primary replicas is reachable", result);
+            result.completeExceptionally(new QuorumException(
+                    "long poll for " + prefix + " with pr = 1", Outcome.NOT_APPLIED, 1, 0, List.of(), null));
             return;
         }
         Peer primary =

@@ -99,7 +99,7 @@ public final class Records<R extends Record> {
      *
      * @return the record; empty if the key was never updated, was deleted or has expired
      * @throws ValueException if the stored value cannot be mapped to the record class, or a constructor rejects it
-     * @throws QuorumException if fewer than R replicas respond in time
+     * @throws QuorumException if fewer than R replicas, or no primary replica, respond in time
      * @throws io.dynamo.api.OverloadedException if the node has no capacity for the request; retry after
      *     {@link io.dynamo.api.OverloadedException#retryAfter()}
      * @throws io.dynamo.api.UnavailableException if the node or client is closed, no node is reachable, or the calling
@@ -111,8 +111,9 @@ public final class Records<R extends Record> {
 
     /**
      * Applies a function to a record and stores the fields that changed. A missing key is created, even if the function
-     * changes nothing. Expiry and {@link Option#retryOf} work as in {@link Store#update}. If no primary replica is
-     * reachable, the function may receive the initial record even though the key exists.
+     * changes nothing. Expiry and {@link Option#retryOf} work as in {@link Store#update}. The update fails if no primary
+     * replica is reachable. With {@code Option.pr(0)}, the function may instead receive the initial record even though
+     * the key exists.
      *
      * @param change computes the new record, and may run more than once. It receives a private copy, whose collections
      *     it may modify in place

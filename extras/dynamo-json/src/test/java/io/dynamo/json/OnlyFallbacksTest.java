@@ -99,6 +99,7 @@ class OnlyFallbacksTest {
         assertRefused(() -> orders.scan("{group}").forEach(entry -> {}));
         assertRefused(() -> orders.update(KEY, old -> old));
         assertRefused(() -> orders.watch(KEY, read -> {}).close());
+        assertRefused(() -> orders.watchGroup("{group}", (key, read) -> {}).close());
         orders.put("{group}one", "new");
         orders.putAll(Stream.of(Map.entry("{group}two", "new")));
         orders.delete("{group}cancelled", cancelled);
