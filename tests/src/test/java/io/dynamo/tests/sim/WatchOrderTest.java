@@ -21,8 +21,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A watch tells newer states from older ones where its session does not help. */
 @Tag("deep")
 class WatchOrderTest {
+    // With pr = 0, a watch can also get its states from fallbacks alone.
     private final VirtualCluster cluster = VirtualCluster.start(
-            1, 5, DynamoConfig.empty().with("storage.engine", "rocksdb").with("cluster.partitions", 16));
+            1,
+            5,
+            DynamoConfig.empty()
+                    .with("storage.engine", "rocksdb")
+                    .with("cluster.partitions", 16)
+                    .with("quorum.pr", 0));
     // Three primaries, then two fallbacks.
     private final List<String> nodes =
             NodeInspector.of(cluster.open("a")).place("notes", "k").preferenceList();

@@ -329,7 +329,7 @@ class WatchSimTest {
     @Test
     @Tag("deep")
     void onlyFallbacksAnswer_afterTheSessionHasExpired_theWatchReportsItAndDoesNotGoBack() {
-        start("");
+        start("quorum.pr = 0");
         put("v");
         Watch watch = watch();
         cluster.run(SESSION);
