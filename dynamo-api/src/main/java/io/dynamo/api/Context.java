@@ -19,6 +19,7 @@ public abstract class Context {
     /**
      * The maximum size of a token that is accepted, in bytes. Most tokens have fewer than 300. A node that writes the
      * key after a restart adds a new vector clock entry of about 18 bytes. The cluster eventually prunes old entries.
+     * The token of a document also grows with its sums, such as the items of a cart, by their names and a few bytes.
      */
     public static final int MAX_BYTES = 1 << 20;
 

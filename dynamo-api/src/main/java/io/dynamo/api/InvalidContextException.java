@@ -2,8 +2,9 @@ package io.dynamo.api;
 
 /**
  * Thrown when a context cannot be used for a request (Dynamo §4.1). The context is malformed, too long or altered,
- * belongs to another cluster, store or key, or was created before its store was dropped. Nothing was written. Read the
- * key again and use the new context.
+ * belongs to another cluster, store or key, or was created before its store was dropped. A delete also throws it if a
+ * document has changed, and the context does not record its earlier content. Nothing was written. Read the key again
+ * and use the new context.
  */
 public final class InvalidContextException extends DynamoException {
 

@@ -30,6 +30,19 @@ class ContextTokensTest {
             List.of(new Dot(Key.actor(1), 3)), List.of(new Dot(Key.actor(1), 5), new Dot(Key.actor(2), 2)));
 
     @Test
+    void sealedToken_matchesItsGoldenBytes_andOpensOnAnotherNode() {
+        byte[] attachment = {1, 2, 3};
+        var made = (ContextTokens.Seen) TOKENS.context("carts", KEY, SEEN, Observed.at(7), /* hasDocument= */ true);
+
+        Context golden = Context.ofBytes(Golden.check("sealed-context", made.seal(attachment)));
+
+        ContextTokens.Seen opened = new ContextTokens("shop", "secret").verify(golden, "carts", KEY);
+        assertThat(opened.causal()).isEqualTo(SEEN);
+        assertThat(opened.attachment().orElseThrow()).isEqualTo(attachment);
+        assertThat(made.seal(new byte[Context.MAX_BYTES])).isEqualTo(made.toBytes());
+    }
+
+    @Test
     void token_throughText_roundTrips() {
         Cases.check(10_000, random -> {
             CausalContext seen = Generated.context(random, Generated.dots(random));
