@@ -16,8 +16,9 @@ import java.lang.annotation.Target;
  * value only once.
  *
  * <p>An update may set a {@code long} to at most 2<sup>53</sup> - 1 in magnitude, which leaves headroom for concurrent
- * updates. If concurrent updates overflow an {@code int}, reads clamp it to the range of that type. The stored total
- * remains exact, and you can read it by declaring the component as {@code long}.
+ * updates. If concurrent updates overflow an {@code int}, reads and updates of the record throw
+ * {@link io.dynamo.api.ValueException}. The stored total remains exact: declare the component as {@code long} to read
+ * it. A put or a delete still works.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -232,15 +232,10 @@ class CorrectionTest {
                 }
             }
         }
-        record Small(@Sum int count) {}
-        Document overflowed = writers.stamp(Document.EMPTY.add("/count", 3_000_000_000L));
         Quota usedUp = new Quota(Map.of("calls", 0L), true);
 
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> writers.put(Document.EMPTY, new Quota(Map.of(), false), usedUp))
                 .withMessageContainingAll("'left'", "treat a missing entry as 0");
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> writers.update(overflowed, new Small(0), old -> new Small(old.count - 1)))
-                .withMessageContainingAll("'count'", "declare it long");
     }
 }

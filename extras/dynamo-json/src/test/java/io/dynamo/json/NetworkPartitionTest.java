@@ -130,7 +130,7 @@ class NetworkPartitionTest {
     }
 
     @Test
-    void intSum_thatConcurrentUpdatesOverflow_readsAsTheLargestInt_andStaysExact() {
+    void intSum_thatConcurrentUpdatesOverflow_failsTheRead_staysExact_andCanBeDeleted() {
         record Small(@Sum int coins) {}
         cut();
 
@@ -138,8 +138,12 @@ class NetworkPartitionTest {
             cluster.await(records(node, new Small(0)).update("k", s -> new Small(2_000_000_000), ALONE), LIMIT);
         }
 
-        assertThat(merged(new Small(0)).coins).isEqualTo(Integer.MAX_VALUE);
         assertThat(merged(Player.NEW).coins()).isEqualTo(4_000_000_000L);
+        AsyncRecords<Small> small = records("a", new Small(0));
+        assertThat(catchThrowableOfType(DynamoException.class, () -> cluster.await(small.get("k"), LIMIT)))
+                .hasMessageContaining("declare it long");
+        cluster.await(small.delete("k"), LIMIT);
+        assertThat(cluster.await(small.get("k"), LIMIT)).isEmpty();
     }
 
     @Test
