@@ -117,6 +117,7 @@ final class DocumentHistory {
         boolean isWrite = kind == Kind.ADD || kind == Kind.SET;
         boolean writesRoot = isWrite && (renews || !read.document.exists());
         pending = isWrite && renews ? pending.renew("") : pending;
+        pending = changes.size() % 3 == 0 ? pending.markWhole() : pending;
         long shown = ITEMS.stream().mapToLong(read.document::sum).sum();
 
         int writer = random.nextInt(WRITERS);

@@ -3,9 +3,11 @@ package io.dynamo.api.document;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.ReconcilerLaws;
+import io.dynamo.api.WriteId;
 import io.dynamo.api.document.DocumentHistory.Change;
 import io.dynamo.api.document.DocumentHistory.Kind;
 import io.dynamo.api.document.DocumentHistory.State;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -59,6 +61,29 @@ final class DocumentPropertyTest {
                 assertThat(document.exists() || document.children("").isEmpty()).isTrue();
             }
         }
+    }
+
+    @Test
+    void decodedRoots_decideAsTheirDocumentsDo() {
+        int overruled = 0;
+        for (long seed = SEED; seed < SEED + HISTORIES; seed++) {
+            DocumentHistory history = new DocumentHistory(seed, UPDATES, false);
+            Document value = history.any().document();
+            Document cleared = history.any().document().clear().stamp(new WriteId(seed, seed));
+
+            assertThat(root(value).isPutAfter(root(cleared))).isEqualTo(value.isPutAfter(cleared));
+            assertThat(Document.RECONCILER.merge(root(value), root(cleared)).exists())
+                    .isEqualTo(Document.RECONCILER.merge(value, cleared).exists());
+            // However early its clock, a delete wins over the puts that it has seen.
+            assertThat(value.isPutAfter(value.clear().stamp(new WriteId(1, seed))))
+                    .isFalse();
+            overruled += value.isPutAfter(cleared) ? 1 : 0;
+        }
+        assertThat(overruled).isPositive();
+    }
+
+    private static Document root(Document document) {
+        return Document.decodeRoot(ByteBuffer.wrap(Document.CODEC.encode(document)));
     }
 
     private static List<Change> known(DocumentHistory history, State state, Predicate<Change> wanted) {

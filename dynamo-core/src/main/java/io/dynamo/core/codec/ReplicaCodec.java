@@ -263,6 +263,7 @@ final class ReplicaCodec {
                 .setW(put.quorum().w())
                 .setPw(put.quorum().pw())
                 .setDurable(put.quorum().durable())
+                .setAwaitsAll(put.quorum().awaitsAll())
                 .setExpiresAfterMillis(write.expiry().afterMillis())
                 .setExpiresAtMillis(write.expiry().atMillis())
                 .setLifetime(wrap(write.lifetime().encoded()))
@@ -290,7 +291,7 @@ final class ReplicaCodec {
                 in.getStore(),
                 in.getKey().toByteArray(),
                 write,
-                new CoordinatePutRequest.Acks(in.getW(), in.getPw(), in.getDurable()));
+                new CoordinatePutRequest.Acks(in.getW(), in.getPw(), in.getDurable(), in.getAwaitsAll()));
     }
 
     private static Wire.Answer encode(ReplicaAnswer answer) {

@@ -189,7 +189,7 @@ final class ForwardRequest extends CoordinatedRequest {
                         store.name(),
                         key.key(),
                         command.withAttempt(attempt()),
-                        new CoordinatePutRequest.Acks(plan.w(), plan.pw(), plan.durable())));
+                        new CoordinatePutRequest.Acks(plan.w(), plan.pw(), plan.durable(), plan.awaitsAll())));
         if (sent) {
             sendsToCurrent++;
             wakeIn(isLast() ? withBackoff(waitNanos()) : waitNanos());
@@ -217,7 +217,8 @@ final class ForwardRequest extends CoordinatedRequest {
                         ? list.peers()[rank].distanceNanos()
                         : coordinator.routing().distanceNanos());
         Arrays.sort(distances);
-        return to.distanceNanos() + distances[list.capped(Math.max(plan.w(), Math.max(plan.pw(), plan.durable()))) - 1];
+        int awaited = plan.awaitsAll() ? list.n() : Math.max(plan.w(), Math.max(plan.pw(), plan.durable()));
+        return to.distanceNanos() + distances[list.capped(awaited) - 1];
     }
 
     private Attempt attempt() {

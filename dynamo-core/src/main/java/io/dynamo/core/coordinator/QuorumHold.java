@@ -27,7 +27,7 @@ final class QuorumHold {
         MISSING_PRIMARY,
         /** A write relies on fallbacks, and a healthy primary on a fast network has not acknowledged it yet. */
         SLOW_PRIMARY,
-        /** A read has asked more than R replicas, because any one of them may have the only copy of a write. */
+        /** Any replica may have the only copy of a write that a read needs, or may be the next one read after a removal. */
         EXTRA_REPLICA
     }
 
@@ -46,7 +46,7 @@ final class QuorumHold {
         this.retryBaseNanos = retryBaseNanos;
     }
 
-    /** Makes a read wait until the given time for all healthy replicas that it asks. */
+    /** Makes a request wait until the given time for all healthy replicas that it asks. */
     void awaitExtraReplicas(long endNanos) {
         extraReplicaEndNanos = endNanos;
     }

@@ -6,17 +6,19 @@ package io.dynamo.core.coordinator;
  * @param w the number of acknowledgements needed
  * @param pw the number of them that must come from primaries
  * @param durable the number of replicas that must have synced the write to disk
+ * @param awaitsAll whether the write then waits briefly for the other reachable replicas, so that any read finds it
  * @param isForClient whether the caller is a remote client, which can try another node
  */
-public record WritePlan(int w, int pw, int durable, long timeoutNanos, boolean trace, boolean isForClient) {
+public record WritePlan(
+        int w, int pw, int durable, boolean awaitsAll, long timeoutNanos, boolean trace, boolean isForClient) {
 
     /** Creates the plan of a write that no client has sent to this node. */
     public WritePlan(int w, int pw, int durable, long timeoutNanos, boolean trace) {
-        this(w, pw, durable, timeoutNanos, trace, /* isForClient= */ false);
+        this(w, pw, durable, /* awaitsAll= */ false, timeoutNanos, trace, /* isForClient= */ false);
     }
 
     /** Returns the same plan with the time that is left. */
     public WritePlan withTimeout(long leftNanos) {
-        return new WritePlan(w, pw, durable, leftNanos, trace, isForClient);
+        return new WritePlan(w, pw, durable, awaitsAll, leftNanos, trace, isForClient);
     }
 }

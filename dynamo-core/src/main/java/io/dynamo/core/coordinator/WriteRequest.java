@@ -187,6 +187,9 @@ final class WriteRequest extends QuorumRequest {
         if (recorder != null) {
             recorder.sending(all);
         }
+        if (plan.awaitsAll()) {
+            hold.awaitExtraReplicas(resendNanos);
+        }
         start(targetCount());
     }
 

@@ -285,7 +285,7 @@ final class NodeByteStore implements ByteStore {
 
     private CompletableFuture<WriteResult> send(String key, Write write, RequestOptions options, long leftNanos) {
         byte[] keyBytes = encodeKey(key, write);
-        WritePlan plan = resolver.write(options, leftNanos);
+        WritePlan plan = resolver.write(options, leftNanos, write.isRemoval());
         checkWrite(key, write);
         long generation = node.stores().generation(store);
         WriteCommand command = command(generation, keyBytes, write, options);

@@ -57,8 +57,15 @@ final class RequestOptionResolver {
                 Math.max(r, pr), pr, askAll, timeoutNanos, options.trace(), session, isForClient, isPrDefault);
     }
 
-    /** While the cluster moves to a new N or W, a write must satisfy both quorums, so it uses the larger values. */
     WritePlan write(RequestOptions options, long timeoutNanos) {
+        return write(options, timeoutNanos, /* isRemoval= */ false);
+    }
+
+    /**
+     * While the cluster moves to a new N or W, a write must satisfy both quorums, so it uses the larger values. A
+     * removal discards every edit whose read has missed it, so it awaits all replicas unless R and W overlap.
+     */
+    WritePlan write(RequestOptions options, long timeoutNanos, boolean isRemoval) {
         RoutingTable routing = node.routing();
         StoreQuorum now = routing.quorum(store);
         StoreQuorum next = routing.movingQuorum(store);
@@ -73,7 +80,9 @@ final class RequestOptionResolver {
                     "option durable = " + durable + " for store " + store
                             + " cannot be met: this node keeps its data in memory; allowed: 0, or a storage.engine with a disk");
         }
-        return new WritePlan(Math.max(w, pw), pw, durable, timeoutNanos, options.trace(), isForClient);
+        int acks = Math.max(w, pw);
+        boolean awaitsAll = isRemoval && Math.min(now.r(), next.r()) + acks <= n;
+        return new WritePlan(acks, pw, durable, awaitsAll, timeoutNanos, options.trace(), isForClient);
     }
 
     /**

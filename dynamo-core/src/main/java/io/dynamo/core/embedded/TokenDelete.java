@@ -49,6 +49,7 @@ record TokenDelete(NodeCore node, Write delete, Seen seen) {
         // Attempts share their id. Those that make different changes must not share an actor.
         long variant = (lowWatermarkMillis << Integer.SIZE) ^ document.hashCode();
         WriteId stamp = new WriteId(delete.id().epochMillis(), delete.id().random() ^ variant);
-        return delete.leaving(document.clear().stamp(stamp, lowWatermarkMillis, /* previous= */ null));
+        Document cleared = delete.isByKey() ? document.clear().markWhole() : document.clear();
+        return delete.leaving(cleared.stamp(stamp, lowWatermarkMillis, /* previous= */ null));
     }
 }

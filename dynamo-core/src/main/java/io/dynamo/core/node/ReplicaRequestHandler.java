@@ -282,8 +282,10 @@ final class ReplicaRequestHandler {
                 request.quorum().w(),
                 request.quorum().pw(),
                 request.quorum().durable(),
+                request.quorum().awaitsAll(),
                 TimeUnit.MICROSECONDS.toNanos(caller.timeoutMicros()),
-                /* trace= */ false);
+                /* trace= */ false,
+                /* isForClient= */ false);
         CompletableFuture<CoordinatedWrite> result = new CompletableFuture<>();
         if (!coordinator.putForwarded(services.policy(request.store()), key, command, plan, result)) {
             recordAndReply(

@@ -158,8 +158,9 @@ public final class ReplicaProtocol {
          * @param w the number of required acknowledgements
          * @param pw the number of them that must come from primaries, not fallbacks
          * @param durable the number of them that must be synced to disk
+         * @param awaitsAll whether the write then waits briefly for the other reachable replicas
          */
-        public record Acks(int w, int pw, int durable) {
+        public record Acks(int w, int pw, int durable, boolean awaitsAll) {
 
             public Acks {
                 if (w < 1 || pw < 0 || durable < 0) {

@@ -7,6 +7,7 @@ import io.dynamo.api.RequestOptions;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.document.Document;
 import io.dynamo.api.document.Document.Dot;
+import io.dynamo.api.document.DocumentValue;
 import io.dynamo.spi.ByteStore.Attempt;
 import io.dynamo.spi.ByteStore.Siblings;
 import io.dynamo.spi.ByteStore.Write;
@@ -51,6 +52,7 @@ final class Mutation<V> {
     // These two begin with the values of the earlier changes, and advance with each stamp.
     private @Nullable Dot dot;
     private long sinceMillis;
+    private boolean isRemoval;
 
     /**
      * The result of one run of the function.
@@ -69,6 +71,7 @@ final class Mutation<V> {
         this.before = before;
         this.dot = before.dot();
         this.sinceMillis = before.sinceMillis();
+        this.isRemoval = !before.isEmpty() && before.write().isRemoval();
     }
 
     /** Runs the function on {@code current}, which is the decoded read with the earlier changes applied. */
@@ -81,13 +84,19 @@ final class Mutation<V> {
         Optional<Document> cleared = current.history().map(Document::clear);
         Optional<V> value = DecodedRead.withDocument(
                 returned, document -> stamp(cleared.map(document::after).orElse(document), id));
-        byte[] encoded = value.map(writer.store::encode).orElse(null);
+        // A document without a root reads as a missing key, so it is stored as a delete.
+        Document rootless = value.orElse(null) instanceof DocumentValue<?> held
+                        && !held.document().exists()
+                ? held.document()
+                : null;
+        byte[] encoded =
+                rootless != null ? null : value.map(writer.store::encode).orElse(null);
         if (isAlreadyStored(current.siblings(), encoded)) {
             return new Result<>(value, encoded, before, /* isNoOp= */ true);
         }
 
-        boolean deletesDocument = value.isEmpty() && cleared.isPresent();
-        byte[] tombstoneMetadata = deletesDocument ? Document.CODEC.encode(stamp(cleared.get(), id)) : null;
+        Document deleted = value.isEmpty() && cleared.isPresent() ? stamp(cleared.get(), id) : rootless;
+        byte[] tombstoneMetadata = deleted == null ? null : Document.CODEC.encode(deleted);
         Write write = new Write(
                 encoded,
                 before.read().context(),
@@ -96,7 +105,8 @@ final class Mutation<V> {
                 Attempt.FIRST,
                 sinceMillis,
                 tombstoneMetadata,
-                /* isByKey= */ encoded == null);
+                /* isByKey= */ encoded == null,
+                isRemoval);
         return new Result<>(value, encoded, new Changes(before.read(), write, dot), /* isNoOp= */ false);
     }
 
@@ -104,6 +114,7 @@ final class Mutation<V> {
         Dot previous = dot != null ? dot : writer.lastDots.lastDot(key);
         Document.Stamped stamped = document.stamp(id, before.read().lowWatermarkMillis(), previous);
         dot = stamped.dot();
+        isRemoval |= stamped.removesParent();
         if (stamped.sinceMillis() != UNSTAMPED) {
             sinceMillis =
                     sinceMillis == UNSTAMPED ? stamped.sinceMillis() : Math.min(sinceMillis, stamped.sinceMillis());

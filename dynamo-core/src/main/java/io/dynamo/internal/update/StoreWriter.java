@@ -210,8 +210,9 @@ public final class StoreWriter<V> {
                     boolean isInTurn = operation instanceof QueuedOperation;
                     Document.Dot previous = isInTurn ? lastDots.lastDot(operation.key) : null;
                     // A retry may have read newer versions, which makes it another change. So the stamp gets a new id.
-                    Document.Stamped cleared =
-                            seen.clear().stamp(store.environment().newWriteId(), lowWatermarkMillis, previous);
+                    // A delete by key is a new call even if the key is gone, and so wins over an earlier put.
+                    Document.Stamped cleared = (isInTurn ? seen.clear().markWhole() : seen.clear())
+                            .stamp(store.environment().newWriteId(), lowWatermarkMillis, previous);
                     if (isInTurn) {
                         lastDots.replaceDot(operation.key, previous, cleared.dot());
                     }

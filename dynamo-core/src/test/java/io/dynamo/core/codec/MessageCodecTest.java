@@ -173,7 +173,7 @@ class MessageCodecTest {
                             null,
                             Lifetime.UNKNOWN,
                             0),
-                    new CoordinatePutRequest.Acks(2, 1, 0)));
+                    new CoordinatePutRequest.Acks(2, 1, 0, true)));
         }
         for (CoordinatePutResponse.Failure failure : CoordinatePutResponse.Failure.values()) {
             if (failure != CoordinatePutResponse.Failure.NO_ROOM) {
@@ -363,7 +363,7 @@ class MessageCodecTest {
                         null,
                         Lifetime.UNKNOWN,
                         0),
-                new CoordinatePutRequest.Acks(2, 1, 0));
+                new CoordinatePutRequest.Acks(2, 1, 0, true));
     }
 
     private static List<Message> ofThoseWhoAreBehind() {

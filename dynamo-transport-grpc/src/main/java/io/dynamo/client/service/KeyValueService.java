@@ -143,7 +143,16 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
     static Write toWrite(PutRequest put, RequestOptions options, WriteId id, Attempt attempt) {
         Context seen = ApiMapper.context(put.getSeen());
         long sinceMillis = put.getOptions().getSinceMillis();
-        return new Write(put.getValue().toByteArray(), seen, options.expiry(), id, attempt, sinceMillis, null);
+        return new Write(
+                put.getValue().toByteArray(),
+                seen,
+                options.expiry(),
+                id,
+                attempt,
+                sinceMillis,
+                null,
+                /* isByKey= */ false,
+                put.getIsRemoval());
     }
 
     @Override
@@ -159,7 +168,8 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
                     attempt(request.getName(), identity),
                     request.getOptions().getSinceMillis(),
                     ApiMapper.tombstoneMetadata(request.getTombstoneMetadata()),
-                    request.getByKey());
+                    request.getByKey(),
+                    /* isRemoval= */ false);
             return store.write(request.getKey(), delete, options, call.leftNanos(store.timeoutNanos(options, true)));
         });
     }

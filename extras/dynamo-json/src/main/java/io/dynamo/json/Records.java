@@ -39,7 +39,8 @@ import java.util.stream.Stream;
  * decide the rest:
  *
  * <ol>
- *   <li><b>Deleting a record wins over editing it.</b> This also applies to removing a nested record.
+ *   <li><b>Deleting a record wins over editing it.</b> This also applies to removing a nested record. Between a
+ *       delete and a {@link #put}, the later call wins.
  *   <li><b>A collection keeps concurrent additions</b>, even if it is emptied, or removed from its map.
  *   <li><b>{@link #update} stores what the function did, and {@link #put} stores a state.</b> Each insert and each
  *       increment of a {@link Sum} in an update counts, whereas any number of equal puts count once.
@@ -159,9 +160,11 @@ public final class Records<R extends Record> {
     /**
      * Stores a record. Only the parts that differ from the stored record are written, and fields that this class does
      * not declare are preserved. A {@link Sum} is set rather than incremented: the later of two puts wins, and a
-     * concurrent update adds to it.
+     * concurrent update adds to it. A put wins over an earlier delete that it has not seen, so it writes its time
+     * even if no field differs.
      *
-     * <p>A put also repairs a stored record that a constructor rejects, which can result from concurrent changes.
+     * <p>A put also repairs a record that a constructor rejects, or whose sum has overflowed. Both can result from
+     * concurrent changes.
      *
      * @throws ValueException if the stored record has an unknown enum constant or subtype, or a field of another type.
      *     Another release may have written it; to replace it, delete it first
@@ -194,8 +197,8 @@ public final class Records<R extends Record> {
     }
 
     /**
-     * Deletes a record. The delete wins over a concurrent update or put, unless that call has found no record and
-     * created one. To empty a record but keep concurrent additions, clear its collections in an {@link #update}.
+     * Deletes a record. The delete wins over a concurrent update, and over an earlier put, unless that call has found no
+     * record and created one. To empty a record but keep concurrent additions, clear its collections in an {@link #update}.
      *
      * @throws QuorumException if too few replicas respond in time, or no primary replica responds; see
      *     {@link Store#delete(String, Option...)}

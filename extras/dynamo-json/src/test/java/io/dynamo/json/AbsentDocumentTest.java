@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -34,7 +35,7 @@ class AbsentDocumentTest {
 
     /** The ways in which a stored record loses its root while its key still has a value. */
     enum Loss {
-        UPDATE_TO_EMPTY(test -> test.documents.update(KEY, old -> Optional.of(Document.EMPTY))),
+        PUT_OF_AN_EMPTY_DOCUMENT(test -> test.documents.put(KEY, Document.EMPTY)),
         DELETE_BESIDE_AN_EDIT(test -> test.notes.update(KEY, old -> {
             test.documents.delete(KEY);
             return new Note("edited");
@@ -56,6 +57,18 @@ class AbsentDocumentTest {
         Context seen = read.context();
         documents.put(KEY, Document.RECONCILER.merge(second, stamped(first.clear(), 2)), seen);
         documents.put(KEY, Document.RECONCILER.merge(first, stamped(second.clear(), 3)), seen);
+    }
+
+    @Test
+    void update_thatLeavesNoRoot_isADelete() {
+        notes.put(KEY, NOTE);
+        notes.update(KEY, old -> {
+            documents.update(KEY, same -> Optional.of(Document.EMPTY));
+            assertThat(documents.keys()).isEmpty();
+            return new Note("edited");
+        });
+
+        assertThat(notes.get(KEY)).isEmpty();
     }
 
     private Document stamped(Document changed, int writer) {

@@ -54,7 +54,7 @@ class ListLifecycleTest {
     }
 
     @Test
-    void watch_reportsAnAppendAMoveAndADelete_butNoEqualPut() {
+    void watch_reportsAPutAnAppendAMoveAndADelete() {
         List<String> seen = new ArrayList<>();
         a.put("k", FULL);
         Watch watch = b.watch(
@@ -71,6 +71,6 @@ class ListLifecycleTest {
         }
         watch.close();
 
-        assertThat(seen).containsExactly("yx", "yxz", "zyx", "none");
+        assertThat(seen).containsExactly("yx", "yx", "yxz", "zyx", "none");
     }
 }

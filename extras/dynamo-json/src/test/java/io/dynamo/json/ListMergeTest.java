@@ -101,7 +101,7 @@ class ListMergeTest {
         Document first = writers.put(start, NEW, x);
         Document second = writers.put(start, NEW, new Board(List.of("y"), read(start).tasks, List.of()));
 
-        assertThat(writers.put(first, NEW, x)).isEqualTo(first);
+        assertThat(writers.put(first, NEW, x).node("")).isEqualTo(first.node(""));
         assertThat(read(merge(first, second))).isEqualTo(new Board(List.of("x", "y"), x.tasks, List.of()));
         assertThat(read(merge(first, writers.put(start, NEW, x)))).isEqualTo(x);
     }

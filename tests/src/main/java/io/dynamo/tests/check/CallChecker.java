@@ -17,7 +17,8 @@ import java.util.stream.Stream;
  *
  * <ul>
  *   <li>I1, I6: an acknowledged write is found, until a delete or put removes it or the whole key expires.
- *       An edit of a record also loses to a delete that it has not seen. An add to a counter never does.
+ *       An edit of a record also loses to a delete that it has not seen. An add to a counter never does,
+ *       and neither does a later put.
  *   <li>I2, I8: nothing is found that was not written, or was refused.
  *   <li>I3: each add counts once, and any number of puts set a sum once.
  *   <li>I5: a delete or put removes the earlier writes for good, and so does expiry.
@@ -59,6 +60,9 @@ public final class CallChecker {
 
         /** Returns whether two coordinators executed the put of a plain value. */
         boolean wasExecutedTwice(long mark);
+
+        /** Returns the largest difference between two clocks. */
+        long skewNanosMax();
 
         /** Returns the faults that have destroyed data since a time. */
         List<DataLoss> lossesSince(long nanos);
@@ -168,12 +172,41 @@ public final class CallChecker {
             previous = lost;
             for (CallEvent write : calls) {
                 if ((write.adds & ~lost) != 0
-                        && (removals(read, write, write.adds).anyMatch(CallEvent::isDelete) || mayEdit(write, lost))) {
+                        && (removals(read, write, write.adds).anyMatch(CallEvent::isDelete)
+                                || (mayEdit(write, lost) && !isPutAfterAllDeletes(write, read)))) {
                     lost |= write.adds;
                 }
             }
         }
         return lost;
+    }
+
+    private boolean isPutAfterAllDeletes(CallEvent put, CallEvent read) {
+        return put.isPut()
+                && calls.stream()
+                        .filter(call -> call.isDelete() && call.outcome != Outcome.NOT_APPLIED)
+                        .allMatch(delete -> delete.beganNanos > read.endedNanos || isEarlierOnAllClocks(delete, put));
+    }
+
+    private boolean isEarlierOnAllClocks(CallEvent call, CallEvent other) {
+        return call.outcome == Outcome.OK && other.beganNanos - call.endedNanos > evidence.skewNanosMax();
+    }
+
+    /** Returns the puts that may have missed a delete of the record, and be later than it. */
+    private Stream<CallEvent> overrulingPuts(CallEvent delete, CallEvent read) {
+        return calls.stream()
+                .filter(put -> isRecord && delete.isDelete() && put.isPut() && put.outcome != Outcome.NOT_APPLIED)
+                .filter(put -> put.beganNanos <= read.endedNanos && !isEarlierOnAllClocks(put, delete))
+                .filter(put -> !delete.isAcknowledgedBefore(put)
+                        || !put.mustSee(delete, 0)
+                        || isReadAfterDataLoss(delete, put));
+    }
+
+    /** A put that overrules a delete keeps the fields that its class lacks, and the writes that it has not seen. */
+    private boolean isKeptBesideDelete(CallEvent delete, CallEvent read, CallEvent write, long mark) {
+        return exemptions.applies(
+                Exemption.PUT_OVERRULES_DELETE,
+                overrulingPuts(delete, read).anyMatch(put -> (put.removes & mark) == 0 || !put.mustSee(write, mark)));
     }
 
     /** Returns whether a write may have found a record, and only these marks in it. Otherwise it has created one. */
@@ -207,6 +240,7 @@ public final class CallChecker {
                         loss -> loss.isBeyondW && (loss.removed & mark) == 0)
                 && !isExempt(Exemption.ACCEPTED_SNAPSHOT, removal, read, loss -> (loss.restored & mark) != 0)
                 && !exemptions.applies(Exemption.EXECUTED_TWICE, evidence.wasExecutedTwice(mark))
+                && !isKeptBesideDelete(removal, read, write, mark)
                 && !hasExpired(removal, read, mark)
                 && !isExtendedBesideDelete(removal, read, mark)
                 && !isExtendedBesidePut(removal, read, mark)
@@ -339,6 +373,7 @@ public final class CallChecker {
     private boolean mayReturn(CallEvent read, CallEvent write, long mark, long news) {
         return evidence.mayBeExtended(mark, read.endedNanos)
                 || calls.stream().anyMatch(removal -> (removal.removes & mark) != 0 && hasExpired(removal, read, mark))
+                || calls.stream().anyMatch(delete -> isKeptBesideDelete(delete, read, write, mark))
                 || exemptions.applies(
                         Exemption.EDIT_OF_RECREATED_RECORD,
                         news != 0 && mayEdit(write, lostToDeletes(read) & ~write.adds));

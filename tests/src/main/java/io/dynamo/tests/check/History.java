@@ -33,7 +33,7 @@ public final class History {
     private final List<Absence> absences = new ArrayList<>();
     private final List<Timeline.Line> happenings = new ArrayList<>();
     private final TreeMap<String, Rules> rules = new TreeMap<>();
-    long skewNanosMax = Long.MAX_VALUE;
+    public long skewNanosMax = Long.MAX_VALUE;
     private Duration writeIdRetention = Duration.ofDays(365);
 
     /**

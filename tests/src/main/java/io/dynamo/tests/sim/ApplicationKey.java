@@ -193,6 +193,11 @@ final class ApplicationKey implements CallChecker.Evidence {
     }
 
     @Override
+    public long skewNanosMax() {
+        return checker.history.skewNanosMax;
+    }
+
+    @Override
     public boolean wasExecutedTwice(long mark) {
         return isPlain && versionsWith(mark).count() > 1;
     }

@@ -278,9 +278,35 @@ class CallCheckerTest implements CallChecker.Evidence {
         createRecord();
         delete();
         call(SLOPPY, 0).writes(12, 0).returned(record(5));
-        call(ONE_PRIMARY, 0).writes(16, CallEvent.ITEMS);
         call(CONVERGED, 0).returned(Content.NONE);
         assertViolations();
+    }
+
+    @Test
+    void putThatHasMissedAnEarlierDelete_mustStay() {
+        createRecord();
+        delete();
+        call(ONE_PRIMARY, 0).writes(4, CallEvent.ITEMS);
+        call(CONVERGED, 0).returned(Content.NONE);
+
+        assertViolations("I1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, ONE_PRIMARY, 0", "true, MAJORITY, 1", "false, ONE_PRIMARY, 1"})
+    void deletedField_returnsOnlyWithALaterPutThatHasMissedTheDelete(
+            boolean isLater, Consistency ofPut, int violations) {
+        createRecord();
+        if (isLater) {
+            delete();
+        }
+        call(ofPut, 3).writes(4, CallEvent.ITEMS);
+        if (!isLater) {
+            delete();
+        }
+        call(CONVERGED, 0).returned(new Content(4, 1, CallChecker.BALANCE));
+
+        assertThat(checker.check()).hasSize(violations);
     }
 
     @Test
@@ -368,6 +394,11 @@ class CallCheckerTest implements CallChecker.Evidence {
     @Override
     public boolean wasLiveOnSomeClock(long mark, long notifiedNanos) {
         return isLiveOnSomeClock;
+    }
+
+    @Override
+    public long skewNanosMax() {
+        return 0;
     }
 
     @Override

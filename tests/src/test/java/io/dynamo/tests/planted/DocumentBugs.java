@@ -21,7 +21,7 @@ final class DocumentBugs {
                     .in("Document", "previous != null && canReuseActor(", "false && canReuseActor("),
             named("a writer of a document keeps an actor from below the low watermark")
                     .in("Document", "previous.millis >= lowWatermarkMillis && ", "")
-                    .in("Document", "draft.finish(), from.millis)", "draft.finish(), millis)")
+                    .in("Document", "draft.finish(), from.millis,", "draft.finish(), millis,")
                     .failsTest("LowWatermarkTest", "add_onACopyThatMissedCompaction_countsOnce"),
             named("a coalesced write has the stamp of its last change")
                     .in("update/Mutation", "before.sinceMillis()", "UNSTAMPED")

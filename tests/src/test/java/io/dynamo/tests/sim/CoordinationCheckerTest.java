@@ -141,7 +141,7 @@ class CoordinationCheckerTest {
                                 null,
                                 Lifetime.UNKNOWN,
                                 0),
-                        new CoordinatePutRequest.Acks(2, 0, 0)),
+                        new CoordinatePutRequest.Acks(2, 0, 0, false)),
                 "k");
     }
 }
