@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoConfig;
+import io.dynamo.api.Option;
 import io.dynamo.api.Store;
 import io.dynamo.api.Watch;
 import io.dynamo.api.WriteId;
@@ -114,6 +115,28 @@ class AbsentDocumentTest {
         cluster.run(PAUSE);
         assertThat(documents.keys()).containsExactly(OTHER);
         assertThat(cluster.await(documents.async().keys(), PAUSE)).containsExactly(OTHER);
+    }
+
+    @Test
+    void keys_ofAGroupOfSeveralPages_omitDeletedAndExpiredRecords() {
+        List<String> kept = new ArrayList<>();
+        for (int i = 0; i < 300; i++) {
+            String key = "{g}" + i;
+            notes.put(key, NOTE);
+            Runnable other = switch (i % 3) {
+                case 0 -> () -> documents.delete(key);
+                case 1 -> () -> documents.update(key, old -> old, Option.expiresAfter(PAUSE));
+                default -> () -> kept.add(key);
+            };
+            notes.update(key, old -> {
+                other.run();
+                return new Note("edited");
+            });
+        }
+        cluster.run(PAUSE.multipliedBy(2));
+
+        assertThat(documents.keys()).containsExactlyInAnyOrderElementsOf(kept);
+        assertThat(notes.scan("{g}").map(Map.Entry::getKey)).containsExactlyInAnyOrderElementsOf(kept);
     }
 
     @ParameterizedTest
