@@ -212,6 +212,7 @@ final class MembershipCodec {
                 .setWallMillis(heartbeat.wallMillis())
                 .setLowWatermarkMillis(heartbeat.lowWatermark().millis())
                 .setLowWatermarkMayRise(heartbeat.lowWatermark().mayRise())
+                .addAllHandoffTargets(heartbeat.handoffTargets())
                 .setStoresDigest(heartbeat.stores().digest());
         heartbeat
                 .stores()
@@ -255,7 +256,8 @@ final class MembershipCodec {
                 in.getWallMillis(),
                 in.getHost().isEmpty() ? null : address(in.getHost(), in.getPort()),
                 new Heartbeat.Definitions(in.getStoresDigest(), decode(in.getStoresList())),
-                new Heartbeat.Watermark(in.getLowWatermarkMillis(), in.getLowWatermarkMayRise()));
+                new Heartbeat.Watermark(in.getLowWatermarkMillis(), in.getLowWatermarkMayRise()),
+                List.copyOf(in.getHandoffTargetsList()));
     }
 
     private static StorageState decodeStorageState(int index) {

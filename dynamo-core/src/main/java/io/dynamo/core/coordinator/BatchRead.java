@@ -52,6 +52,9 @@ final class BatchRead extends BatchRequest<Optional<CoordinatedRead>> {
             // Skips a staged record: a client must not see a version that may be lost.
             if (isBatchable(key)
                     && !coordinator.replica().isStaged(key)
+                    && coordinator
+                            .writeHolders(store.name(), key.partition(), required)
+                            .isEmpty()
                     && coordinator.writableNodesToRead(store.name(), key.partition(), required) == 0) {
                 addIfEligible(key);
             }

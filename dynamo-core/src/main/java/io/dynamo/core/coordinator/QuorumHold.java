@@ -1,6 +1,8 @@
 package io.dynamo.core.coordinator;
 
 import io.dynamo.core.peer.Peer;
+import java.util.Arrays;
+import java.util.List;
 
 /**
  * Decides whether a request that has met its {@link Quorum} waits for further answers before it succeeds, so that reads
@@ -19,6 +21,12 @@ final class QuorumHold {
     /** How often a request that waits for primaries checks whether their links have returned. */
     private static final long RELINK_CHECK_NANOS = 20_000_000;
 
+    /** How long a read waits for a nearby holder that seems to be down, or whose answer is probably redundant. */
+    private static final long HOLDER_NANOS = 50_000_000;
+
+    /** A node notices a silent member within this time: a heartbeat interval, its allowed delay, and one round. */
+    private static final long NOTICE_NANOS = 1_400_000_000;
+
     /** Why a met quorum is held. */
     enum Reason {
         /** It is not held. */
@@ -28,7 +36,11 @@ final class QuorumHold {
         /** A write relies on fallbacks, and a healthy primary on a fast network has not acknowledged it yet. */
         SLOW_PRIMARY,
         /** Any replica may have the only copy of a write that a read needs, or may be the next one read after a removal. */
-        EXTRA_REPLICA
+        EXTRA_REPLICA,
+        /** A read has asked the {@link WriteHolders}, and some of them may still answer. */
+        HOLDER,
+        /** A write relies on fallbacks because of an outage that other coordinators may not have noticed yet. */
+        NEW_OUTAGE
     }
 
     private final Coordinator coordinator;
@@ -38,6 +50,9 @@ final class QuorumHold {
     // 0 until the request first has to wait for a missing primary.
     private long missingPrimaryEndNanos;
     private long extraReplicaEndNanos;
+    private boolean awaitsHolders;
+    // 0 until a write first has to wait because of a new outage.
+    private long noticeEndNanos;
 
     QuorumHold(Coordinator coordinator, Quorum quorum, long timeoutNanos, long retryBaseNanos) {
         this.coordinator = coordinator;
@@ -49,6 +64,15 @@ final class QuorumHold {
     /** Makes a request wait until the given time for all healthy replicas that it asks. */
     void awaitExtraReplicas(long endNanos) {
         extraReplicaEndNanos = endNanos;
+    }
+
+    /** Makes a read wait for the nodes that it asks, because some of them may hold writes that the others lack. */
+    void awaitHolders() {
+        awaitsHolders = true;
+    }
+
+    boolean awaitsHolders() {
+        return awaitsHolders;
     }
 
     /** Returns why the met quorum must not succeed yet. {@code resendNanos} is the request's resend interval. */
@@ -68,6 +92,15 @@ final class QuorumHold {
             if (quorum.awaitsHealthyPrimary() && elapsedNanos < slowPrimaryEndNanos()) {
                 return Reason.SLOW_PRIMARY;
             }
+            if (quorum.isWrite() && noticeEndNanos == 0) {
+                noticeEndNanos = noticeEndNanos(elapsedNanos);
+            }
+            if (elapsedNanos < noticeEndNanos) {
+                return Reason.NEW_OUTAGE;
+            }
+        }
+        if (awaitsHolders && elapsedNanos < holderEndNanos(elapsedNanos)) {
+            return Reason.HOLDER;
         }
         return elapsedNanos < extraReplicaEndNanos && quorum.awaitsHealthyReplica()
                 ? Reason.EXTRA_REPLICA
@@ -79,11 +112,70 @@ final class QuorumHold {
         return missingPrimaryEndNanos > 0;
     }
 
+    /** Returns whether the write has been held for a new outage, now or earlier. */
+    boolean hasAwaitedNotice() {
+        return noticeEndNanos > 0;
+    }
+
     /** Returns when {@link #reason} may change without another answer; the timeout if it cannot. */
     long nextCheckNanos(long elapsedNanos) {
         long endNanos = Math.max(slowPrimaryEndNanos(), extraReplicaEndNanos);
         long nextNanos = endNanos > elapsedNanos ? endNanos : timeoutNanos;
-        return hasAwaitedPrimary() ? Math.min(nextNanos, elapsedNanos + RELINK_CHECK_NANOS) : nextNanos;
+        return hasAwaitedPrimary() || awaitsHolders || hasAwaitedNotice()
+                ? Math.min(nextNanos, elapsedNanos + RELINK_CHECK_NANOS)
+                : nextNanos;
+    }
+
+    /**
+     * A write has two copies by default. So the read fails rather than miss two nodes that are working, and waits longer
+     * for a single one only if the other copy may be out of reach.
+     */
+    private long holderEndNanos(long elapsedNanos) {
+        if (!quorum.isPending()) {
+            return 0;
+        }
+        long nowNanos = coordinator.runtime().nanoTime();
+        long working = quorum.calls().stream()
+                .filter(call -> call.isOpen() && isWorking(call.peer, nowNanos, elapsedNanos))
+                .count();
+        if (working > 1 && quorum.requiredPrimaries() > 0) {
+            return timeoutNanos;
+        }
+        boolean isAnyOutOfReach =
+                quorum.calls().stream().filter(call -> !call.isOk()).count() > 1
+                        || !Arrays.stream(quorum.firstList().peers()).allMatch(Peer::isLinked);
+        long longNanos = timeoutNanos / MISSING_PRIMARY_DIVISOR;
+        return working > 0 && isAnyOutOfReach
+                ? longNanos
+                : Math.min(longNanos, HOLDER_NANOS + quorum.longest(ReplicaCall::isOpen, Peer::distanceNanos));
+    }
+
+    /** Returns whether a node is healthy, or has begun to answer other requests. */
+    private static boolean isWorking(Peer peer, long nowNanos, long elapsedNanos) {
+        return peer.isSelf()
+                || (peer.isLinked()
+                        && ((peer.isUp() && peer.isHeartbeatOnTime())
+                                || peer.unresponsiveNanos(nowNanos)
+                                        < Math.min(elapsedNanos - HOLDER_NANOS / 2, QuorumRequest.FAILOVER_NANOS)));
+    }
+
+    /**
+     * Returns when all nodes will have noticed the outage, if several primaries lack the write and one has only just
+     * fallen silent; else 0. If the outage ended sooner, they would answer reads unaware that they may have missed a write.
+     */
+    private long noticeEndNanos(long elapsedNanos) {
+        long nowNanos = coordinator.runtime().nanoTime();
+        List<Peer> lacking = quorum.unansweredPrimaries().toList();
+        long waitNanos = 0;
+        for (Peer primary : lacking) {
+            long silentNanos = primary.unresponsiveNanos(nowNanos);
+            if (primary.isLinked()
+                    && silentNanos > elapsedNanos / 2
+                    && !coordinator.storageOf(primary).delaysWrites()) {
+                waitNanos = Math.max(waitNanos, NOTICE_NANOS + primary.longestTripNanos() - silentNanos);
+            }
+        }
+        return lacking.size() > 1 && waitNanos > 0 ? Math.min(timeoutNanos / 2, elapsedNanos + waitNanos) : 0;
     }
 
     private boolean mayAnswerSoon(Peer primary, long resendNanos) {

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  *       replaced once by the next node of the plan (a sloppy quorum, §4.6). A slow replica is also sent the request
  *       again, and its late answer counts ({@link #resendDueNanos}).
  *   <li>Shortfall: all answers are in, but do not suffice ({@link #askMore}).
+ *   <li>Outage: a read also asks the nodes that may hold writes for its primaries ({@link #startRead}).
  *   <li>Ring change: if the primaries have changed when the {@link Quorum} is met, the new ones are asked too.
  *   <li>A returning link: a request that is late or held asks the primaries that were disconnected at first.
  *   <li>Polling: replicas that have answered or refused are asked again while that may help ({@link #pollDueNanos}).
@@ -169,7 +170,7 @@ abstract class QuorumRequest extends CoordinatedRequest {
 
     /**
      * Starts a read. If some of its first replicas have rejected writes, it also asks the nodes that those writes went
-     * to instead, and briefly waits for all of them.
+     * to instead, and briefly waits for all of them. After an outage, it asks the {@link WriteHolders}.
      */
     final void startRead(int howMany, int partition) {
         int writable = coordinator.writableNodesToRead(store.name(), partition, quorum.required());
@@ -179,7 +180,16 @@ abstract class QuorumRequest extends CoordinatedRequest {
             deferEvaluation(() -> asked.forEach(this::ask));
             nextIndex = Math.min(asked.size(), targetCount);
         }
-        start(howMany - calls.size());
+        List<Peer> holders = coordinator.writeHolders(store.name(), partition, quorum.required());
+        if (!holders.isEmpty()) {
+            hold.awaitHolders();
+            deferEvaluation(
+                    () -> Arrays.stream(replicaPlan).filter(holders::contains).forEach(this::ask));
+            while (nextIndex < targetCount && quorum.callTo(replicaPlan[nextIndex]) != null) {
+                nextIndex++;
+            }
+        }
+        start(howMany - (holders.isEmpty() ? calls.size() : nextIndex));
     }
 
     @Override
@@ -204,6 +214,12 @@ abstract class QuorumRequest extends CoordinatedRequest {
                         STATE_MISMATCH_DELAY_NANOS - resendNanos,
                         coordinator.runtime().nanoTime());
                 scheduleWake();
+                return;
+            }
+            if (rejection.reason() == Rejection.Reason.OVERLOADED
+                    && state == State.AWAITING_QUORUM
+                    && hold.awaitsHolders()) {
+                // The call stays open, and is resent.
                 return;
             }
             call.isRecovering = rejection.reason() == Rejection.Reason.RECOVERING;
@@ -271,7 +287,9 @@ abstract class QuorumRequest extends CoordinatedRequest {
             askNext();
         }
         // A fallback's answer may count only once a primary whose link has returned is asked too.
-        if (hold.hasAwaitedPrimary() || (nowNanos >= lateNanos() && quorum.anyCall(call -> !call.isPrimary))) {
+        if (hold.hasAwaitedPrimary()
+                || hold.hasAwaitedNotice()
+                || (nowNanos >= lateNanos() && quorum.anyCall(call -> !call.isPrimary))) {
             askRelinkedPrimaries();
         }
         resendAndFailOver(nowNanos);
@@ -280,6 +298,7 @@ abstract class QuorumRequest extends CoordinatedRequest {
     /** Sends the overdue calls again, and asks a further replica for each that is overdue for the first time. */
     private void resendAndFailOver(long nowNanos) {
         int newlyOverdue = 0;
+        boolean isAnyResent = false;
         for (ReplicaCall call : calls) {
             if (nowNanos >= resendDueNanos(call)) {
                 newlyOverdue += call.isOverdue ? 0 : 1;
@@ -292,13 +311,18 @@ abstract class QuorumRequest extends CoordinatedRequest {
                 call.askedNanos = nowNanos;
                 call.peer.recordRequest(nowNanos);
                 recordSendReason("again");
+                isAnyResent = true;
                 send(call);
             }
         }
-        for (; newlyOverdue > 0; newlyOverdue--) {
+        // No other node can replace a holder, and asking more of them would add to an overload.
+        for (; newlyOverdue > 0 && !(hold.awaitsHolders() && quorum.isMet()); newlyOverdue--) {
             askNext();
         }
-        resendNanos = hold.hasAwaitedPrimary() ? resendNanos : withBackoff(resendNanos);
+        // A held request wakes often, which must not postpone its resends.
+        boolean keepsInterval =
+                hold.hasAwaitedPrimary() || hold.hasAwaitedNotice() || (hold.awaitsHolders() && !isAnyResent);
+        resendNanos = keepsInterval ? resendNanos : withBackoff(resendNanos);
     }
 
     /** Returns when the request is late, so that the quorum may give up a single silent primary. */
@@ -459,7 +483,7 @@ abstract class QuorumRequest extends CoordinatedRequest {
             boolean isMet = quorum.isMet();
             Reason held = isMet ? hold.reason(elapsedNanos(), resendNanos) : Reason.NONE;
             // The other reasons wait for open calls, but a missing primary may not even be connected yet.
-            if (held == Reason.MISSING_PRIMARY) {
+            if (held == Reason.MISSING_PRIMARY || held == Reason.NEW_OUTAGE) {
                 scheduleWake();
                 return;
             } else if (isMet && areAnswersSufficient() && held == Reason.NONE && !askNewPrimaries()) {

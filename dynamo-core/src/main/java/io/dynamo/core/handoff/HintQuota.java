@@ -81,6 +81,16 @@ public final class HintQuota {
                         .anyMatch(waiting -> waiting.count() > 0 && waiting.oldestMillis() <= untilMillis);
     }
 
+    /** Returns whether there are hints for a node, or may be some that are not counted yet. */
+    public boolean mayHaveHintsFor(String target) {
+        return lanes.stream()
+                .anyMatch(lane -> !lane.isComplete() || lane.waitingFor(target).count() > 0);
+    }
+
+    public boolean hasMissedWritesFor(String target) {
+        return missedWrites.countFor(target) > 0;
+    }
+
     /** Returns whether there are hints, or may be some from before the last start that are not counted yet. */
     public boolean mayHaveAny() {
         return lanes.stream().anyMatch(HintCounters::mayHaveAny);

@@ -31,4 +31,10 @@ public interface Lanes {
      * @param done called when those records are deleted
      */
     void applyOwnership(boolean deletesLost, Runnable done);
+
+    /** Returns whether this node has hints for a member, or may have some that are not counted yet. */
+    boolean mayHaveHintsFor(String member);
+
+    /** Returns whether this node has yet to deliver writes that a member has missed. */
+    boolean hasMissedWritesFor(String member);
 }

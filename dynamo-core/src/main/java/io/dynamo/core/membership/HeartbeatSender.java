@@ -17,7 +17,6 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.BooleanSupplier;
@@ -30,6 +29,7 @@ import java.util.function.DoubleSupplier;
 final class HeartbeatSender {
 
     private final NodeServices services;
+    private final PeerLink self;
     private final long incarnationId;
     private final List<Heartbeat.Setting> sharedSettings;
     private final StaleDiskDetector staleDiskDetector;
@@ -45,11 +45,13 @@ final class HeartbeatSender {
 
     HeartbeatSender(
             NodeServices services,
+            PeerLink self,
             long incarnationId,
             List<Heartbeat.Setting> sharedSettings,
             StaleDiskDetector staleDiskDetector,
             ClusterStateService states) {
         this.states = states;
+        this.self = self;
         this.services = services;
         this.incarnationId = incarnationId;
         this.sharedSettings = sharedSettings;
@@ -68,6 +70,10 @@ final class HeartbeatSender {
     /** Returns whether a member, which may be this node, reports that it has data to recover or hand off. */
     boolean reportsCatchingUp(PeerLink link) {
         return link.isSelf() ? isCatchingUp.getAsBoolean() : link.isLinked() && link.isCatchingUp();
+    }
+
+    long lastNumber() {
+        return lastNumber.get();
     }
 
     /** Records the time for the next heartbeat number, from which {@link #isTooOld} bounds the age of frames. */
@@ -136,7 +142,7 @@ final class HeartbeatSender {
      * without the refusal they would suspect a network fault.
      */
     void refuseForeignMembers(Map<String, PeerLink> links) {
-        PeerLink self = Objects.requireNonNull(links.get(services.id()));
+
         for (ClusterState.Member member : states.foreignMembers()) {
             if (!links.containsKey(member.id()) && member.standing() != ClusterState.Standing.REMOVED) {
                 Verdict verdict = Verdict.refused("it belongs to another cluster");
@@ -189,7 +195,8 @@ final class HeartbeatSender {
                 services.runtime().wallMillis(),
                 states.ownAddress(),
                 new Heartbeat.Definitions(services.stores().digest(), definitions),
-                new Heartbeat.Watermark(services.lowWatermark().storedMillis(), canReadAll));
+                new Heartbeat.Watermark(services.lowWatermark().storedMillis(), canReadAll),
+                self.handoffTargets());
     }
 
     /** Sends an extra heartbeat once all links are up, so that a new cluster is ready before the next periodic one. */

@@ -38,6 +38,7 @@ public final class MembershipProtocol {
      * @param wallMillis the time on the sender's wall clock
      * @param address the address at which others reach the sender; null if the known address still applies
      * @param stores the store definitions that the sender knows
+     * @param handoffTargets the ids of the members that lack writes which the sender has yet to hand off
      */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
     public record Heartbeat(
@@ -57,7 +58,8 @@ public final class MembershipProtocol {
             long wallMillis,
             @Nullable Address address,
             Definitions stores,
-            Watermark lowWatermark)
+            Watermark lowWatermark,
+            List<String> handoffTargets)
             implements Message.Notice {
 
         /** The protocol version of this code. */

@@ -125,7 +125,8 @@ class MessageCodecTest {
             1_700_000_000_000L,
             null,
             new Heartbeat.Definitions(0x0102_0304_0506_0708L, Map.of("carts", new StoreDefinition(StoreMode.LWW, 2))),
-            new Heartbeat.Watermark(1_699_999_930_000L, true));
+            new Heartbeat.Watermark(1_699_999_930_000L, true),
+            List.of("b", "c"));
 
     /** Returns a sample of each message, and of each of its variants. */
     static List<Message> samples() {
@@ -249,7 +250,8 @@ class MessageCodecTest {
                         0,
                         null,
                         Heartbeat.Definitions.NONE,
-                        Heartbeat.Watermark.NONE));
+                        Heartbeat.Watermark.NONE,
+                        List.of()));
     }
 
     private static List<Message> ofThoseWhoForget() {
@@ -279,7 +281,8 @@ class MessageCodecTest {
                 0,
                 address,
                 Heartbeat.Definitions.NONE,
-                Heartbeat.Watermark.NONE);
+                Heartbeat.Watermark.NONE,
+                List.of());
     }
 
     private static Heartbeat withState(Heartbeat.DirectoryState state) {
@@ -304,7 +307,8 @@ class MessageCodecTest {
                 0,
                 null,
                 Heartbeat.Definitions.NONE,
-                Heartbeat.Watermark.NONE);
+                Heartbeat.Watermark.NONE,
+                List.of());
     }
 
     private static List<Message> ofHeartbeats() {
@@ -328,7 +332,8 @@ class MessageCodecTest {
                         0,
                         null,
                         Heartbeat.Definitions.NONE,
-                        Heartbeat.Watermark.NONE),
+                        Heartbeat.Watermark.NONE,
+                        List.of()),
                 heartbeat(startedAt(1_700_000_000_000L), 1.0 / 32));
     }
 

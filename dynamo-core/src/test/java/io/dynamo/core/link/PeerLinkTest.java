@@ -53,7 +53,8 @@ class PeerLinkTest {
                 0,
                 null,
                 Heartbeat.Definitions.NONE,
-                Heartbeat.Watermark.NONE);
+                Heartbeat.Watermark.NONE,
+                List.of());
     }
 
     @Test

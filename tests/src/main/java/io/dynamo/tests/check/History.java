@@ -1,6 +1,5 @@
 package io.dynamo.tests.check;
 
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -27,14 +26,12 @@ public final class History {
     /** Writes that two coordinators executed, each with the later writes whose clients had seen its retry. */
     final Map<Integer, SortedSet<Integer>> executedTwice = new TreeMap<>();
 
-    private final Map<Integer, List<LateRetry>> lateRetries = new TreeMap<>();
     private final List<Destruction> destructions = new ArrayList<>();
     private final Set<Integer> withoutCopy = new TreeSet<>();
     private final List<Absence> absences = new ArrayList<>();
     private final List<Timeline.Line> happenings = new ArrayList<>();
     private final TreeMap<String, Rules> rules = new TreeMap<>();
     public long skewNanosMax = Long.MAX_VALUE;
-    private Duration writeIdRetention = Duration.ofDays(365);
 
     /**
      * The quorum settings and guarantees of a key's store.
@@ -46,15 +43,6 @@ public final class History {
      * @param primaries the replicas of the key
      */
     public record Rules(int n, int r, int w, boolean lastWriteOnly, List<String> primaries) {}
-
-    /**
-     * The arrival of a write's retry at a replica that has already replaced the first attempt.
-     *
-     * @param isFirstCoordinator whether the replica minted the first attempt, and so stored the write id on its disk
-     * @param idAge the age of the write id by the clock of the replica
-     * @param hasRestarted whether the replica has restarted since it replaced the first attempt
-     */
-    public record LateRetry(boolean isFirstCoordinator, Duration idAge, boolean hasRestarted) {}
 
     /** The loss of acknowledged copies on one node. */
     private record Destruction(String node, long nanos) {}
@@ -114,32 +102,6 @@ public final class History {
      */
     public void executedTwice(int number, SortedSet<Integer> coveringRetry) {
         executedTwice.put(number, coveringRetry);
-    }
-
-    /**
-     * Sets {@code write-id.retention}.
-     *
-     * @param retention nodes keep a write id on disk for twice as long
-     */
-    public void writeIdRetention(Duration retention) {
-        writeIdRetention = retention;
-    }
-
-    /** Records that a replica stored the retry of a write although it had replaced the first attempt. */
-    public void storedLate(int number, LateRetry retry) {
-        lateRetries.computeIfAbsent(number, ignored -> new ArrayList<>()).add(retry);
-    }
-
-    /**
-     * Returns whether every replica that could have recognised the retry of a write had the right to forget its id: in
-     * memory by a restart, and on the disk of the first coordinator after twice the retention (ADR 0004).
-     */
-    boolean isIdForgotten(int number) {
-        List<LateRetry> late = lateRetries.getOrDefault(number, List.of());
-        Duration kept = writeIdRetention.multipliedBy(2);
-        return late.stream().allMatch(LateRetry::hasRestarted)
-                && late.stream()
-                        .anyMatch(one -> one.isFirstCoordinator() && one.idAge().compareTo(kept) > 0);
     }
 
     /** Records that a node lost copies that it had acknowledged, by a wiped disk or by a power cut before a sync. */

@@ -95,10 +95,8 @@ public final class HistoryChecker {
             }
         }
         for (int value : end.values()) {
-            // A retry whose write id was forgotten stays as a sibling until a write has seen it (ADR 0004).
-            Collection<Integer> successors =
-                    history.isIdForgotten(value) ? ableToReplace(value, end.roots()) : end.roots();
-            checkDominated(end.key(), value, end.roots(), successors, "in the end");
+
+            checkDominated(end.key(), value, end.roots(), end.roots(), "in the end");
         }
     }
 

@@ -1,0 +1,67 @@
+package io.dynamo.core.coordinator;
+
+import io.dynamo.core.peer.Peer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Finds the nodes that a read must ask after an outage, because R primaries may lack an acknowledged write that waits for
+ * handoff (Dynamo §4.6, ADR 0076).
+ */
+final class WriteHolders {
+    private WriteHolders() {}
+
+    /** Returns the connected nodes to ask: primaries, and at most N fallbacks. Empty if any R primaries will do. */
+    static List<Peer> of(PreferenceList list, int r, int w) {
+        // R = 1 chooses speed over freshness, unless writes need all primaries.
+        if (isSettled(list) || (r == 1 && w < list.primaryCount())) {
+            return List.of();
+        }
+        List<Peer> all = Arrays.asList(list.peers());
+        List<Peer> primaries = all.subList(0, list.primaryCount());
+        List<Peer> linked = primaries.stream().filter(Peer::isLinked).toList();
+        List<Peer> behind = linked.stream()
+                .filter(primary -> all.stream().anyMatch(peer -> holdsWritesFor(peer, primary)))
+                .toList();
+
+        boolean mayMiss = !behind.isEmpty() && behind.size() + primaries.size() - linked.size() >= list.capped(r);
+
+        List<Peer> holders = new ArrayList<>();
+        all.stream()
+                .skip(primaries.size())
+                .filter(peer -> peer.isLinked()
+                        && (hasOutdatedReport(peer)
+                                || (mayMiss && behind.stream().anyMatch(primary -> holdsWritesFor(peer, primary)))))
+                .limit(primaries.size())
+                .forEach(holders::add);
+        // A primary does not report a write for which a fallback has a hint, and that fallback may be down by now.
+        if (mayMiss || !holders.isEmpty() || linked.stream().anyMatch(WriteHolders::hasOutdatedReport)) {
+            holders.addAll(0, linked);
+        } else if (linked.stream().anyMatch(peer -> peer.wasCutOff() && isNear(peer))) {
+            linked.stream().filter(WriteHolders::isNear).forEach(holders::add);
+        }
+        return holders;
+    }
+
+    private static boolean isSettled(PreferenceList list) {
+        for (Peer peer : list.peers()) {
+            if (peer.wasCutOff() || !peer.handoffTargets().isEmpty()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static boolean holdsWritesFor(Peer holder, Peer primary) {
+        return holder.handoffTargets().contains(primary.id());
+    }
+
+    private static boolean hasOutdatedReport(Peer peer) {
+        return peer.wasCutOff() && !peer.isHeartbeatOnTime();
+    }
+
+    private static boolean isNear(Peer peer) {
+        return peer.distanceNanos() < ReadRequest.SAME_REGION_NANOS;
+    }
+}

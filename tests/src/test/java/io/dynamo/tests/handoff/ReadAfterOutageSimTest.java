@@ -1,0 +1,208 @@
+package io.dynamo.tests.handoff;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dynamo.api.Codec;
+import io.dynamo.api.Context;
+import io.dynamo.api.DynamoConfig;
+import io.dynamo.api.Reconciler;
+import io.dynamo.api.Store;
+import io.dynamo.json.Records;
+import io.dynamo.testkit.SimulatedCluster;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests that reads find the acknowledged writes that still wait for handoff (ADR 0076). */
+@SuppressWarnings("FutureReturnValueIgnored") // the stored values are checked
+class ReadAfterOutageSimTest {
+    record Ticket(String state) {}
+
+    private static final List<String> KEYS =
+            IntStream.range(0, 200).mapToObj(i -> "k" + i).toList();
+    private static final List<String> LARGE_SIDE = List.of("a", "b", "c");
+    private static final Duration LONG = Duration.ofSeconds(10);
+
+    // Handoff is slow, as it is after a long outage.
+    private final SimulatedCluster cluster =
+            SimulatedCluster.start(16, 5, DynamoConfig.empty().with("hints.rate", "4KiB"));
+
+    @BeforeEach
+    void storeOldValues() {
+        notes("a").putAll(KEYS.stream().map(key -> Map.entry(key, "old")));
+        cluster.run(Duration.ofSeconds(2));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {400, 700, 1_000, 1_300, 1_600, 2_500, 10_000})
+    void update_rightAfterAPartition_buildsOnTheAcknowledgedPut(int millis) {
+        cluster.isolate("d", "e");
+        List<String> written = putOnSmallSide(Duration.ofMillis(millis));
+        cluster.heal();
+
+        assertUpdatesKeep(written, "a");
+    }
+
+    @Test
+    void update_onANodeThatSuspectsTheHolders_waitsForThem() {
+        cluster.isolate("d", "e");
+        KEYS.forEach(key -> notes("a").async().put("other" + key, "x"));
+        List<String> written = putOnSmallSide(Duration.ofMillis(2_000));
+        cluster.heal();
+
+        assertUpdatesKeep(written, "a");
+    }
+
+    @Test
+    void update_onANodeThatNeverSawThePartition_buildsOnThePut() {
+        for (String small : List.of("d", "e")) {
+            for (String large : List.of("a", "b")) {
+                cluster.disconnect(small, large);
+                cluster.disconnect(large, small);
+            }
+        }
+        cluster.run(LONG);
+
+        assertUpdatesKeep(putOnSmallSide(Duration.ofSeconds(1)), "c");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "de", "abcde"})
+    void update_afterRestarts_buildsOnThePut(String restarted) {
+        List<String> written = putDuringLongPartition();
+        for (String id : restarted.split("", restarted.length())) {
+            cluster.stop(id);
+            cluster.boot(id);
+        }
+        cluster.run(Duration.ofSeconds(1));
+        cluster.heal();
+
+        assertUpdatesKeep(written, "a");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"d", "e"})
+    void update_whileOneHolderStaysDown_findsTheOtherCopy(String down) {
+        List<String> written = putDuringLongPartition();
+        cluster.crash(down);
+        cluster.heal();
+
+        assertUpdatesKeep(written, "a");
+    }
+
+    @Test
+    void getAll_rightAfterAPartition_returnsTheAcknowledgedPuts() {
+        List<String> written = putDuringLongPartition();
+        cluster.heal();
+
+        assertThat(notes("a").getAll(written).reads().values())
+                .hasSameSizeAs(written)
+                .allMatch(read -> read.value().orElseThrow().equals("new"));
+    }
+
+    @Test
+    void recordsPut_rightAfterAPartition_winsOverTheEarlierWrite() {
+        Records<Ticket> large = Records.open(cluster.node("a"), "tickets", new Ticket(""));
+        Records<Ticket> small = Records.open(cluster.node("d"), "tickets", new Ticket(""));
+        large.putAll(KEYS.stream().map(key -> Map.entry(key, new Ticket("open"))));
+        cluster.isolate("d", "e");
+        cluster.run(LONG);
+        KEYS.forEach(key -> small.async().update(key, old -> new Ticket("held")));
+        cluster.run(LONG);
+        cluster.heal();
+
+        KEYS.forEach(key -> large.async().put(key, new Ticket("open")));
+        cluster.run(LONG);
+
+        assertThat(KEYS).allMatch(key -> large.get(key).orElseThrow().state().equals("open"));
+    }
+
+    @Test
+    void reads_whileNodesAreDownOrAfterHandoff_askNoFurtherNodes() {
+        cluster.crash("d");
+        cluster.crash("e");
+        cluster.run(LONG);
+        KEYS.forEach(key -> notes("a").put(key, "new"));
+        cluster.run(Duration.ofSeconds(1));
+        assertReadsAreNarrow();
+
+        cluster.open("d");
+        cluster.open("e");
+        cluster.run(Duration.ofSeconds(30));
+        assertReadsAreNarrow();
+    }
+
+    @Test
+    void overloadOfAllNodesWhileHealing_losesNothing_andEndsWithTheLoad() {
+        List<String> written = putDuringLongPartition();
+        cluster.ids().forEach(id -> cluster.slowDisk(id, 300));
+        cluster.ids().forEach(id -> cluster.slow(id, 100));
+        cluster.heal();
+        for (int i = 0; i < 1_500; i++) {
+            Store<String> store = notes(cluster.ids().get(i % 5));
+            String key = "load" + i;
+            cluster.after(Duration.ofMillis(i), () -> store.async().put(key, "x"));
+        }
+        cluster.run(Duration.ofSeconds(1));
+        written.forEach(key -> notes("a").async().update(key, old -> old.map(text -> text + "+")));
+        cluster.run(LONG);
+
+        cluster.endFaults();
+        for (int i = 0; i < 300; i++) {
+            notes(LARGE_SIDE.get(i % 3)).put("load" + i, "y");
+            cluster.run(Duration.ofMillis(200));
+        }
+
+        assertThat(written).allMatch(key -> valueOf(key).startsWith("new"));
+        assertReadsAreNarrow();
+    }
+
+    private void assertReadsAreNarrow() {
+        Duration start = cluster.now();
+        long wide = KEYS.stream()
+                .filter(key -> notes("a").get(key).answered().size() > 2)
+                .count();
+        assertThat(wide).isLessThan(KEYS.size() / 10);
+        assertThat(cluster.now().minus(start).dividedBy(KEYS.size())).isLessThan(Duration.ofMillis(5));
+    }
+
+    private List<String> putDuringLongPartition() {
+        cluster.isolate("d", "e");
+        cluster.run(LONG);
+        List<String> written = putOnSmallSide(LONG);
+        assertThat(written).hasSameSizeAs(KEYS);
+        return written;
+    }
+
+    /** Returns the keys whose puts were acknowledged within the given time. */
+    private List<String> putOnSmallSide(Duration duration) {
+        List<String> acknowledged = new ArrayList<>();
+        KEYS.forEach(key -> notes("d").async().put(key, "new", Context.none()).thenRun(() -> acknowledged.add(key)));
+        cluster.run(duration);
+        return List.copyOf(acknowledged);
+    }
+
+    private void assertUpdatesKeep(List<String> written, String node) {
+        written.forEach(key -> notes(node).async().update(key, old -> old.map(text -> text + "+")));
+        cluster.run(LONG);
+        cluster.heal();
+
+        assertThat(written.stream().filter(key -> !valueOf(key).equals("new+")))
+                .as("lost of %d", written.size())
+                .isEmpty();
+    }
+
+    private String valueOf(String key) {
+        return notes("b").get(key).value().orElseThrow();
+    }
+
+    private Store<String> notes(String node) {
+        return cluster.node(node).store("notes", Codec.utf8(), Reconciler.lastWriteWins());
+    }
+}
