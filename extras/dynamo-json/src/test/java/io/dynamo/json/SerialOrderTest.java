@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
 
 /**
  * Checks that two concurrent calls on a record give the result of one of their two serial orders, or of a documented
@@ -106,7 +107,21 @@ class SerialOrderTest {
                 anomalies.merge(anomaly, 1, Integer::sum);
             }
         }
+        boolean areMoves = Stream.of(a, b).allMatch(call -> call.anomalies().contains(Anomaly.MOVE_IS_AN_INSERT));
+        if (!isExplained && areMoves && isSerial(start, a, b, withoutRepeatedLast(result.deepCopy()), possible)) {
+            anomalies.merge(Anomaly.ROTATION_IS_AN_APPEND, 1, Integer::sum);
+            return true;
+        }
         return isExplained;
+    }
+
+    private static JsonNode withoutRepeatedLast(JsonNode json) {
+        int last = json.size() - 1;
+        if (json instanceof ArrayNode list && last > 0 && list.get(last).equals(list.get(last - 1))) {
+            list.remove(last);
+        }
+        json.forEach(SerialOrderTest::withoutRepeatedLast);
+        return json;
     }
 
     private static boolean isSerial(
