@@ -97,7 +97,8 @@ final class Application {
     }
 
     private static boolean ignoresValue(Call call) {
-        return call.store().equals(VALUES) && call.method().storesValue();
+        return call.method().storesValue()
+                && (call.store().equals(VALUES) || (call.store().equals(COUNTERS) && call.number() % 3 == 0));
     }
 
     /** Returns whether a call needs a primary replica even with {@code pr = 0}. */
@@ -325,7 +326,10 @@ final class Application {
             Consumer<Long> total = sum -> returned(only, new Content(0, sum, 0));
             return switch (call.method()) {
                 case GET -> counters.get(only.name, all).thenAccept(total);
-                case UPDATE -> counters.add(only.name, amount(only.number), all).thenAccept(total);
+                case UPDATE ->
+                    ignoresValue(call)
+                            ? counters.increment(only.name, amount(only.number), all)
+                            : counters.add(only.name, amount(only.number), all).thenAccept(total);
                 case DELETE -> counters.delete(only.name, all);
                 default -> throw new IllegalArgumentException(call.describe());
             };
