@@ -103,23 +103,27 @@ class RecordPutTest {
     }
 
     @Test
-    void put_ofAnEqualRecord_writesNothing() {
+    void put_ofAnEqualRecord_writesOnlyItsTime_andDoesNotGrow() {
         players("a").put("k", ALICE, Option.w(3));
         Context before = bytes().get("k").context();
+        players("a").put("k", ALICE);
+        int size = bytes().get("k").value().orElseThrow().length;
 
-        players("b").put("k", ALICE);
+        for (int i = 0; i < 20; i++) {
+            players("a").put("k", ALICE);
+        }
 
-        assertThat(bytes().get("k").context()).isEqualTo(before);
+        assertThat(bytes().get("k").context()).isNotEqualTo(before);
+        assertThat(bytes().get("k").value().orElseThrow()).hasSizeLessThan(size + 16);
     }
 
     @Test
-    void put_overASumThatHasOutgrownItsInt_keepsItOrSetsItExactly() {
+    void put_overASumThatHasOutgrownItsInt_setsItExactly() {
         Player rich = new Player("alice", 3_000_000_000L);
         players("a").put("k", rich);
         Records<SmallPlayer> small = Records.open(cluster.open("b"), "players", new SmallPlayer(0));
 
-        small.put("k", small.get("k").orElseThrow());
-        assertThat(players("c").get("k")).contains(rich);
+        assertThatThrownBy(() -> small.get("k")).hasMessageContaining("declare it long");
 
         small.put("k", new SmallPlayer(-5));
         assertThat(players("c").get("k")).contains(new Player("alice", -5));
