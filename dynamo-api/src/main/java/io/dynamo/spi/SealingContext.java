@@ -60,7 +60,8 @@ public abstract class SealingContext extends Context {
     public final byte[] seal(byte[] attachment) {
         byte[] token = toBytes();
         byte[] key = sealingKey();
-        long length = TokenLayout.SEALED_HEADER_BYTES + token.length + NONCE_BYTES + attachment.length + TAG_BYTES;
+        long length =
+                (long) attachment.length + TokenLayout.SEALED_HEADER_BYTES + token.length + NONCE_BYTES + TAG_BYTES;
         if (key.length == 0 || length > MAX_BYTES) {
             return token;
         }

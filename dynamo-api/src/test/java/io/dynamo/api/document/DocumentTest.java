@@ -125,7 +125,7 @@ final class DocumentTest {
 
     @Test
     void oneWriter_thatRemovesAndAddsOften_keepsTheSize() {
-        Document.Stamped last = new Document.Stamped(Document.EMPTY, null, 0, false);
+        Document.Stamped last = new Document.Stamped(Document.EMPTY, null, 0, false, false);
         for (int i = 0; i < 1_000; i++) {
             last = last.document().remove("/n").add("/n", 1).stamp(new WriteId(now + i, i), 0, last.dot());
         }

@@ -11,6 +11,7 @@ import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteIdException;
 import io.dynamo.api.WriteResult;
 import io.dynamo.api.admin.StoreMode;
+import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.api.document.Document;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.coordinator.CoordinatedRead;
@@ -21,6 +22,8 @@ import io.dynamo.core.coordinator.SessionGuarantee;
 import io.dynamo.core.coordinator.WritePlan;
 import io.dynamo.core.datadir.StoreDefinitions;
 import io.dynamo.core.node.NodeCore;
+import io.dynamo.core.peer.Peer;
+import io.dynamo.core.peer.RoutingTable;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.ContextTokens;
@@ -195,11 +198,24 @@ final class NodeByteStore implements ByteStore {
                 values,
                 context,
                 read.isConverged(),
+                hasDocument && mayMissDelete(read),
                 read.sessionExpired(),
                 read.answered(),
                 read.trace(),
                 node.lowWatermark().writersMillis(),
                 visible.tombstoneMetadataSeenBy(visible.context()));
+    }
+
+    /** A delete that several primaries lack is acknowledged only once all nodes notice the outage (ADR 0076). */
+    private boolean mayMissDelete(CoordinatedRead read) {
+        RoutingTable routing = node.routing();
+        for (Peer member : routing.members()) {
+            if (!member.isSelf() && !(member.isUp() && member.isHeartbeatOnTime())) {
+                return true;
+            }
+        }
+        StoreQuorum quorum = routing.quorum(store);
+        return read.answered().size() + quorum.w() <= quorum.n();
     }
 
     private long skewMillis() {

@@ -116,7 +116,15 @@ public final class BatchWriter<V> {
     /** Builds the write that an update would make after reading the key as absent, with all replicas agreeing. */
     private Optional<Write> firstUpdate(String key, V value, Head head) {
         Siblings none = new Siblings(
-                List.of(), head.context(), true, false, List.of(), Trace.EMPTY, head.lowWatermarkMillis(), List.of());
+                List.of(),
+                head.context(),
+                true,
+                false,
+                false,
+                List.of(),
+                Trace.EMPTY,
+                head.lowWatermarkMillis(),
+                List.of());
         Mutation.Result<V> created = new Mutation<>(writer, key, options, Changes.none(none))
                 .apply(missing -> Optional.of(value), DecodedRead.of(store, key, none));
         return Optional.ofNullable(created.changes().unsent());

@@ -48,6 +48,7 @@ record Changes(
                 value == null ? List.of() : List.of(new Sibling(ByteBuffer.wrap(value), /* expiresAtMillis= */ 0)),
                 read.context(),
                 /* isConverged= */ true,
+                read.mayMissDelete(),
                 /* sessionExpired= */ false,
                 List.of(),
                 read.trace(),

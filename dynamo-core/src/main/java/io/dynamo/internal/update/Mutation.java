@@ -42,7 +42,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Nothing is written if the result equals the only stored version, no option sets an expiry, and all responding
  * replicas agree. Equal bytes alone are not enough: they may come from a failed write that has reached only one
- * replica, and the update would then report success for a value that no quorum has.
+ * replica, and the update would then report success for a value that no quorum has. The put of an equal record
+ * stores its time only if the read may have missed a delete, which the put must overrule.
  */
 final class Mutation<V> {
     private final StoreWriter<V> writer;
@@ -53,6 +54,7 @@ final class Mutation<V> {
     private @Nullable Dot dot;
     private long sinceMillis;
     private boolean isRemoval;
+    private boolean isOnlyTime;
 
     /**
      * The result of one run of the function.
@@ -115,6 +117,7 @@ final class Mutation<V> {
         Document.Stamped stamped = document.stamp(id, before.read().lowWatermarkMillis(), previous);
         dot = stamped.dot();
         isRemoval |= stamped.removesParent();
+        isOnlyTime = stamped.isOnlyTime();
         if (stamped.sinceMillis() != UNSTAMPED) {
             sinceMillis =
                     sinceMillis == UNSTAMPED ? stamped.sinceMillis() : Math.min(sinceMillis, stamped.sinceMillis());
@@ -141,7 +144,8 @@ final class Mutation<V> {
                 : read.values().size() == 1
                         && read.tombstoneMetadata().isEmpty()
                         && options.expiry() == null
-                        && ByteBuffer.wrap(encoded).equals(read.values().get(0).bytes());
+                        && (ByteBuffer.wrap(encoded).equals(read.values().get(0).bytes())
+                                || (isOnlyTime && !read.mayMissDelete()));
         return isEqual && read.isConverged();
     }
 }

@@ -111,6 +111,7 @@ public final class ApiMapper {
         GetResponse.Builder response = GetResponse.newBuilder()
                 .setContext(UnsafeByteOperations.unsafeWrap(read.context().toBytes()))
                 .setConverged(read.isConverged())
+                .setMayMissDelete(read.mayMissDelete())
                 .setLowWatermarkMillis(read.lowWatermarkMillis())
                 .setSessionExpired(read.sessionExpired())
                 .addAllAnswered(read.answered())
@@ -139,6 +140,7 @@ public final class ApiMapper {
                         response.getContext().toByteArray(),
                         response.getSealingKey().toByteArray()),
                 response.getConverged(),
+                response.getMayMissDelete(),
                 response.getSessionExpired(),
                 response.getAnsweredList(),
                 TraceMapper.fromProto(response.getTrace()),

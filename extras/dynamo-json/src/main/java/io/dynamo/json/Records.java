@@ -160,8 +160,8 @@ public final class Records<R extends Record> {
     /**
      * Stores a record. Only the parts that differ from the stored record are written, and fields that this class does
      * not declare are preserved. A {@link Sum} is set rather than incremented: the later of two puts wins, and a
-     * concurrent update adds to it. A put wins over an earlier delete that it has not seen, so it writes its time
-     * even if no field differs.
+     * concurrent update adds to it. A put wins over an earlier delete that it has not seen. It writes nothing if no
+     * field differs, unless its read may have missed such a delete.
      *
      * <p>A put also repairs a record that a constructor rejects, or whose sum has overflowed. Both can result from
      * concurrent changes.

@@ -71,6 +71,6 @@ class ListLifecycleTest {
         }
         watch.close();
 
-        assertThat(seen).containsExactly("yx", "yx", "yxz", "zyx", "none");
+        assertThat(seen).containsExactly("yx", "yxz", "zyx", "none");
     }
 }

@@ -88,7 +88,7 @@ class WrongClocksTest {
     }
 
     private void add(String id) {
-        Counters.open(cluster.open(id), "likes").add("post", 1);
+        Counters.open(cluster.open(id), "likes").increment("post", 1);
         acknowledged++;
     }
 

@@ -197,7 +197,8 @@ class CoalescedWriteTest {
 
     @Test
     void forbiddenWrite_isNotRetried_andEachUpdateLearnsWhy() {
-        var missing = new ByteStore.Siblings(List.of(), Context.none(), true, false, List.of(), null, 0, List.of());
+        var missing =
+                new ByteStore.Siblings(List.of(), Context.none(), true, false, false, List.of(), null, 0, List.of());
         List<ByteStore.Attempt> attempts = new ArrayList<>();
         InvocationHandler readOnly = (proxy, method, arguments) -> switch (method.getName()) {
             case "get" -> CompletableFuture.completedFuture(missing);

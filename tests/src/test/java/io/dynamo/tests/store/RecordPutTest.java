@@ -103,8 +103,20 @@ class RecordPutTest {
     }
 
     @Test
-    void put_ofAnEqualRecord_writesOnlyItsTime_andDoesNotGrow() {
+    void put_ofAnEqualRecord_writesNothing() {
         players("a").put("k", ALICE, Option.w(3));
+        Context before = bytes().get("k").context();
+
+        players("b").put("k", ALICE);
+
+        assertThat(bytes().get("k").context()).isEqualTo(before);
+    }
+
+    @Test
+    void put_ofAnEqualRecord_whileAMemberIsDown_writesOnlyItsTime_andDoesNotGrow() {
+        players("a").put("k", ALICE, Option.w(3));
+        cluster.crash("c");
+        cluster.run(Duration.ofSeconds(5));
         Context before = bytes().get("k").context();
         players("a").put("k", ALICE);
         int size = bytes().get("k").value().orElseThrow().length;
