@@ -6,18 +6,20 @@ package io.dynamo.core.versioning;
  *
  * @param beganMillis when the key's current life began: with the write that found no value, or that last shortened the
  *     expiry
+ * @param isCutShort whether it began by shortening the expiry of a value
  * @param rank orders the choices of an expiry. It is the time at which a write chose it. A write that has seen nothing
  *     and was given no expiry makes the weakest choice, whose rank is the negated time, so that the earliest of them wins
  * @param isInherited whether the write has kept the expiry that it found, rather than set one
  * @param previous the expiry that has ended an earlier life of the key
  */
-public record Lifetime(long beganMillis, long rank, boolean isInherited, End previous) {
+public record Lifetime(long beganMillis, boolean isCutShort, long rank, boolean isInherited, End previous) {
     /** For deletes, and for values that were stored without a lifetime. Such a value extends all its siblings. */
-    public static final Lifetime UNKNOWN = new Lifetime(0, 0, false, End.NONE);
+    public static final Lifetime UNKNOWN = new Lifetime(0, false, 0, false, End.NONE);
 
     private static final int INHERITED = 1;
     private static final int NEGATIVE_RANK = 2;
     private static final int HAS_PREVIOUS = 4;
+    private static final int CUT_SHORT = 8;
 
     /** An expiry, and the rank of its choice. */
     public record End(long millis, long rank) {
@@ -32,7 +34,10 @@ public record Lifetime(long beganMillis, long rank, boolean isInherited, End pre
     /** Writes the times as differences from a nearby time, which keeps them short. */
     void write(Bytes.Writer out, long baseMillis) {
         boolean hasPrevious = !previous.equals(End.NONE);
-        out.u8((isInherited ? INHERITED : 0) | (rank < 0 ? NEGATIVE_RANK : 0) | (hasPrevious ? HAS_PREVIOUS : 0));
+        out.u8((isInherited ? INHERITED : 0)
+                | (rank < 0 ? NEGATIVE_RANK : 0)
+                | (hasPrevious ? HAS_PREVIOUS : 0)
+                | (isCutShort ? CUT_SHORT : 0));
         out.zigzag(baseMillis - beganMillis).zigzag(baseMillis - Math.abs(rank));
         if (hasPrevious) {
             out.zigzag(baseMillis - previous.millis).zigzag(previous.rank);
@@ -46,12 +51,17 @@ public record Lifetime(long beganMillis, long rank, boolean isInherited, End pre
         boolean isNegative = (flags & NEGATIVE_RANK) != 0;
         boolean hasPrevious = (flags & HAS_PREVIOUS) != 0;
         End previous = hasPrevious ? new End(baseMillis - in.zigzag(), in.zigzag()) : End.NONE;
-        if (flags > (INHERITED | NEGATIVE_RANK | HAS_PREVIOUS)
+        if (flags > (INHERITED | NEGATIVE_RANK | HAS_PREVIOUS | CUT_SHORT)
                 || magnitude < (isNegative ? 1 : 0)
                 || (hasPrevious && previous.equals(End.NONE))) {
             throw in.malformed("a lifetime that is not in normal form");
         }
-        return new Lifetime(beganMillis, isNegative ? -magnitude : magnitude, (flags & INHERITED) != 0, previous);
+        return new Lifetime(
+                beganMillis,
+                (flags & CUT_SHORT) != 0,
+                isNegative ? -magnitude : magnitude,
+                (flags & INHERITED) != 0,
+                previous);
     }
 
     /** Returns the lifetime as bytes, for a message. */

@@ -32,6 +32,7 @@ public record Observed(long timestamp, long precedence, long endMillis, Lifetime
         long precedence = 0;
         long endMillis = 0;
         long beganMillis = Long.MAX_VALUE;
+        boolean isCutShort = false;
         long rank = Long.MIN_VALUE;
         long deletedMillis = 0;
         Lifetime.End previous = Lifetime.End.NONE;
@@ -44,6 +45,7 @@ public record Observed(long timestamp, long precedence, long endMillis, Lifetime
             if (nowMillis < ends[i]) {
                 endMillis = Math.max(endMillis, ends[i]);
                 beganMillis = Math.min(beganMillis, lifetime.beganMillis());
+                isCutShort |= lifetime.isCutShort();
                 rank = Math.max(rank, lifetime.rank());
             } else if (version.isExpiredAt(nowMillis)) {
                 previous = previous.max(new Lifetime.End(version.expiresAtMillis(), lifetime.rank()));
@@ -52,8 +54,8 @@ public record Observed(long timestamp, long precedence, long endMillis, Lifetime
             }
         }
         Lifetime combined = endMillis == 0
-                ? new Lifetime(0, deletedMillis, false, previous)
-                : new Lifetime(beganMillis, rank, false, previous);
+                ? new Lifetime(0, false, deletedMillis, false, previous)
+                : new Lifetime(beganMillis, isCutShort, rank, false, previous);
         return new Observed(timestamp, precedence, endMillis, combined);
     }
 
@@ -79,7 +81,8 @@ public record Observed(long timestamp, long precedence, long endMillis, Lifetime
         long rank = !isKept && !isBlind
                 ? Math.max(nowMillis, lifetime.rank() + 1)
                 : hasSeenNoChoice ? -nowMillis : lifetime.rank();
-        return new Lifetime(beganMillis, rank, isKept, lifetime.previous());
+        boolean isCutShort = isAlive && (isShortened || lifetime.isCutShort());
+        return new Lifetime(beganMillis, isCutShort, rank, isKept, lifetime.previous());
     }
 
     /** Returns what the writer has seen once its write has succeeded. */
@@ -88,7 +91,7 @@ public record Observed(long timestamp, long precedence, long endMillis, Lifetime
         long highest = Math.max(write.seenTimestamp(), writtenTimestamp);
         long winning = write.precedence() == 0 ? highest : write.precedence();
         return write.value() == null
-                ? new Observed(highest, winning, 0, new Lifetime(0, nowMillis, false, Lifetime.End.NONE))
+                ? new Observed(highest, winning, 0, new Lifetime(0, false, nowMillis, false, Lifetime.End.NONE))
                 : new Observed(highest, winning, endOf(write.expiry(), nowMillis), write.lifetime());
     }
 

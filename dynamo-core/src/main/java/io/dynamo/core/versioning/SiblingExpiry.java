@@ -48,15 +48,21 @@ final class SiblingExpiry {
         return writes.stream().anyMatch(write -> write == version);
     }
 
-    /** Applies the first rule. A choice counts even if its value has been dropped, or replaced by a later life. */
+    /** Applies the first rule. A choice counts even if its value has been dropped, or replaced by a later life. An expiry that was merely kept in an earlier life does not. */
     private static long shortened(Version value, List<Version> writes) {
         Lifetime lifetime = value.lifetime();
         long end = value.ownEndMillis();
         if (lifetime.isInherited()) {
             for (Version other : writes) {
-                end = Math.min(
-                        end,
-                        limit(value, other.expiresAtMillis(), other.lifetime().rank()));
+                if (!other.lifetime().isInherited()
+                        || other.lifetime().beganMillis() >= lifetime.previous().millis()) {
+                    end = Math.min(
+                            end,
+                            limit(
+                                    value,
+                                    other.expiresAtMillis(),
+                                    other.lifetime().rank()));
+                }
                 Lifetime.End previous = other.lifetime().previous();
                 // A writer that knew of that end has already taken it into account.
                 if (previous.rank() > lifetime.previous().rank()) {
@@ -75,7 +81,11 @@ final class SiblingExpiry {
     private static boolean extendsLife(Version sibling, Version value, long endMillis) {
         Lifetime longer = sibling.lifetime();
         Lifetime shorter = value.lifetime();
-        if (longer.isInherited() && longer.rank() < shorter.rank()) {
+        // A writer that has found no value does not depend on an older one, so its later choice holds for its own.
+        boolean isUnseen = !shorter.isCutShort()
+                && longer.beganMillis() < shorter.beganMillis()
+                && !longer.equals(Lifetime.UNKNOWN);
+        if ((longer.isInherited() || isUnseen) && longer.rank() < shorter.rank()) {
             return false;
         }
         // If the sibling's life is the older one, the value's writer has cut it short or has never seen it. Only the

@@ -61,7 +61,8 @@ class VersionSetCodecTest {
                                 new Dot(A, 1), 7, 0, id, null, Slice.of(new byte[] {'r'}), Lifetime.UNKNOWN, 7)));
             case "lifetimes" -> {
                 long millis = id.epochMillis();
-                Lifetime kept = new Lifetime(millis - 9, -millis, true, new Lifetime.End(millis - 300, millis - 500));
+                Lifetime kept =
+                        new Lifetime(millis - 9, true, -millis, true, new Lifetime.End(millis - 300, millis - 500));
                 Slice value = Slice.of(new byte[] {'v'});
                 yield VersionSet.of(
                         CausalContext.EMPTY,

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.Option;
+import io.dynamo.api.inspect.NodeInspector;
 import io.dynamo.testkit.SimulatedCluster;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -101,6 +103,26 @@ class ConcurrentExpiryTest {
 
         cluster.run(LIFETIME.multipliedBy(2));
         assertThat(a.get("k")).contains(new Trial("", 1));
+    }
+
+    @Test
+    void increment_onFallbacks_doesNotEndTheNextLifeOfItsCounter() {
+        SimulatedCluster five = SimulatedCluster.start(
+                1, 5, DynamoConfig.empty().with("cluster.partitions", 16).with("stores.counts.expires-after", "2m"));
+        List<String> nodes =
+                NodeInspector.of(five.open("a")).place("counts", "k").preferenceList();
+        Counters primary = Counters.open(five.open(nodes.get(0)), "counts");
+        Counters fallback = Counters.open(five.open(nodes.get(3)), "counts");
+        primary.add("k", 1);
+        five.isolate(nodes.get(3), nodes.get(4));
+        five.run(Duration.ofSeconds(15));
+        fallback.increment("k", 10);
+        five.run(Duration.ofSeconds(110));
+        primary.add("k", 100);
+        five.heal();
+
+        five.run(Duration.ofMinutes(1));
+        assertThat(primary.get("k")).isEqualTo(100);
     }
 
     private void await(CompletionStage<?> first, CompletionStage<?> second) {

@@ -13,6 +13,7 @@ import io.dynamo.testkit.SimulatedCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -57,6 +58,19 @@ class ExpiredValueStaysGoneTest {
         heal();
 
         assertThat(small.get("k").value().orElseThrow().items()).containsOnlyKeys("book");
+    }
+
+    @Test
+    void briefValue_putOnFallbacks_isNotExtendedByTheValueThatItHasMissed() {
+        Store<String> large = open(0, Codec.utf8(), Reconciler.siblings());
+        Store<String> small = open(3, Codec.utf8(), Reconciler.siblings());
+        large.put("k", "lasting", LASTING);
+        cluster.isolate(nodes.get(3), nodes.get(4));
+        cluster.run(Duration.ofSeconds(10));
+        small.put("k", "brief", BRIEF);
+        heal();
+
+        assertThat(large.get("k").siblings()).containsExactly("lasting");
     }
 
     private static void add(Store<AddWinsCart> carts, String item, Option... options) {
