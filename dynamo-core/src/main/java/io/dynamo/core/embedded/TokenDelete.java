@@ -1,6 +1,8 @@
 package io.dynamo.core.embedded;
 
 import io.dynamo.api.InvalidContextException;
+import io.dynamo.api.Outcome;
+import io.dynamo.api.QuorumException;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.document.Document;
 import io.dynamo.core.node.NodeCore;
@@ -8,6 +10,7 @@ import io.dynamo.core.versioning.ContextTokens.Seen;
 import io.dynamo.internal.operation.TombstoneMetadata;
 import io.dynamo.spi.ByteStore.Siblings;
 import io.dynamo.spi.ByteStore.Write;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -27,11 +30,16 @@ record TokenDelete(NodeCore node, Write delete, Seen seen) {
      *
      * @param name the store and the key
      * @throws InvalidContextException if the documents that the token has seen are no longer known
+     * @throws QuorumException if they may be on an unreachable member
      */
     Write fromRead(Siblings read, String name) {
         Seen current = (Seen) read.context();
         Optional<Document> document = TombstoneMetadata.mergedDocument(read);
         boolean isUpToDate = current.causal().covers(seen.causal());
+        if (!isUpToDate && !node.health().missing().isEmpty()) {
+            String problem = "delete " + name + ": no reachable replica has the document of this context";
+            throw new QuorumException(problem, Outcome.NOT_APPLIED, 1, 0, List.of(), null);
+        }
         if (isUpToDate && (delete.isByKey() || seen.causal().covers(current.causal()))) {
             Write cleared = document.map(this::clearing).orElse(delete);
             return delete.isByKey() ? cleared.after(current) : cleared;

@@ -86,19 +86,20 @@ final class Mutation<V> {
         Optional<Document> cleared = current.history().map(Document::clear);
         Optional<V> value = DecodedRead.withDocument(
                 returned, document -> stamp(cleared.map(document::after).orElse(document), id));
-        // A document without a root reads as a missing key, so it is stored as a delete.
-        Document rootless = value.orElse(null) instanceof DocumentValue<?> held
-                        && !held.document().exists()
-                ? held.document()
-                : null;
-        byte[] encoded =
-                rootless != null ? null : value.map(writer.store::encode).orElse(null);
+        byte[] bytes = value.map(writer.store::encode).orElse(null);
+        // A document without a root reads as a missing key, so it is stored as a delete, unless its codec wraps it.
+        boolean isRootless = bytes != null
+                && Document.isEncoded(bytes)
+                && value.get() instanceof DocumentValue<?> held
+                && !held.document().exists();
+        byte @Nullable [] encoded = isRootless ? null : bytes;
         if (isAlreadyStored(current.siblings(), encoded)) {
             return new Result<>(value, encoded, before, /* isNoOp= */ true);
         }
 
-        Document deleted = value.isEmpty() && cleared.isPresent() ? stamp(cleared.get(), id) : rootless;
-        byte[] tombstoneMetadata = deleted == null ? null : Document.CODEC.encode(deleted);
+        boolean deletesDocument = value.isEmpty() && cleared.isPresent();
+        byte[] tombstoneMetadata =
+                deletesDocument ? Document.CODEC.encode(stamp(cleared.get(), id)) : isRootless ? bytes : null;
         Write write = new Write(
                 encoded,
                 before.read().context(),

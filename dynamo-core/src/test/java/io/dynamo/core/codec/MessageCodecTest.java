@@ -157,24 +157,7 @@ class MessageCodecTest {
                                 new ScanResponse.Entry(KEY, Optional.empty())),
                         true)));
         for (Attempt earlier : List.of(Attempt.FIRST, Attempt.RETRY, Attempt.RETRY_ELSEWHERE)) {
-            byte[] value = earlier == Attempt.RETRY ? null : new byte[] {4};
-            samples.add(new CoordinatePutRequest(
-                    "carts",
-                    KEY,
-                    new WriteCommand(
-                            ID,
-                            SEEN,
-                            value == null,
-                            76,
-                            value,
-                            Expiry.NEVER,
-                            earlier,
-                            false,
-                            0,
-                            null,
-                            Lifetime.UNKNOWN,
-                            0),
-                    new CoordinatePutRequest.Acks(2, 1, 0, true)));
+            samples.add(ofAttempt(earlier));
         }
         for (CoordinatePutResponse.Failure failure : CoordinatePutResponse.Failure.values()) {
             if (failure != CoordinatePutResponse.Failure.NO_ROOM) {
@@ -200,6 +183,13 @@ class MessageCodecTest {
         addAdministration(samples);
         samples.addAll(ReadSamples.ofGroups());
         return samples;
+    }
+
+    private static Message ofAttempt(Attempt earlier) {
+        byte[] value = earlier == Attempt.RETRY ? null : new byte[] {4};
+        WriteCommand write = new WriteCommand(
+                ID, SEEN, value == null, 76, value, Expiry.NEVER, earlier, false, 0, null, Lifetime.UNKNOWN, 0);
+        return new CoordinatePutRequest("carts", KEY, write, new CoordinatePutRequest.Acks(2, 1, 0, true));
     }
 
     private static List<Message> ofClusterStates() {

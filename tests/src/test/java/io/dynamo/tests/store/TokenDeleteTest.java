@@ -4,19 +4,24 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.InvalidContextException;
 import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
+import io.dynamo.api.QuorumException;
 import io.dynamo.api.Store;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.cart.AddWinsCart;
 import io.dynamo.api.document.Document;
+import io.dynamo.api.inspect.NodeInspector;
 import io.dynamo.spi.TokenLayout;
 import io.dynamo.testkit.SimulatedCluster;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -49,6 +54,40 @@ class TokenDeleteTest {
         assertThat(items()).isEqualTo(Map.of("pen", 1, "tea", 1));
         carts("c").delete("k", token);
         assertThat(items()).isEqualTo(Map.of("pen", 1, "tea", 1));
+    }
+
+    @Test
+    void writeContext_onFallbacks_isRefusedForLackOfAReplica() {
+        SimulatedCluster five =
+                SimulatedCluster.start(7, 5, DynamoConfig.empty().with("cluster.partitions", 8));
+        List<String> nodes =
+                NodeInspector.of(five.open("a")).place("notes", "k").preferenceList();
+        Store<Document> notes = five.open(nodes.get(3)).store("notes", Document.CODEC, Document.RECONCILER);
+        WriteId id = new WriteId(five.clock().millis(), 7);
+        Context written = notes.put("k", Document.EMPTY.set("/a", "1").stamp(id), Context.none(), Option.writeId(id))
+                .context();
+        five.isolate(nodes.get(3), nodes.get(4));
+        five.run(Duration.ofSeconds(10));
+
+        assertThatThrownBy(() -> notes.delete("k", written))
+                .isInstanceOfSatisfying(
+                        QuorumException.class, e -> assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED));
+    }
+
+    @Test
+    void cartEmptiedByAnUpdate_underAWrappingCodec_keepsOnlyAConcurrentAddition() {
+        Codec<AddWinsCart> wrapping = Codec.of(
+                cart -> Base64.getEncoder().encode(AddWinsCart.CODEC.encode(cart)),
+                bytes -> AddWinsCart.CODEC.decode(Base64.getDecoder().decode(bytes)));
+        Store<AddWinsCart> a = cluster.open("a").store("wrapped", wrapping, AddWinsCart.RECONCILER);
+        Store<AddWinsCart> b = cluster.open("b").store("wrapped", wrapping, AddWinsCart.RECONCILER);
+        a.update("k", old -> Optional.of(AddWinsCart.EMPTY.add("book", 1)), Option.w(3));
+
+        var addition = b.async().update("k", old -> old.map(cart -> cart.add("pen", 1)));
+        a.update("k", old -> Optional.of(AddWinsCart.EMPTY));
+        cluster.await(addition, Duration.ofSeconds(5));
+
+        assertThat(a.get("k").value().orElseThrow().items()).containsOnlyKeys("pen");
     }
 
     @Test
