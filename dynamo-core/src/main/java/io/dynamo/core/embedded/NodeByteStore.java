@@ -184,14 +184,15 @@ final class NodeByteStore implements ByteStore {
         long nowMillis = node.clock().earliestMillis();
         Observed observed = Observed.of(visible, read.set().highestTimestamp(), nowMillis);
         long expiryMillis = observed.endMillis();
-        for (Version version : visible.asOf(nowMillis).distinctWrites()) {
+        VersionSet unexpired = visible.asOf(nowMillis);
+        for (Version version : unexpired.distinctWrites()) {
             Slice value = version.content();
             if (value != null) {
                 ByteBuffer bytes = ByteBuffer.wrap(value.array(), value.from(), value.length());
                 values.add(new Sibling(bytes, expiryMillis == Long.MAX_VALUE ? 0 : expiryMillis));
             }
         }
-        boolean hasDocument = StoredDocuments.isAnyIn(visible) && mode() != StoreMode.LWW;
+        boolean hasDocument = StoredDocuments.isAnyIn(unexpired) && mode() != StoreMode.LWW;
         Context context =
                 tokens.context(scope(store, generation), key, read.set().context(), observed, hasDocument);
         return new Siblings(

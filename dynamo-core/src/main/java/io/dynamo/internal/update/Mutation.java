@@ -108,7 +108,7 @@ final class Mutation<V> {
                 Attempt.FIRST,
                 sinceMillis,
                 tombstoneMetadata,
-                /* isByKey= */ encoded == null,
+                /* isByKey= */ encoded == null && writer.isLastWriteWins(),
                 isRemoval);
         return new Result<>(value, encoded, new Changes(before.read(), write, dot), /* isNoOp= */ false);
     }

@@ -138,7 +138,7 @@ public final class StoreWriter<V> {
         }
     }
 
-    private boolean isLastWriteWins() {
+    boolean isLastWriteWins() {
         return store.reconciler() == Reconciler.<V>lastWriteWins();
     }
 

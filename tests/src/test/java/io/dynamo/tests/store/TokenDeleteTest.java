@@ -91,6 +91,21 @@ class TokenDeleteTest {
     }
 
     @Test
+    void contextOfAnExpiredDocument_deletesNoLaterCreation() {
+        // A value is dropped only once it has expired on this slow clock too.
+        cluster.jumpClock("c", Duration.ofSeconds(-20));
+        cluster.run(Duration.ofSeconds(5));
+        carts("a").update("k", old -> old, Option.expiresAfter(Duration.ofSeconds(1)), Option.w(3));
+        cluster.run(Duration.ofSeconds(2));
+        Context expired = carts("a").get("k").context();
+        carts("b").update("k", old -> Optional.of(AddWinsCart.EMPTY.add("pen", 1)), Option.w(3));
+
+        carts("a").delete("k", expired);
+
+        assertThat(items()).isEqualTo(Map.of("pen", 1));
+    }
+
+    @Test
     void token_showsNoContents_andIsTheSameForEqualReads() {
         assertThat(new String(token().toBytes(), ISO_8859_1)).doesNotContain("book", "tea", "lamp");
         assertThat(carts("b").get("k").context()).isEqualTo(token());
