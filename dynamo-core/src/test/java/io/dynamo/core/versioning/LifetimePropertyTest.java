@@ -24,7 +24,7 @@ class LifetimePropertyTest {
     void replicas_thatRepairOnlyWhenDigestsDiffer_showTheSameValues() {
         Cases.sample(CASES, random -> {
             List<VersionSet> replicas = history(random);
-            long now = 10 * STEP_MILLIS + random.nextInt(END_MILLIS);
+            long now = 10L * STEP_MILLIS + random.nextInt(END_MILLIS);
             VersionSet a = replicas.get(0).asOf(now);
             VersionSet b = replicas.get(1).asOf(now);
             VersionSet expected = a.merge(b).asOf(now);
@@ -39,7 +39,7 @@ class LifetimePropertyTest {
     void droppingExpiredValues_doesNotChangeWhenTheOthersExpire() {
         Cases.sample(CASES, random -> {
             VersionSet all = history(random).stream().reduce(VersionSet.EMPTY, VersionSet::merge);
-            long early = 10 * STEP_MILLIS + random.nextInt(END_MILLIS);
+            long early = 10L * STEP_MILLIS + random.nextInt(END_MILLIS);
             long late = early + random.nextInt(END_MILLIS);
             assertThat(all.asOf(early).asOf(late)).isEqualTo(all.asOf(late));
             assertThat(VersionSetCodec.decode(all.asOf(early).encoded())).isEqualTo(all.asOf(early));
