@@ -176,14 +176,8 @@ record ListEdit(Edit edit, Node stored, @Nullable String id, List<Item> items) {
         int[] oldIndexes = ListDiff.match(old, wanted); // by new index; -1 if inserted or moved
         Map<String, Queue<Item>> unmatched = unmatched(old, oldIndexes);
         if (id == null && !edit.isPut && hasMove(wanted, oldIndexes, unmatched)) {
-            int[] capped = CappedList.match(old, wanted, i -> {
-                int equal = old.indexOf(wanted.get(i));
-                return equal >= 0
-                        && CappedList.isTakenFrom(
-                                before,
-                                after.get(i),
-                                reader.apply(items.get(equal).content()));
-            });
+            int[] capped = CappedList.match(
+                    old, wanted, i -> isTaken(before, after.get(i), old.indexOf(wanted.get(i)), reader));
             if (capped != null) {
                 oldIndexes = capped;
                 unmatched.clear();
@@ -227,6 +221,13 @@ record ListEdit(Edit edit, Node stored, @Nullable String id, List<Item> items) {
         Set<String> remaining = new HashSet<>(names);
         items.stream().filter(item -> !remaining.contains(item.name())).forEach(item -> edit.remove(item.content()));
         return storedItems.contains(null);
+    }
+
+    /** Returns whether a new element is the very one that was read at an index; false for index -1. */
+    private boolean isTaken(JsonNode before, JsonNode element, int index, Function<Node, JsonNode> reader) {
+        return index >= 0
+                && CappedList.isTakenFrom(
+                        before, element, reader.apply(items.get(index).content()));
     }
 
     /**
