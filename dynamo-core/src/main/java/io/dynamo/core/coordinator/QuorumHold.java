@@ -3,6 +3,7 @@ package io.dynamo.core.coordinator;
 import io.dynamo.core.peer.Peer;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Decides whether a request that has met its {@link Quorum} waits for further answers before it succeeds, so that reads
@@ -50,7 +51,7 @@ final class QuorumHold {
     // 0 until the request first has to wait for a missing primary.
     private long missingPrimaryEndNanos;
     private long extraReplicaEndNanos;
-    private boolean awaitsHolders;
+    private List<Peer> holders = List.of();
     // 0 until a write first has to wait because of a new outage.
     private long noticeEndNanos;
 
@@ -66,13 +67,13 @@ final class QuorumHold {
         extraReplicaEndNanos = endNanos;
     }
 
-    /** Makes a read wait for the nodes that it asks, because some of them may hold writes that the others lack. */
-    void awaitHolders() {
-        awaitsHolders = true;
+    /** Makes a read wait for the given nodes, because some of them may hold writes that the others lack. */
+    void awaitHolders(List<Peer> asked) {
+        holders = asked;
     }
 
     boolean awaitsHolders() {
-        return awaitsHolders;
+        return !holders.isEmpty();
     }
 
     /** Returns why the met quorum must not succeed yet. {@code resendNanos} is the request's resend interval. */
@@ -99,7 +100,7 @@ final class QuorumHold {
                 return Reason.NEW_OUTAGE;
             }
         }
-        if (awaitsHolders && elapsedNanos < holderEndNanos(elapsedNanos)) {
+        if (awaitsHolders() && elapsedNanos < holderEndNanos(elapsedNanos)) {
             return Reason.HOLDER;
         }
         return elapsedNanos < extraReplicaEndNanos && quorum.awaitsHealthyReplica()
@@ -121,7 +122,7 @@ final class QuorumHold {
     long nextCheckNanos(long elapsedNanos) {
         long endNanos = Math.max(slowPrimaryEndNanos(), extraReplicaEndNanos);
         long nextNanos = endNanos > elapsedNanos ? endNanos : timeoutNanos;
-        return hasAwaitedPrimary() || awaitsHolders || hasAwaitedNotice()
+        return hasAwaitedPrimary() || awaitsHolders() || hasAwaitedNotice()
                 ? Math.min(nextNanos, elapsedNanos + RELINK_CHECK_NANOS)
                 : nextNanos;
     }
@@ -131,12 +132,13 @@ final class QuorumHold {
      * for a single one only if the other copy may be out of reach.
      */
     private long holderEndNanos(long elapsedNanos) {
-        if (!quorum.isPending()) {
+        Predicate<ReplicaCall> isAwaited = call -> call.isOpen() && holders.contains(call.peer);
+        if (!quorum.anyCall(isAwaited)) {
             return 0;
         }
         long nowNanos = coordinator.runtime().nanoTime();
         long working = quorum.calls().stream()
-                .filter(call -> call.isOpen() && isWorking(call.peer, nowNanos, elapsedNanos))
+                .filter(call -> isAwaited.test(call) && isWorking(call.peer, nowNanos, elapsedNanos))
                 .count();
         if (working > 1 && quorum.requiredPrimaries() > 0) {
             return timeoutNanos;
@@ -147,7 +149,7 @@ final class QuorumHold {
         long longNanos = timeoutNanos / MISSING_PRIMARY_DIVISOR;
         return working > 0 && isAnyOutOfReach
                 ? longNanos
-                : Math.min(longNanos, HOLDER_NANOS + quorum.longest(ReplicaCall::isOpen, Peer::distanceNanos));
+                : Math.min(longNanos, HOLDER_NANOS + quorum.longest(isAwaited, Peer::distanceNanos));
     }
 
     /** Returns whether a node is healthy, or has begun to answer other requests. */

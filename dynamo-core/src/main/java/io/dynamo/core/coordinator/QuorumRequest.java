@@ -182,7 +182,7 @@ abstract class QuorumRequest extends CoordinatedRequest {
         }
         List<Peer> holders = coordinator.writeHolders(store.name(), partition, quorum.required());
         if (!holders.isEmpty()) {
-            hold.awaitHolders();
+            hold.awaitHolders(holders);
             deferEvaluation(
                     () -> Arrays.stream(replicaPlan).filter(holders::contains).forEach(this::ask));
             while (nextIndex < targetCount && quorum.callTo(replicaPlan[nextIndex]) != null) {

@@ -41,6 +41,10 @@ final class WriteHolders {
         } else if (linked.stream().anyMatch(peer -> peer.wasCutOff() && isNear(peer))) {
             linked.stream().filter(WriteHolders::isNear).forEach(holders::add);
         }
+        // Quorums that need not overlap are meant to stay within a region.
+        if (r + w <= primaries.size()) {
+            holders.removeIf(peer -> !isNear(peer));
+        }
         return holders;
     }
 
