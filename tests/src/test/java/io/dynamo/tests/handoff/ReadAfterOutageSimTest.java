@@ -53,7 +53,7 @@ class ReadAfterOutageSimTest {
     void update_onANodeThatSuspectsTheHolders_waitsForThem() {
         cluster.isolate("d", "e");
         KEYS.forEach(key -> notes("a").async().put("other" + key, "x"));
-        List<String> written = putOnSmallSide(Duration.ofMillis(2_000));
+        List<String> written = putOnSmallSide(Duration.ofSeconds(2));
         cluster.heal();
 
         assertUpdatesKeep(written, "a");
