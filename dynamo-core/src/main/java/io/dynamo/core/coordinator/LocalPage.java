@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  * replaces the stored one. The page is returned only once its staged records are committed, so that it shows nothing
  * that may still be lost.
  *
+ * <p>A fallback answers with its hints. Like staged records, they are loaded one by one.
+ *
  * <p>A scan for values reads the records in key order. Other scans read the smaller entries of the Merkle tree, in tree
  * order, and load a record only if its versions are needed.
  */
@@ -88,9 +90,13 @@ public final class LocalPage {
         byte[] from = Arrays.compareUnsigned(next, range) > 0 ? next : range;
         byte[] to = StoredKey.endOf(range);
         NavigableMap<byte[], StoredKey> staged = stagedKeysIn(from, to);
+        boolean isPrimary = services.replica().owns(StoredKey.parse(range));
+        if (!isPrimary) {
+            addHintKeys(staged, request.detail() == Detail.VALUES ? from : range, from, to);
+        }
         KeySpace space = request.detail() == Detail.VALUES ? KeySpace.RECORDS : KeySpace.MERKLE;
         try (StorageEngine.Scan scan = services.engine().scan(space, from, to)) {
-            Map.Entry<byte[], byte[]> stored = scan.hasNext() ? scan.next() : null;
+            Map.Entry<byte[], byte[]> stored = isPrimary && scan.hasNext() ? scan.next() : null;
             TimeSlice slice = services.startSlice();
             while ((stored != null || !staged.isEmpty())
                     && entries.size() < RECORDS_MAX
@@ -123,12 +129,34 @@ public final class LocalPage {
     private NavigableMap<byte[], StoredKey> stagedKeysIn(byte[] from, byte[] to) {
         NavigableMap<byte[], StoredKey> staged = new TreeMap<>(Arrays::compareUnsigned);
         for (StoredKey key : services.replica().stagedKeys()) {
-            byte[] engineKey = request.detail() == Detail.VALUES ? key.bytes() : key.treeKey();
+            byte[] engineKey = sortKey(key);
             if (Arrays.compareUnsigned(from, engineKey) <= 0 && Arrays.compareUnsigned(engineKey, to) < 0) {
                 staged.put(engineKey, key);
             }
         }
         return staged;
+    }
+
+    /** Adds the keys of the next hints. Hints are stored in key order, so a scan in tree order has to visit all of them. */
+    private void addHintKeys(NavigableMap<byte[], StoredKey> keys, byte[] start, byte[] from, byte[] to) {
+        try (StorageEngine.Scan hints = services.engine().scan(KeySpace.HINTS, start, to)) {
+            for (int count = 0;
+                    hints.hasNext() && (count <= RECORDS_MAX || request.detail() != Detail.VALUES);
+                    count++) {
+                StoredKey key = StoredKey.parse(hints.next().getKey());
+                if (Arrays.compareUnsigned(from, sortKey(key)) <= 0) {
+                    keys.put(sortKey(key), key);
+                }
+                // One key beyond the page shows that more follow.
+                if (keys.size() > RECORDS_MAX + 1) {
+                    keys.pollLastEntry();
+                }
+            }
+        }
+    }
+
+    private byte[] sortKey(StoredKey key) {
+        return request.detail() == Detail.VALUES ? key.bytes() : key.treeKey();
     }
 
     private void addStored(byte[] engineKey, byte[] value) {

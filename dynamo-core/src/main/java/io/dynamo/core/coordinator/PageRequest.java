@@ -2,6 +2,7 @@ package io.dynamo.core.coordinator;
 
 import io.dynamo.api.Outcome;
 import io.dynamo.api.ReplicaAnswer.Status;
+import io.dynamo.core.peer.Peer;
 import io.dynamo.core.replica.StorePolicy;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.wire.Message;
@@ -51,10 +52,17 @@ final class PageRequest extends QuorumRequest {
         this.result = result;
     }
 
-    /** Asks only the primary replicas, nearest first. A key that exists only as a hint is not listed until handoff. */
+    /**
+     * Asks the primary replicas, nearest first. The {@link WriteHolders} among the fallbacks add their hints to the page,
+     * but do not count towards R.
+     */
     @Override
     ReplicaPlan replicaPlan(PreferenceList list) {
-        return ReplicaPlan.primaries(list)
+        List<Peer> holders = WriteHolders.of(
+                list,
+                quorum.required(),
+                coordinator.routing().quorum(store.name()).w());
+        return ReplicaPlan.primaries(list, holders)
                 .sorted(Comparator.comparingLong(peer -> peer.isUp() ? peer.distanceNanos() : Long.MAX_VALUE));
     }
 

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Orders the replicas that a request may ask: the first N healthy nodes of the preference list (Dynamo §4.6), then the
@@ -44,9 +45,11 @@ record ReplicaPlan(Peer[] peers, int targets) {
         return true;
     }
 
-    /** Returns a plan of the primaries in a preference list. */
-    static ReplicaPlan primaries(PreferenceList list) {
-        return of(new PreferenceList(Arrays.copyOf(list.peers(), list.primaryCount()), list.n()));
+    /** Returns a plan whose targets are the primaries of a preference list, and whose only fallbacks are the given ones. */
+    static ReplicaPlan primaries(PreferenceList list, List<Peer> fallbacks) {
+        ReplicaPlan primaries = of(new PreferenceList(Arrays.copyOf(list.peers(), list.primaryCount()), list.n()));
+        Stream<Peer> all = Stream.concat(Arrays.stream(primaries.peers), fallbacks.stream());
+        return new ReplicaPlan(all.distinct().toArray(Peer[]::new), primaries.targets);
     }
 
     /** Makes this node an extra target if it is not one, as a coordinator always stores its own write first. */

@@ -194,8 +194,8 @@ public final class Backup {
         }
 
         /**
-         * Waits until the hints from before the backup are delivered, because a scan reads only primaries and would
-         * miss those writes (ADR 0049). Sets {@code completeBefore} to the start of the backup, or to the time of the
+         * Waits until the hints from before the backup are delivered, because a scan would miss the hints of an
+         * unreachable node (ADR 0049). Sets {@code completeBefore} to the start of the backup, or to the time of the
          * oldest hint if the maximum wait ends first. It stays empty if the hints of some member are unknown.
          */
         private ClusterStatus awaitHints() throws IOException {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoConfig;
+import io.dynamo.api.Entry;
+import io.dynamo.api.Option;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.json.Records;
@@ -104,6 +106,32 @@ class ReadAfterOutageSimTest {
         assertThat(notes("a").getAll(written).reads().values())
                 .hasSameSizeAs(written)
                 .allMatch(read -> read.value().orElseThrow().equals("new"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "d"})
+    void keysAndScan_rightAfterAPartition_agreeWithGet(String node) {
+        // The group fills several pages, and none of its primaries is on the small side.
+        String group = IntStream.range(0, 100)
+                .mapToObj(i -> "{" + i + "}")
+                .filter(name ->
+                        LARGE_SIDE.containsAll(notes("a").get(name, Option.r(3)).answered()))
+                .findFirst()
+                .orElseThrow();
+        List<String> added = IntStream.range(0, 800)
+                .mapToObj(i -> (i < 200 ? "new" : group) + i)
+                .toList();
+        List<Context> seen =
+                KEYS.stream().map(key -> notes("a").get(key).context()).toList();
+        cluster.isolate("d", "e");
+        cluster.run(LONG);
+        notes("d").putAll(added.stream().map(key -> Map.entry(key, "new")));
+        IntStream.range(0, KEYS.size()).forEach(i -> notes("d").delete(KEYS.get(i), seen.get(i)));
+        cluster.heal();
+
+        assertThat(notes(node).keys().sorted().toList())
+                .isEqualTo(added.stream().sorted().toList());
+        assertThat(notes(node).scan(group).map(Entry::key)).containsExactlyElementsOf(added.subList(200, 800));
     }
 
     @Test

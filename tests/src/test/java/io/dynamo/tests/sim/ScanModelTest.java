@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ScanModelTest extends GrowingCluster {
     private static final List<String> PREFIXES = List.of("{large}", "{large}1", "{small}", "plain", "{", "");
 
-    /** Fallbacks do not count: a scan does not ask them. */
+    /** Makes every acknowledged write visible, whichever node is down. */
     private static final Option PRIMARIES = Option.pw(2);
 
     private final NavigableMap<String, String> model = new TreeMap<>();
