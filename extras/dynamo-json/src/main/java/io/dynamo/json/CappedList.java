@@ -50,9 +50,8 @@ final class CappedList {
     }
 
     /**
-     * Returns whether the update's function has taken an element from the list that it was given, as a sort does. The
-     * JSON of an object shares its strings, so such an element has the same string instances as that list. An element
-     * without strings of its own, such as a number or an enum, gives no such evidence.
+     * Returns whether an element is a copy of one in the list that the update's function was given, which
+     * {@link ListObjects} cannot see. A copy and its JSON share their string instances with that list.
      *
      * @param copy an equal element that was decoded separately; the strings that it shares are constants
      */

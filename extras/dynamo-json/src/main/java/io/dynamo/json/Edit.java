@@ -24,6 +24,9 @@ final class Edit {
     private static final int TAG_SHIFT = 18;
 
     final long millis;
+    /** The objects that an update's function was given and has returned. Empty for a put. */
+    final ListObjects objects = new ListObjects();
+
     Document changed;
     /** Whether {@code before} is the raw stored JSON, which may have unknown fields, rather than a record's JSON. */
     boolean isRepair;

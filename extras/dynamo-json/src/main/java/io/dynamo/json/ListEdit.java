@@ -17,6 +17,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -158,13 +159,14 @@ record ListEdit(Edit edit, Node stored, @Nullable String id, List<Item> items) {
     /**
      * Inserts, moves and removes elements until the list equals {@code after}. Call it at most once.
      *
-     * @param before the list that the caller has read
+     * @param isMoved whether the caller has taken the new element with this index from the list that it has read
      * @param reader returns a stored element as the caller would write it
      * @param writer is called for each element with an id, to write its other fields, and for each new element without
      *     one. The node of a new element has no value
      * @return whether it has inserted an element
      */
-    boolean write(JsonNode before, JsonNode after, Function<Node, JsonNode> reader, BiConsumer<Node, JsonNode> writer) {
+    boolean write(
+            JsonNode after, IntPredicate isMoved, Function<Node, JsonNode> reader, BiConsumer<Node, JsonNode> writer) {
         Map<Integer, String> ids = distinctIds(after.valueStream().toList());
         List<String> wanted = new ArrayList<>();
         for (int i = 0; i < after.size(); i++) {
@@ -176,8 +178,7 @@ record ListEdit(Edit edit, Node stored, @Nullable String id, List<Item> items) {
         int[] oldIndexes = ListDiff.match(old, wanted); // by new index; -1 if inserted or moved
         Map<String, Queue<Item>> unmatched = unmatched(old, oldIndexes);
         if (id == null && !edit.isPut && hasMove(wanted, oldIndexes, unmatched)) {
-            int[] capped = CappedList.match(
-                    old, wanted, i -> isTaken(before, after.get(i), old.indexOf(wanted.get(i)), reader));
+            int[] capped = CappedList.match(old, wanted, i -> old.contains(wanted.get(i)) && isMoved.test(i));
             if (capped != null) {
                 oldIndexes = capped;
                 unmatched.clear();
@@ -221,13 +222,6 @@ record ListEdit(Edit edit, Node stored, @Nullable String id, List<Item> items) {
         Set<String> remaining = new HashSet<>(names);
         items.stream().filter(item -> !remaining.contains(item.name())).forEach(item -> edit.remove(item.content()));
         return storedItems.contains(null);
-    }
-
-    /** Returns whether a new element is the very one that was read at an index; false for index -1. */
-    private boolean isTaken(JsonNode before, JsonNode element, int index, Function<Node, JsonNode> reader) {
-        return index >= 0
-                && CappedList.isTakenFrom(
-                        before, element, reader.apply(items.get(index).content()));
     }
 
     /**
