@@ -23,26 +23,28 @@ enum LastCall {
         this.value = value;
     }
 
-    /** Returns the cell of a new call. */
-    List<Cell> at(Dot dot, long wallMillis) {
-        return List.of(new Cell(dot, wallMillis, value));
+    /** Returns the cell of a new call, which leaves the {@link PreservedPaths} as they are. */
+    Cell at(Dot dot, long wallMillis, List<String> preserved) {
+        return new Cell(dot, wallMillis, value + PreservedPaths.encode(preserved));
     }
 
-    /** Returns the cells of the concurrent calls of this kind, the latest last. */
+    /** Returns the cells of the calls of this kind, the latest last. */
     List<Cell> in(Tree tree) {
         List<Cell> cells = tree.slots.get(PATH).cells();
         return cells.isEmpty()
                 ? cells
-                : cells.stream().filter(cell -> cell.value().equals(value)).toList();
+                : cells.stream().filter(cell -> cell.value().startsWith(value)).toList();
     }
 
-    /** Returns whether a tree has a put that is concurrent with the delete of a tombstone, and later than it. */
-    static boolean isPutAfter(Tree tree, Tree tombstone) {
+    /** Returns the puts of a tree that are concurrent with the delete of a tombstone, and later than it. */
+    static List<Cell> putsAfter(Tree tree, Tree tombstone) {
         List<Cell> deletes = DELETE.in(tombstone);
         if (deletes.isEmpty()) {
-            return false;
+            return List.of();
         }
         long deleteMillis = deletes.get(deletes.size() - 1).rank();
-        return PUT.in(tree).stream().anyMatch(put -> put.rank() > deleteMillis && !tombstone.hasSeen(put.dot()));
+        return PUT.in(tree).stream()
+                .filter(put -> put.rank() > deleteMillis && !tombstone.hasSeen(put.dot()))
+                .toList();
     }
 }

@@ -202,11 +202,11 @@ public final class CallChecker {
                         || isReadAfterDataLoss(delete, put));
     }
 
-    /** A put that overrules a delete keeps the fields that its class lacks, and the writes that it has not seen. */
+    /** A put that overrules a delete may have been merged with the writes that it has not seen. */
     private boolean isKeptBesideDelete(CallEvent delete, CallEvent read, CallEvent write, long mark) {
         return exemptions.applies(
                 Exemption.PUT_OVERRULES_DELETE,
-                overrulingPuts(delete, read).anyMatch(put -> (put.removes & mark) == 0 || !put.mustSee(write, mark)));
+                overrulingPuts(delete, read).anyMatch(put -> !put.mustSee(write, mark)));
     }
 
     /** Returns whether a write may have found a record, and only these marks in it. Otherwise it has created one. */

@@ -30,7 +30,7 @@ public enum Exemption {
     EXECUTED_TWICE,
     /** A watch shows an edit again that had lost to a delete, because a concurrent call has created the record. */
     EDIT_OF_RECREATED_RECORD,
-    /** Deleted content returns with a later put that has missed the delete, and that preserves this content. */
+    /** Deleted content returns with a later put that has missed both the delete and this content. */
     PUT_OVERRULES_DELETE,
     /** A watch shows an expired key again, with a concurrent update, before it has expired on the slowest clock. */
     UPDATED_WHILE_EXPIRING,

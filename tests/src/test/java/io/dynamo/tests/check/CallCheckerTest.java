@@ -293,14 +293,15 @@ class CallCheckerTest implements CallChecker.Evidence {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, ONE_PRIMARY, 0", "true, MAJORITY, 1", "false, ONE_PRIMARY, 1"})
-    void deletedField_returnsOnlyWithALaterPutThatHasMissedTheDelete(
-            boolean isLater, Consistency ofPut, int violations) {
+    @CsvSource({"true, ONE_PRIMARY, 0, 0", "true, ONE_PRIMARY, 3, 1", "true, MAJORITY, 0, 1", "false, ONE_PRIMARY, 0, 1"
+    })
+    void deletedField_returnsOnlyWithALaterPutThatHasMissedItAndTheDelete(
+            boolean isLater, Consistency ofPut, long onAllPrimaries, int violations) {
         createRecord();
         if (isLater) {
             delete();
         }
-        call(ofPut, 3).writes(4, CallEvent.ITEMS);
+        call(ofPut, onAllPrimaries).writes(4, CallEvent.ITEMS);
         if (!isLater) {
             delete();
         }
