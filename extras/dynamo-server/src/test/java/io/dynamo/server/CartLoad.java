@@ -95,7 +95,7 @@ final class CartLoad implements AutoCloseable {
             String id = ids.get((number + tries) % ids.size());
             Cart read = null;
             try {
-                read = cluster.client(id).get(cart(number));
+                read = cluster.client(id).getToAdd(cart(number));
                 cluster.client(id).put(read, item);
                 acknowledged.add(item);
                 acknowledgedBy.merge(id, 1, Integer::sum);

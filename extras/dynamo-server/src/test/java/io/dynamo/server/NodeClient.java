@@ -12,6 +12,7 @@ import io.dynamo.client.proto.HealthResponse;
 import io.dynamo.client.proto.KeyValueGrpc;
 import io.dynamo.client.proto.MembersRequest;
 import io.dynamo.client.proto.PutRequest;
+import io.dynamo.client.proto.ReadOptions;
 import io.dynamo.client.proto.RingRequest;
 import io.dynamo.client.proto.Seen;
 import io.dynamo.proto.Membership;
@@ -52,8 +53,21 @@ final class NodeClient implements AutoCloseable {
     }
 
     Cart get(String key) {
+        return get(key, ReadOptions.newBuilder());
+    }
+
+    /** Reads a cart in order to add to it. As in the shop, that needs no primary replica. */
+    Cart getToAdd(String key) {
+        return get(key, ReadOptions.newBuilder().setPr(0));
+    }
+
+    private Cart get(String key, ReadOptions.Builder options) {
         GetResponse read = limited(KeyValueGrpc.newBlockingStub(channel))
-                .get(GetRequest.newBuilder().setStore(STORE).setKey(key).build());
+                .get(GetRequest.newBuilder()
+                        .setStore(STORE)
+                        .setKey(key)
+                        .setOptions(options)
+                        .build());
         Set<String> items = new TreeSet<>();
         read.getValuesList()
                 .forEach(value -> value.getData().toStringUtf8().lines().forEach(items::add));
