@@ -105,7 +105,8 @@ class CompactionTest {
                     .raise(cluster.core(other).runtime().wallMillis() + 1);
             cluster.time.run(COMPACTED);
 
-            assertThat(bytes(add(cluster, other, 2))).isLessThan(80);
+            // With R = 1, the update's first read does not ask the node that reports the hint (ADR 0076).
+            assertThat(bytes(add(cluster, other, 2, Option.r(1)))).isLessThan(80);
             assertThat(total(cluster)).isEqualTo(3);
         }
     }
