@@ -44,6 +44,8 @@ public final class CallEvent {
     Content result;
 
     private @Nullable Quorums ofPrimaries;
+    private boolean asksHolders;
+    private boolean awaitsAllPrimaries;
 
     /** The N, R and W of a call. */
     private record Quorums(int n, int r, int w) {}
@@ -105,6 +107,18 @@ public final class CallEvent {
         return this;
     }
 
+    /** Notes that the call could ask every node that holds a write for handoff, and that {@code R + W > N}. */
+    public CallEvent askedHolders() {
+        asksHolders = true;
+        return this;
+    }
+
+    /** Notes that the call is a delete that waits for all primaries, and that all of them were healthy. */
+    public CallEvent awaitedAllPrimaries() {
+        awaitsAllPrimaries = true;
+        return this;
+    }
+
     long shown() {
         return result == null ? 0 : result.marks();
     }
@@ -128,6 +142,8 @@ public final class CallEvent {
                 || (ofPrimaries != null
                         && write.ofPrimaries != null
                         && ofPrimaries.r + write.ofPrimaries.w > Math.max(ofPrimaries.n, write.ofPrimaries.n))
+                || (asksHolders && write.outcome == Outcome.OK && beganNanos - write.endedNanos > History.REPORT_NANOS)
+                || (write.awaitsAllPrimaries && (consistency != Consistency.SLOPPY || ofPrimaries != null))
                 || (consistency != Consistency.SLOPPY && (onAllPrimaries & mark) != 0);
     }
 

@@ -7,11 +7,11 @@ package io.dynamo.tests.check;
 public enum Exemption {
     /** A write is lost, after faults destroyed data on W nodes and left no copy of it on any disk or snapshot. */
     ALL_COPIES_DESTROYED,
-    /** A read misses a write, and their quorums of primaries need not overlap. */
+    /** A read misses a write. Their quorums of primaries need not overlap, and R + W ≤ N or a fault may hide its holders. */
     QUORUMS_DO_NOT_OVERLAP,
     /** A read or a watch misses a write, and replicas have lost data since that write began. */
     READ_AFTER_DATA_LOSS,
-    /** A write survives a later delete or put by key. A primary lacked it, and their quorums need not overlap. */
+    /** A write survives a later delete or put by key. A primary lacked it, and a read could have missed it too. */
     UNSEEN_BY_DELETE,
     /** A deleted or overwritten value returns from a snapshot that the operator has accepted. */
     ACCEPTED_SNAPSHOT,

@@ -2,6 +2,7 @@ package io.dynamo.tests.check;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -16,12 +17,17 @@ import java.util.TreeSet;
  */
 public final class History {
 
+    /** The time in which all nodes learn who holds a write for handoff: a heartbeat round and its trip (ADR 0076). */
+    static final long REPORT_NANOS = 300_000_000;
+
     /** Counts the exemptions that the checkers of this history apply. */
     public final Exemptions exemptions = new Exemptions();
 
     final List<WriteEvent> writes = new ArrayList<>();
     final Set<Integer> restoredAfterPurge = new TreeSet<>();
     final List<ReadEvent> reads = new ArrayList<>();
+    final Set<ReadEvent> reachingAllNodes =
+            new TreeSet<>(Comparator.comparing(ReadEvent::client).thenComparingLong(ReadEvent::beganNanos));
     final Map<String, ReadEvent> finals = new TreeMap<>();
     /** Writes that two coordinators executed, each with the later writes whose clients had seen its retry. */
     final Map<Integer, SortedSet<Integer>> executedTwice = new TreeMap<>();
@@ -84,6 +90,11 @@ public final class History {
     /** Adds a finished read. */
     public void read(ReadEvent read) {
         reads.add(read);
+    }
+
+    /** Records that every node was healthy and connected to the coordinator of the read that was added last. */
+    public void lastReadReachedAllNodes() {
+        reachingAllNodes.add(reads.get(reads.size() - 1));
     }
 
     /**

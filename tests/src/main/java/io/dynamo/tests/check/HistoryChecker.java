@@ -167,10 +167,18 @@ public final class HistoryChecker {
                 .toList();
     }
 
-    /** Returns whether at least one primary has acknowledged the write, has kept it, and has answered the read. */
+    /**
+     * Returns whether the read could ask the nodes that hold the write, or at least one primary has acknowledged the
+     * write, has kept it, and has answered the read.
+     */
     private boolean mustSee(ReadEvent read, WriteEvent write) {
-        int overlap =
-                primaries(history.rules(read.key()), read.answered()) + history.primaryCopies(write) - write.replicas();
+        History.Rules rules = history.rules(read.key());
+        if (rules.r() + rules.w() > rules.n()
+                && history.reachingAllNodes.contains(read)
+                && read.beganNanos() - write.okNanos() > History.REPORT_NANOS) {
+            return true;
+        }
+        int overlap = primaries(rules, read.answered()) + history.primaryCopies(write) - write.replicas();
         return !history.exemptions.applies(Exemption.QUORUMS_DO_NOT_OVERLAP, overlap <= 0)
                 && !history.exemptions.applies(
                         Exemption.READ_AFTER_DATA_LOSS,
@@ -178,9 +186,7 @@ public final class HistoryChecker {
                                 || history.mostAbsentAtOnce(write, read.endedNanos()) >= history.primaryCopies(write));
     }
 
-    /**
-     * Counts the primaries among the nodes. A fallback guarantees nothing to readers before it has delivered its hints.
-     */
+    /** Counts the primaries among the nodes. */
     private static int primaries(History.Rules rules, List<String> nodes) {
         int count = 0;
         for (String primary : rules.primaries()) {

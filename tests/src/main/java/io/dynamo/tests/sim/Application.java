@@ -13,6 +13,7 @@ import io.dynamo.json.AsyncRecords;
 import io.dynamo.json.Counters;
 import io.dynamo.json.Records;
 import io.dynamo.testkit.internal.SeededRandom;
+import io.dynamo.testkit.internal.SimulationProfile;
 import io.dynamo.testkit.internal.VirtualCluster;
 import io.dynamo.tests.check.CallEvent;
 import io.dynamo.tests.check.CallEvent.Consistency;
@@ -31,6 +32,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -202,6 +204,8 @@ final class Application {
         private final List<Option> options = new ArrayList<>();
         private final List<Part> parts = new ArrayList<>();
         private final TrueTime.Interval began = checker.time.now();
+        private final Consistency consistency;
+        private final BooleanSupplier reachesAllNodes;
         private final int r;
         private final int w;
         private Map<String, DynamoException> failures = Collections.emptyMap();
@@ -210,6 +214,8 @@ final class Application {
         Invocation(Call call, DynamoNode node, Consistency consistency) {
             this.call = call;
             this.node = node;
+            this.consistency = consistency;
+            this.reachesAllNodes = checker.outages.reachesAllNodes(node.id());
             for (String name : call.keys()) {
                 ApplicationKey key = key(call.store() + "/" + name);
                 int number = call.method().storesValue() ? key.nextNumber() : -1;
@@ -381,11 +387,28 @@ final class Application {
                 part.event.answeredByPrimaries(
                         checker.disks.primaries(part.key.name).size(), r, w);
             }
+            if (reachesAllNodes.getAsBoolean()) {
+                promiseWithoutFaults(part.event);
+            }
             cluster.network().trace().recordFact(part.event + " " + content);
             if (failure == null) {
                 succeeded(part);
             } else if (!(failure instanceof DynamoException)) {
                 checker.violated("THREW " + call.store() + "/" + part.name + ": " + part.event + ": " + failure);
+            }
+        }
+
+        private void promiseWithoutFaults(CallEvent event) {
+            SimulationProfile.Shape shape = plan.profile().shape();
+            // Scans ask no fallbacks, and a read with pr = 0 does not wait for them.
+            if (r + shape.w() > shape.n() && consistency != Consistency.SLOPPY && call.method() != Method.SCAN) {
+                event.askedHolders();
+            }
+            if (shape.r() + w <= shape.n()
+                    && call.method() == Method.DELETE
+                    && !call.store().equals(VALUES)
+                    && checker.outages.isHealthySince(began.nanos())) {
+                event.awaitedAllPrimaries();
             }
         }
 

@@ -79,6 +79,7 @@ final class Nemesis {
         String kind = fault.kind().name().toLowerCase(Locale.ROOT).replace('_', ' ');
         history.happened(
                 cluster.now().toNanos(), "-- " + kind + " (" + id + ", " + fault.lastsNanos() / 1_000_000 + " ms)");
+        checker.outages.began(fault);
         if (fault.kind() == FaultKind.HALVES) {
             checker.occurred(Feature.PARTITIONS);
         }

@@ -47,11 +47,17 @@ record Plan(
 
     /** Draws the plan of a predefined profile. */
     static Plan named(long seed, String name) {
-        if (name.equals(Profiles.MEMORY)) {
-            Plan base = draw(seed, Profiles.named(name, seed));
-            return base.with(base.spreadUntil(MEMORY_RUN_NANOS), seed).until(MEMORY_RUN_NANOS);
+        if (name.equals(Profiles.SWARM)) {
+            return swarm(seed, Feature.draw(seed));
         }
-        return name.equals(Profiles.SWARM) ? swarm(seed, Feature.draw(seed)) : draw(seed, Profiles.named(name, seed));
+        Plan base = draw(seed, Profiles.named(name, seed));
+        return switch (name) {
+            case Profiles.MEMORY ->
+                base.with(base.spreadUntil(MEMORY_RUN_NANOS), seed).until(MEMORY_RUN_NANOS);
+            case Profiles.HEALING -> DirectedPlans.healing(base);
+            case Profiles.REMOTE_DELETES -> DirectedPlans.remoteDeletes(base);
+            default -> base;
+        };
     }
 
     /** Draws the plan of the default profile with the given features. */

@@ -17,8 +17,15 @@ final class Profiles {
     /** The profile whose nodes lose their data at every restart. */
     static final String MEMORY = "memory";
 
+    /** The profile whose calls surround the end of a network partition. */
+    static final String HEALING = "healing";
+
+    /** The profile whose writes closely follow deletes in other regions. */
+    static final String REMOTE_DELETES = "remote-deletes";
+
     /** The names, with the default first. Each of the others isolates a mechanism whose faults the rest would hide. */
-    static final List<String> NAMES = List.of(SWARM, "calm", "repair", "missed-writes", "returns", "forwarded", MEMORY);
+    static final List<String> NAMES =
+            List.of(SWARM, "calm", "repair", "missed-writes", "returns", "forwarded", MEMORY, HEALING, REMOTE_DELETES);
 
     private static final int N_MAX = 5;
     // Watches keep reading after the faults, when no operation may be refused.
@@ -51,6 +58,8 @@ final class Profiles {
 
             case "forwarded" -> drawn.forwarded();
             case MEMORY -> drawn.memory();
+            case HEALING -> drawn.healing();
+            case REMOTE_DELETES -> SimulationProfile.calm().with(new SimulationProfile.Shape(6, 6, 2, 2, 1, true, 0.1));
 
             default -> throw new IllegalArgumentException("profile '" + name + "'; allowed: " + NAMES);
         };
@@ -139,6 +148,18 @@ final class Profiles {
                 .with(new SimulationProfile.Faults(
                         kinds, Duration.ofMillis(100), Duration.ofMillis(random.between(500, 4_000))))
                 .with(new SimulationProfile.Workload(clients, 40 * clients, 2, random.happens(0.5) ? 0.5 : 0));
+    }
+
+    /** The default quorums with enough fallbacks for both sides of a network partition, and no other fault. */
+    private SimulationProfile healing() {
+        EnumSet<FaultKind> kinds = EnumSet.of(FaultKind.HALVES);
+        if (random.happens(0.3)) {
+            kinds.addAll(EnumSet.of(FaultKind.BRIDGE, FaultKind.MAJORITY_RING, FaultKind.PRIMARIES_CUT));
+        }
+        return SimulationProfile.calm()
+                .with(new SimulationProfile.Shape(4 + random.below(4), 3, 2, 2, 1 + random.below(2), true, 0.1))
+                .with(new SimulationProfile.Faults(kinds, Duration.ofSeconds(1), Duration.ofSeconds(3)))
+                .with(new SimulationProfile.Workload(4, 300, 16, 0.25));
     }
 
     /** Draws 0, or a share up to a limit. */

@@ -32,6 +32,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -188,11 +189,15 @@ final class SimulatedClient {
                 options.add(Option.askAll());
             }
             long beganNanos = cluster.scheduler().nowNanos();
+            BooleanSupplier reachesAllNodes = checker.outages.reachesAllNodes(first);
             CompletionStage<ReadResult<String>> stage =
                     store(first).get(operation.key(), options.toArray(Option[]::new));
             deadlines.answer(first, key, "a get", stage, (result, failure) -> {
                 if (result != null) {
                     saw(result, beganNanos, session);
+                    if (reachesAllNodes.getAsBoolean()) {
+                        checker.history.lastReadReachedAllNodes();
+                    }
                 } else if (failure != null) {
                     judge(first, "a get", failure);
                     checker.history.happened(

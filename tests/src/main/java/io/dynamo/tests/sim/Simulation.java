@@ -109,7 +109,9 @@ public final class Simulation {
         try {
             VirtualCluster cluster = cluster(plan);
             SlowReads.start(cluster, plan);
-            return new Simulation(plan, cluster).run(plan.features().contains(Feature.WATCHES), clients -> {});
+            Simulation simulation = new Simulation(plan, cluster);
+            simulation.checker.outages.expectAllFaults();
+            return simulation.run(plan.features().contains(Feature.WATCHES), clients -> {});
         } catch (RuntimeException | AssertionError e) {
             LOG.error(
                     "seed {}: the simulation failed with an exception; report it as a bug of the simulator",

@@ -96,6 +96,37 @@ class CallCheckerTest implements CallChecker.Evidence {
     }
 
     @ParameterizedTest
+    @CsvSource({"true, true, 1", "true, false, 0", "false, true, 0"})
+    void staleRead_thatCouldAskTheHolders_isFoundOnceTheyAreReported(
+            boolean asksHolders, boolean isReported, int violations) {
+        nowNanos += isReported ? History.REPORT_NANOS : 0;
+        CallEvent read = call(ONE_PRIMARY, 0).returned(Content.NONE);
+        if (asksHolders) {
+            read.askedHolders();
+        }
+        assertThat(checker.check()).hasSize(violations);
+    }
+
+    @Test
+    void deleteThatLeavesAWriteOfReachableHolders_isFound() {
+        nowNanos += History.REPORT_NANOS;
+        call(ONE_PRIMARY, 0).writes(0, CallEvent.ADDS).askedHolders();
+        call(CONVERGED, 0).returned(ADDED);
+        assertViolations("I5");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, ONE_PRIMARY, 1", "true, SLOPPY, 0", "false, ONE_PRIMARY, 0"})
+    void readOfAPrimary_mustSeeADeleteThatAwaitedAllPrimaries(boolean awaitsAll, Consistency ofRead, int violations) {
+        CallEvent delete = call(ONE_PRIMARY, ADD).writes(0, CallEvent.ADDS);
+        if (awaitsAll) {
+            delete.awaitedAllPrimaries();
+        }
+        call(ofRead, 0).returned(ADDED);
+        assertThat(checker.check()).hasSize(violations);
+    }
+
+    @ParameterizedTest
     @CsvSource({"true, true, 0", "true, false, 1", "false, true, 1"})
     void deletedAdd_returnsOnlyIfALongerLivedSiblingOutlastsTheDelete(
             boolean followsDelete, boolean hasLongerLivedSibling, int violations) {

@@ -6,6 +6,8 @@ import io.dynamo.tests.check.WriteEvent.Outcome;
 import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the checker on hand-made histories: it finds each violation, and accepts a similar valid history. */
 class HistoryCheckerTest extends HistoryFixture {
@@ -15,6 +17,19 @@ class HistoryCheckerTest extends HistoryFixture {
         put(Outcome.OK);
         end(List.of(0));
         assertThat(HistoryChecker.check(history)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, true, 301, 1", "2, true, 299, 0", "2, false, 301, 0", "1, true, 301, 0"})
+    void writeOnAFallback_mustBeSeenByAReadThatReachesAllNodes_onceItIsReported(
+            int r, boolean reachesAllNodes, long millis, int violations) {
+        promise(r, 2, false);
+        put(Outcome.OK).acknowledgedBy(List.of("a"), 3);
+        history.read(seen(millis * 1_000_000));
+        if (reachesAllNodes) {
+            history.lastReadReachedAllNodes();
+        }
+        assertThat(HistoryChecker.check(history)).hasSize(violations);
     }
 
     @Test

@@ -63,6 +63,18 @@ final class QuorumBugs {
                     .breaks("I1", "I6", "I8")
                     .inProfile("swarm")
                     .failsTest("OutcomeTest", "put_acknowledgementArrivesTwice_countsOnce"),
+            PlantedBug.named("a read after an outage ignores the nodes that hold writes")
+                    .in("WriteHolders", "if (isSettled(list) ||", "if (true ||")
+                    .breaks("I5", "I6")
+                    .inProfile("healing"),
+            PlantedBug.named("heartbeats do not report the writes that wait for handoff")
+                    .in("HandoffReports", "!link.isRemoved() && isTarget(link, before, nowNanos)", "false")
+                    .breaks("I5", "I6")
+                    .inProfile("healing"),
+            PlantedBug.named("a read does not wait for the nodes that hold writes")
+                    .in("QuorumHold", "if (awaitsHolders() && elapsedNanos <", "if (false && elapsedNanos <")
+                    .breaks("I5", "I6")
+                    .inProfile("healing"),
             PlantedBug.named("a suspected replica is never asked")
                     .in(
                             "ReplicaPlan",

@@ -15,6 +15,14 @@ final class RecordBugs {
             named("an edit of a record survives its delete")
                     .in("RecordMapper", "type == Counters.Counter.class || !edit.changed.exists()", "true")
                     .failsTest("RecordRulesTest", "editBesideADelete_leavesNoRecord"),
+            named("a delete of a record does not wait for other regions")
+                    .in("WriteRequest", "if (plan.awaitsAll()) {", "if (false) {")
+                    .breaks("I5")
+                    .inProfile("remote-deletes"),
+            named("a put of a record loses to an earlier delete")
+                    .in("LastCall", "put.rank() > deleteMillis", "false")
+                    .breaks("I1")
+                    .inProfile("healing"),
             named("an add to a counter loses to a delete")
                     .in("RecordMapper", "type == Counters.Counter.class || ", "")
                     .breaks("I1", "I6")
