@@ -400,8 +400,8 @@ final class Application {
 
         private void promiseWithoutFaults(CallEvent event) {
             SimulationProfile.Shape shape = plan.profile().shape();
-            // Scans ask no fallbacks, and a read with pr = 0 does not wait for them.
-            if (r + shape.w() > shape.n() && consistency != Consistency.SLOPPY && call.method() != Method.SCAN) {
+            // A read with pr = 0 does not wait long for the holders.
+            if (r + shape.w() > shape.n() && consistency != Consistency.SLOPPY) {
                 event.askedHolders();
             }
             if (shape.r() + w <= shape.n()

@@ -8,6 +8,7 @@ import io.dynamo.tests.sim.Step.Method;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** Draws the plans whose calls of the {@link Application} must meet a moment that random times rarely hit. */
 final class DirectedPlans {
@@ -49,6 +50,10 @@ final class DirectedPlans {
             long laterNanos = healNanos + Plan.logarithmic(random, 20 * MILLISECOND, 2 * SECOND);
             call(key, laterNanos, Method.GET, Method.GET, Method.UPDATE, Method.UPDATE, Method.PUT, Method.DELETE);
         }
+        List<String> all =
+                IntStream.range(0, KEYS).mapToObj(key -> "key-" + key).toList();
+        steps.add(new Call(
+                steps.size(), Method.SCAN, Application.RECORDS, all, 0, healNanos + random.between(0, SECOND)));
         return plan(EnumSet.of(Feature.RECORDS), healNanos + 2 * SECOND);
     }
 

@@ -150,7 +150,7 @@ final class Profiles {
                 .with(new SimulationProfile.Workload(clients, 40 * clients, 2, random.happens(0.5) ? 0.5 : 0));
     }
 
-    /** The default quorums with enough fallbacks for both sides of a network partition, and no other fault. */
+    /** The default quorums with enough fallbacks for both sides of a network partition, and a slow handoff. */
     private SimulationProfile healing() {
         EnumSet<FaultKind> kinds = EnumSet.of(FaultKind.HALVES);
         if (random.happens(0.3)) {
@@ -159,7 +159,8 @@ final class Profiles {
         return SimulationProfile.calm()
                 .with(new SimulationProfile.Shape(4 + random.below(4), 3, 2, 2, 1 + random.below(2), true, 0.1))
                 .with(new SimulationProfile.Faults(kinds, Duration.ofSeconds(1), Duration.ofSeconds(3)))
-                .with(new SimulationProfile.Workload(4, 300, 16, 0.25));
+                .with(new SimulationProfile.Workload(4, 300, 16, 0.25))
+                .with(SimulationProfile.calm().bounds().handingOff((int) random.between(1 << 10, 4 << 10)));
     }
 
     /** Draws 0, or a share up to a limit. */

@@ -95,7 +95,7 @@ public final class SimulatedSettings {
                         profile.bounds().inFlightMax(),
                         4_096, // laneQueueMax
                         64 << 10, // cacheBytesMax
-                        new NodeSettings.Hints(1 << 20, 1 << 20, Optional.empty()),
+                        new NodeSettings.Hints(1 << 20, profile.bounds().handoffRate(), Optional.empty()),
                         Duration.ofMillis(50), // backgroundLatencyMax
                         64 << 10), // backgroundBytesMax
                 new NodeSettings.Requests(

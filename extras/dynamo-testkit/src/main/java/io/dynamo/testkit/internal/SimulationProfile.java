@@ -171,6 +171,7 @@ public record SimulationProfile(
      *     purging
      * @param pruneThreshold the number of entries from ended node processes at which a version vector is pruned; 0
      *     disables pruning
+     * @param handoffRate the bytes per second that a node hands off
      */
     public record Bounds(
             int siblingsMax,
@@ -178,10 +179,12 @@ public record SimulationProfile(
             Duration repairEvery,
             Promise promise,
             Duration purgeEvery,
-            int pruneThreshold) {
+            int pruneThreshold,
+            int handoffRate) {
 
         public Bounds {
             FaultRanges.check("bounds.pruneThreshold", pruneThreshold, 0, 1_000);
+            FaultRanges.check("bounds.handoffRate", handoffRate, 1 << 10, 1 << 30);
             FaultRanges.check("bounds.siblingsMax", siblingsMax, 1, 10_000);
             FaultRanges.check("bounds.inFlightMax", inFlightMax, 1, 1_000_000);
             if (repairEvery.isNegative()) {
@@ -195,27 +198,33 @@ public record SimulationProfile(
 
         /** Creates limits without anti-entropy. */
         public Bounds(int siblingsMax, int inFlightMax) {
-            this(siblingsMax, inFlightMax, Duration.ZERO, Promise.PLAIN, Duration.ZERO, 0);
+            this(siblingsMax, inFlightMax, Duration.ZERO, Promise.PLAIN, Duration.ZERO, 0, 1 << 20);
         }
 
         /** Returns a copy with anti-entropy, which compares the same replicas at the given interval. */
         public Bounds repairing(Duration every) {
-            return new Bounds(siblingsMax, inFlightMax, every, promise, purgeEvery, pruneThreshold);
+            return new Bounds(siblingsMax, inFlightMax, every, promise, purgeEvery, pruneThreshold, handoffRate);
         }
 
         /** Returns a copy that searches for tombstones to purge at the given interval. */
         public Bounds purging(Duration every) {
-            return new Bounds(siblingsMax, inFlightMax, repairEvery, promise, every, pruneThreshold);
+            return new Bounds(siblingsMax, inFlightMax, repairEvery, promise, every, pruneThreshold, handoffRate);
         }
 
         /** Returns a copy with another durability. */
         public Bounds withDurability(Promise other) {
-            return new Bounds(siblingsMax, inFlightMax, repairEvery, other, purgeEvery, pruneThreshold);
+            return new Bounds(siblingsMax, inFlightMax, repairEvery, other, purgeEvery, pruneThreshold, handoffRate);
         }
 
         /** Returns a copy with the given {@code pruneThreshold}. Pruning works only if purging is enabled too. */
         public Bounds pruning(int entries) {
-            return new Bounds(siblingsMax, inFlightMax, repairEvery, promise, purgeEvery, entries);
+            return new Bounds(siblingsMax, inFlightMax, repairEvery, promise, purgeEvery, entries, handoffRate);
+        }
+
+        /** Returns a copy with the given {@code handoffRate}. */
+        public Bounds handingOff(int bytesPerSecond) {
+            return new Bounds(
+                    siblingsMax, inFlightMax, repairEvery, promise, purgeEvery, pruneThreshold, bytesPerSecond);
         }
     }
 
