@@ -41,7 +41,8 @@ import java.util.regex.Pattern;
  * <p>Changes are <em>pending</em> until {@code update} writes them. A cart with pending changes can be read, but
  * neither encoded nor merged.
  *
- * <p>A SKU is 1 to 256 bytes long in UTF-8. The total quantity per SKU is capped at {@link Integer#MAX_VALUE}.
+ * <p>A SKU is 1 to 256 bytes long in UTF-8. An addition throws an {@link ArithmeticException} if the total of its SKU
+ * would exceed {@link Integer#MAX_VALUE}. Concurrent additions can still exceed it; see {@link #quantities}.
  *
  * @param document the state of the cart
  */
@@ -86,7 +87,7 @@ public record AddWinsCart(Document document) implements DocumentValue<AddWinsCar
      */
     public AddWinsCart add(String sku, int quantity) {
         CartLimits.checkQuantity(quantity);
-        return renewed(document.add(path(sku), quantity));
+        return addAll(Map.of(Objects.requireNonNull(sku, "sku"), quantity));
     }
 
     /**
@@ -99,7 +100,9 @@ public record AddWinsCart(Document document) implements DocumentValue<AddWinsCar
     public AddWinsCart addAll(Map<String, Integer> items) {
         Document changed = document;
         for (Map.Entry<String, Integer> item : CartLimits.checkItems(items)) {
-            changed = changed.add(path(item.getKey()), item.getValue());
+            String path = path(item.getKey());
+            changed = changed.add(path, item.getValue());
+            CartLimits.checkTotal(quantity(changed, path));
         }
         return renewed(changed);
     }
@@ -129,26 +132,34 @@ public record AddWinsCart(Document document) implements DocumentValue<AddWinsCar
     public AddWinsCart set(String sku, int quantity) {
         CartLimits.checkQuantity(quantity);
         String path = path(sku);
-        return quantity(path) == quantity ? this : renewed(document.set(path, Integer.toString(quantity)));
+        return quantity(document, path) == quantity ? this : renewed(document.set(path, Integer.toString(quantity)));
     }
 
     /**
      * Returns the items in the cart, including pending changes.
      *
      * @return quantities by SKU, sorted by SKU, each at least 1; unmodifiable
+     * @throws ArithmeticException if concurrent additions have taken a quantity beyond {@link Integer#MAX_VALUE}
      */
     public SortedMap<String, Integer> items() {
         SortedMap<String, Integer> items = new TreeMap<>();
-        for (String sku : document.children("")) {
-            long quantity = quantity(Document.path("", sku));
-            if (quantity > 0) {
-                items.put(sku, CartLimits.saturated(quantity));
-            }
-        }
+        quantities().forEach((sku, quantity) -> items.put(sku, CartLimits.checkTotal(quantity)));
         return Collections.unmodifiableSortedMap(items);
     }
 
-    private long quantity(String path) {
+    /** {@return the {@link #items} with {@code long} quantities, which concurrent additions do not overflow} */
+    public SortedMap<String, Long> quantities() {
+        SortedMap<String, Long> quantities = new TreeMap<>();
+        for (String sku : document.children("")) {
+            long quantity = quantity(document, Document.path("", sku));
+            if (quantity > 0) {
+                quantities.put(sku, quantity);
+            }
+        }
+        return Collections.unmodifiableSortedMap(quantities);
+    }
+
+    private static long quantity(Document document, String path) {
         String set = document.get(path).filter(QUANTITY.asMatchPredicate()).orElse("0");
         return Long.parseLong(set) + document.sum(path);
     }
@@ -171,16 +182,16 @@ public record AddWinsCart(Document document) implements DocumentValue<AddWinsCar
     /** Compares the items. To compare the histories of two carts, compare their {@link #document documents}. */
     @Override
     public boolean equals(Object other) {
-        return other instanceof AddWinsCart that && items().equals(that.items());
+        return other instanceof AddWinsCart that && quantities().equals(that.quantities());
     }
 
     @Override
     public int hashCode() {
-        return items().hashCode();
+        return quantities().hashCode();
     }
 
     @Override
     public String toString() {
-        return "AddWinsCart" + items();
+        return "AddWinsCart" + quantities();
     }
 }

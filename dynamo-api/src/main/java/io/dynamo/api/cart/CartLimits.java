@@ -40,8 +40,12 @@ final class CartLimits {
         }
     }
 
-    /** Limits a sum to the largest int, so that it does not overflow. */
-    static int saturated(long sum) {
-        return (int) Math.min(sum, Integer.MAX_VALUE);
+    /** Returns the total quantity of a SKU as an int, or throws if it is too large. */
+    static int checkTotal(long total) {
+        if (total > Integer.MAX_VALUE) {
+            throw new ArithmeticException("total quantity of a SKU = " + total + "; allowed: 1 to " + Integer.MAX_VALUE
+                    + "; set a lower quantity, or remove the item");
+        }
+        return (int) total;
     }
 }

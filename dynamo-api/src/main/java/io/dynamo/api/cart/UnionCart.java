@@ -20,8 +20,8 @@ import java.util.TreeMap;
  * merged with a cart that still has it. Concurrent additions of the same SKU are not summed. Applications should use
  * {@link AddWinsCart}. Immutable.
  *
- * <p>A SKU is 1 to 256 bytes long in UTF-8. One call adds a quantity of 1 to 1,000,000, and the total per SKU is capped
- * at {@link Integer#MAX_VALUE}.
+ * <p>A SKU is 1 to 256 bytes long in UTF-8. One call adds a quantity of 1 to 1,000,000. It throws an
+ * {@link ArithmeticException} if the total of the SKU would exceed {@link Integer#MAX_VALUE}.
  */
 public final class UnionCart {
 
@@ -55,7 +55,7 @@ public final class UnionCart {
         CartLimits.checkSku(sku);
         CartLimits.checkQuantity(quantity);
         SortedMap<String, Integer> changed = new TreeMap<>(items);
-        changed.merge(sku, quantity, (a, b) -> CartLimits.saturated((long) a + b));
+        changed.merge(sku, quantity, (a, b) -> CartLimits.checkTotal((long) a + b));
         return new UnionCart(changed);
     }
 

@@ -114,7 +114,7 @@ final class AddWinsCartTest {
 
         assertThat(AddWinsCart.of(items).items()).isEqualTo(items);
         assertThat(AddWinsCart.EMPTY.addAll(items).items()).isEqualTo(items);
-        assertThat(AddWinsCart.of(items).addAll(items).items())
+        assertThat(AddWinsCart.of(items).remove("book").addAll(items).items())
                 .isEqualTo(Map.of("book", Integer.MAX_VALUE, "a/b~", 2_000_002, "pen", 2));
         assertThat(AddWinsCart.of(Map.of()).document().exists()).isFalse();
     }
@@ -187,15 +187,21 @@ final class AddWinsCartTest {
     }
 
     @Test
-    void quantity_sumAboveTheLargestInt_saturates() {
-        AddWinsCart cart = AddWinsCart.EMPTY;
-        for (int i = 1; i <= 2_200; i++) {
-            cart = cart.add("book", 1_000_000);
-        }
-        AddWinsCart ann = cart.stamp(new WriteId(1, ANN));
-        AddWinsCart bob = cart.stamp(new WriteId(1, BOB));
+    void addition_beyondTheLargestInt_isRefused() {
+        AddWinsCart full = AddWinsCart.of(Map.of("book", Integer.MAX_VALUE));
 
-        assertThat(cart.items()).isEqualTo(Map.of("book", Integer.MAX_VALUE));
-        assertThat(merge(ann, bob).items()).isEqualTo(Map.of("book", Integer.MAX_VALUE));
+        assertThatThrownBy(() -> full.add("book", 1))
+                .isInstanceOf(ArithmeticException.class)
+                .hasMessageContaining("2147483648");
+    }
+
+    @Test
+    void concurrentAdditions_beyondTheLargestInt_stayExact_andCanBeCorrected() {
+        AddWinsCart cart = AddWinsCart.EMPTY.addAll(Map.of("book", 2_000_000_000));
+        AddWinsCart merged = merge(cart.stamp(new WriteId(1, ANN)), cart.stamp(new WriteId(1, BOB)));
+
+        assertThat(merged.quantities()).isEqualTo(Map.of("book", 4_000_000_000L));
+        assertThatThrownBy(merged::items).isInstanceOf(ArithmeticException.class);
+        assertThat(merged.set("book", 2).items()).isEqualTo(Map.of("book", 2));
     }
 }

@@ -17,11 +17,11 @@ import java.util.Optional;
  */
 public record Cart(
         String cartId,
-        Map<String, Integer> items,
+        Map<String, Long> items,
         List<Sibling> siblings,
         @JsonInclude(Include.NON_DEFAULT) boolean partial) {
 
-    public record Sibling(Map<String, Integer> items) {}
+    public record Sibling(Map<String, Long> items) {}
 
     static Cart of(String id, ReadResult<AddWinsCart> read) {
         return of(id, read.value(), read.siblings());
@@ -33,8 +33,8 @@ public record Cart(
 
     private static Cart of(String id, Optional<AddWinsCart> merged, List<AddWinsCart> versions) {
         List<Sibling> siblings =
-                versions.stream().map(version -> new Sibling(version.items())).toList();
-        return new Cart(id, merged.orElse(AddWinsCart.EMPTY).items(), siblings, /* partial= */ false);
+                versions.stream().map(version -> new Sibling(version.quantities())).toList();
+        return new Cart(id, merged.orElse(AddWinsCart.EMPTY).quantities(), siblings, /* partial= */ false);
     }
 
     Cart asPartial() {

@@ -69,7 +69,7 @@ public final class Carts {
             return get(id);
         }
         ReadResult<AddWinsCart> guest = store.get(guestId);
-        Cart combined = addAll(id, Cart.of(guestId, guest).items());
+        Cart combined = addAll(id, guest.value().orElse(AddWinsCart.EMPTY).items());
         try {
             store.delete(guestId, guest.context());
         } catch (DynamoException e) {

@@ -20,6 +20,7 @@ final class ErrorResponses {
     static void addTo(JavalinConfig config) {
         config.routes.exception(ValidationException.class, (e, ctx) -> invalid(e, ctx.status(400)));
         config.routes.exception(HttpResponseException.class, (e, ctx) -> refused(e, ctx.status(e.getStatus())));
+        config.routes.exception(ArithmeticException.class, (e, ctx) -> refused(e, ctx.status(409)));
         config.routes.exception(LimitExceededException.class, (e, ctx) -> failed(e, ctx.status(409)));
         config.routes.exception(ValueException.class, (e, ctx) -> failed(e, ctx.status(500)));
         config.routes.exception(DynamoException.class, (e, ctx) -> failed(e, ctx.status(503)));
@@ -30,7 +31,7 @@ final class ErrorResponses {
         ctx.json(Map.of("error", String.valueOf(e.getMessage()), "outcome", e.outcome()));
     }
 
-    private static void refused(HttpResponseException e, Context ctx) {
+    private static void refused(RuntimeException e, Context ctx) {
         ctx.json(Map.of("error", String.valueOf(e.getMessage())));
     }
 

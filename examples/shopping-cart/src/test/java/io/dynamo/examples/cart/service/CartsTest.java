@@ -39,7 +39,18 @@ class CartsTest {
         heal();
 
         assertThat(on("b").get(CART).siblings()).hasSize(2);
-        assertThat(on("b").get(CART).items()).isEqualTo(Map.of("book", 3, "pen", 1));
+        assertThat(on("b").get(CART).items()).isEqualTo(Map.of("book", 3L, "pen", 1L));
+    }
+
+    @RepeatedTest(1)
+    void additions_thatExceedAnIntTogether_showTheTrueQuantity() {
+        cluster.isolate("c", "d");
+        on("a").addAll(CART, Map.of("book", 2_000_000_000));
+        on("c").addAll(CART, Map.of("book", 2_000_000_000));
+
+        heal();
+
+        assertThat(on("b").checkOut(CART).items()).isEqualTo(Map.of("book", 4_000_000_000L));
     }
 
     @RepeatedTest(2)
@@ -65,15 +76,15 @@ class CartsTest {
 
         heal();
 
-        assertThat(on("b").get(CART).items()).isEqualTo(Map.of("book", 3));
+        assertThat(on("b").get(CART).items()).isEqualTo(Map.of("book", 3L));
     }
 
     @RepeatedTest(2)
     void guestCart_movedIntoALargeOldCart_keepsTheItemsOfBothSides() {
-        Map<String, Integer> expected = new TreeMap<>();
+        Map<String, Long> expected = new TreeMap<>();
         for (int line = 0; line < 30; line++) {
             on("a").add(CART, "item-" + line, 1);
-            expected.put("item-" + line, 1);
+            expected.put("item-" + line, 1L);
         }
         on("a").add("guest", "item-0", 2);
         cluster.run(Duration.ofMinutes(5));
@@ -84,9 +95,9 @@ class CartsTest {
 
         heal();
 
-        expected.putAll(Map.of("item-0", 3, "pen", 1));
+        expected.putAll(Map.of("item-0", 3L, "pen", 1L));
         assertThat(on("b").get(CART).items()).isEqualTo(expected);
-        assertThat(on("b").get("guest").items()).isEqualTo(Map.of("ink", 1));
+        assertThat(on("b").get("guest").items()).isEqualTo(Map.of("ink", 1L));
     }
 
     @RepeatedTest(2)
@@ -98,9 +109,9 @@ class CartsTest {
 
         heal();
 
-        assertThat(order.items()).isEqualTo(Map.of("laptop", 1));
-        assertThat(on("b").get(CART).items()).isEqualTo(Map.of("book", 1));
-        assertThat(on("d").addAll(CART, order.items()).items()).isEqualTo(Map.of("book", 1, "laptop", 1));
+        assertThat(order.items()).isEqualTo(Map.of("laptop", 1L));
+        assertThat(on("b").get(CART).items()).isEqualTo(Map.of("book", 1L));
+        assertThat(on("d").addAll(CART, Map.of("laptop", 1)).items()).isEqualTo(Map.of("book", 1L, "laptop", 1L));
     }
 
     /** With five nodes, all three primary replicas of some carts are on the other side. */
@@ -141,7 +152,7 @@ class CartsTest {
 
         assertThat(results).anyMatch(Cart::partial);
         assertThat(results).allMatch(cart -> cart.partial() != cart.items().containsKey("lamp"));
-        assertThat(ids).allMatch(id -> on("a").get(id).items().equals(Map.of("lamp", 1, "pen", 1)));
+        assertThat(ids).allMatch(id -> on("a").get(id).items().equals(Map.of("lamp", 1L, "pen", 1L)));
     }
 
     @RepeatedTest(1)
@@ -161,7 +172,7 @@ class CartsTest {
             }
             cluster.run(Duration.ofSeconds(2));
 
-            assertThat(on("b").get("user-" + i).items().getOrDefault("tea", 0)).isBetween(isMoved ? 1 : 0, 1);
+            assertThat(on("b").get("user-" + i).items().getOrDefault("tea", 0L)).isBetween(isMoved ? 1L : 0L, 1L);
         }
     }
 
@@ -171,15 +182,15 @@ class CartsTest {
         on("a").add(CART, "laptop", 1);
         on("a").add("other", "book", 1);
         split();
-        assertThat(on("a").checkOut(CART).items()).isEqualTo(Map.of("laptop", 1));
-        assertThat(on("c").checkOut(CART).items()).isEqualTo(Map.of("laptop", 1));
+        assertThat(on("a").checkOut(CART).items()).isEqualTo(Map.of("laptop", 1L));
+        assertThat(on("c").checkOut(CART).items()).isEqualTo(Map.of("laptop", 1L));
         on("a").checkOut("other");
         on("c").set("other", "book", 2);
 
         heal();
 
         assertThat(on("b").get(CART).items()).isEmpty();
-        assertThat(on("b").get("other").items()).isEqualTo(Map.of("book", 2));
+        assertThat(on("b").get("other").items()).isEqualTo(Map.of("book", 2L));
     }
 
     @RepeatedTest(2)
@@ -189,7 +200,7 @@ class CartsTest {
         cluster.ids().forEach(cluster::crash);
         heal();
 
-        assertThat(on("d").get(CART).items()).isEqualTo(Map.of("book", 1));
+        assertThat(on("d").get(CART).items()).isEqualTo(Map.of("book", 1L));
     }
 
     private Carts on(String node) {
