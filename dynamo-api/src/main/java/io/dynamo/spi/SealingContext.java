@@ -35,7 +35,7 @@ public abstract class SealingContext extends Context {
     /** Creates a context. */
     protected SealingContext() {}
 
-    /** {@return the sealing key of this context's token; empty if its read has found no document} */
+    /** {@return the sealing key of this context's token; empty if it covers no document} */
     public abstract byte[] sealingKey();
 
     /** {@return the context for a token and a sealing key that a node has sent} */

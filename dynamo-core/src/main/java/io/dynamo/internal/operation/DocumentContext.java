@@ -25,6 +25,9 @@ public final class DocumentContext extends Context {
 
     /** Returns the context without its documents. Only a delete needs them, and sealing them takes time. */
     public static Context versionsOf(Context context) {
+        if (context instanceof PutContext put) {
+            return put.versions;
+        }
         return context instanceof DocumentContext withDocuments ? withDocuments.read.context() : context;
     }
 

@@ -6,6 +6,7 @@ import io.dynamo.api.RequestOptions;
 import io.dynamo.api.RequestOptions.Verb;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteResult;
+import io.dynamo.internal.operation.DocumentContext;
 import io.dynamo.internal.operation.Step;
 import io.dynamo.spi.ByteStore.Write;
 import java.util.List;
@@ -95,7 +96,7 @@ final class CoalescingPut extends QueuedOperation<WriteResult> {
 
     private WriteResult resultForOverwritten(WriteResult later) {
         return new WriteResult(
-                new OverwrittenContext(replaced, later.context()),
+                new OverwrittenContext(replaced, DocumentContext.versionsOf(later.context())),
                 later.id(),
                 later.coordinator(),
                 later.acknowledged(),

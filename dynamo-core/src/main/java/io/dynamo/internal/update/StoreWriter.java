@@ -16,6 +16,7 @@ import io.dynamo.internal.operation.Call;
 import io.dynamo.internal.operation.DocumentContext;
 import io.dynamo.internal.operation.Failures;
 import io.dynamo.internal.operation.Operation;
+import io.dynamo.internal.operation.PutContext;
 import io.dynamo.internal.operation.Step;
 import io.dynamo.internal.operation.StoreHandle;
 import io.dynamo.internal.operation.TombstoneMetadata;
@@ -156,25 +157,34 @@ public final class StoreWriter<V> {
     private Step<WriteResult> sendPut(
             Operation<WriteResult> put, V value, byte[] encoded, Context context, long leftNanos) {
         Context seen = DocumentContext.versionsOf(context);
-        return send(put, () -> newWrite(put, encoded, seen, value instanceof DocumentValue), leftNanos);
+        return send(
+                put,
+                () -> newWrite(put, encoded, seen, value instanceof DocumentValue),
+                leftNanos,
+                result -> new Step.Done<>(PutContext.addTo(result, encoded)));
     }
 
     private Step<WriteResult> sendDelete(Operation<WriteResult> delete, Context context, long leftNanos) {
-        return context instanceof DocumentContext withDocuments
-                ? sendDocumentDelete(delete, withDocuments.read, leftNanos)
-                : send(delete, () -> newDelete(delete, context), leftNanos);
+        if (context instanceof DocumentContext withDocuments) {
+            return sendDocumentDelete(delete, withDocuments.read, leftNanos);
+        }
+        // A put has not read the low watermark, so the node stamps this delete, from the outline in the token.
+        Context seen = context instanceof PutContext ? Context.ofBytes(context.toBytes()) : context;
+        return send(delete, () -> newDelete(delete, seen), leftNanos, Step.Done::new);
     }
 
     /**
      * Sends a write. A generated id contains the time, so it is refused if a client has missed a jump of the cluster's
      * clock. The refusal corrects the client's clock, and the write is sent once more with a new id (ADR 0029).
      */
-    private static Step<WriteResult> send(Operation<WriteResult> operation, Supplier<Write> newWrite, long leftNanos) {
-        return operation.send(newWrite.get(), leftNanos, Step.Done::new, failure -> {
+    private static Step<WriteResult> send(Operation<WriteResult> operation, Supplier<Write> newWrite, long leftNanos, Function<WriteResult, Step<WriteResult>> then) {
+        return operation.send(newWrite.get(), leftNanos, then, failure -> {
             if (operation.hasCallerId() || !mayRebuild(operation, failure)) {
                 throw failure;
             }
-            return Operation.sendOnce(operation, newWrite.get(), operation.leftNanos());
+            return operation.send(newWrite.get(), operation.leftNanos(), then, again -> {
+                throw again;
+            });
         });
     }
 

@@ -88,6 +88,10 @@ public final class ApiMapper {
     public static WriteResponse result(WriteResult result, long ring) {
         return WriteResponse.newBuilder()
                 .setContext(ByteString.copyFrom(result.context().toBytes()))
+                .setSealingKey(
+                        result.context() instanceof SealingContext sealing
+                                ? UnsafeByteOperations.unsafeWrap(sealing.sealingKey())
+                                : ByteString.EMPTY)
                 .setId(writeId(result.id()))
                 .setCoordinator(result.coordinator())
                 .addAllAcknowledged(result.acknowledged())
@@ -99,7 +103,7 @@ public final class ApiMapper {
 
     public static WriteResult result(WriteResponse response) {
         return new WriteResult(
-                Context.ofBytes(response.getContext().toByteArray()),
+                SealingContext.of(response.getContext().toByteArray(), response.getSealingKey().toByteArray()),
                 writeId(response.getId()),
                 response.getCoordinator(),
                 response.getAcknowledgedList(),

@@ -455,6 +455,17 @@ abstract class StoreContract extends WatchContract {
     }
 
     @Test
+    void delete_byTheTokenOfAPut_leavesOnlyLaterChanges() {
+        Store<Document> store = dynamo.store("put-notes", Document.CODEC, Document.RECONCILER);
+        Document note = store.update("k", old -> Optional.of(Document.EMPTY.set("/a", "1")))
+                .orElseThrow();
+        Context written = store.put("k", note).context();
+        store.update("k", old -> old.map(document -> document.set("/b", "2").renew("")));
+        store.delete("k", Context.fromToken(written.toToken()));
+        assertThat(store.get("k").value().orElseThrow().children("")).containsExactly("b");
+    }
+
+    @Test
     void keys_omitADocumentWhoseEditHasLostToADelete() {
         Store<Document> store = dynamo.store("lost-edits", Document.CODEC, Document.RECONCILER);
         for (String key : List.of("kept", "deleted")) {

@@ -56,22 +56,32 @@ class TokenDeleteTest {
         assertThat(items()).isEqualTo(Map.of("pen", 1, "tea", 1));
     }
 
-    @Test
-    void writeContext_onFallbacks_isRefusedForLackOfAReplica() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void writeContext_onFallbacks_deletesWhatWasWritten(boolean isToken) {
         SimulatedCluster five =
                 SimulatedCluster.start(7, 5, DynamoConfig.empty().with("cluster.partitions", 8));
         List<String> nodes =
                 NodeInspector.of(five.open("a")).place("notes", "k").preferenceList();
+        Store<Document> primary = five.open(nodes.get(0)).store("notes", Document.CODEC, Document.RECONCILER);
         Store<Document> notes = five.open(nodes.get(3)).store("notes", Document.CODEC, Document.RECONCILER);
         WriteId id = new WriteId(five.clock().millis(), 7);
-        Context written = notes.put("k", Document.EMPTY.set("/a", "1").stamp(id), Context.none(), Option.writeId(id))
+        Context written = notes.put(
+                        "k", Document.EMPTY.set("/a", "1").add("/n", 5).stamp(id), Context.none(), Option.writeId(id))
                 .context();
+        five.run(Duration.ofMinutes(3));
         five.isolate(nodes.get(3), nodes.get(4));
         five.run(Duration.ofSeconds(10));
+        primary.update("k", old -> old.map(note -> note.set("/b", "2").renew("")));
 
-        assertThatThrownBy(() -> notes.delete("k", written))
+        assertThatThrownBy(() -> notes.delete("k", Context.ofBytes(TokenLayout.withoutAttachment(written.toBytes()))))
                 .isInstanceOfSatisfying(
                         QuorumException.class, e -> assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED));
+        notes.delete("k", isToken ? Context.fromToken(written.toToken()) : written);
+
+        five.heal();
+        five.run(Duration.ofSeconds(20));
+        assertThat(primary.get("k").value().orElseThrow().children("")).containsExactly("b");
     }
 
     @Test
@@ -143,7 +153,7 @@ class TokenDeleteTest {
     }
 
     @Test
-    void token_servesAsSessionAndForAPut_whoseContextCannotDeleteALaterChange() {
+    void token_servesAsSessionAndForAPut_whoseContextKeepsALaterChange() {
         Store<Document> documents = cluster.open("c").store("carts", Document.CODEC, Document.RECONCILER);
         Context token = token();
         Document read = documents.get("k", Option.session(token)).value().orElseThrow();
@@ -152,8 +162,10 @@ class TokenDeleteTest {
 
         Context written = documents.put("k", changed, token).context();
         assertThat(documents.get("k").siblings()).containsExactly(changed);
+        assertThat(documents.get("k", Option.session(written)).value()).contains(changed);
         addMore();
-        assertRefused(written);
+        documents.delete("k", written);
+        assertThat(carts("a").get("k").value().orElseThrow().items()).isEqualTo(Map.of("pen", 1, "tea", 1));
     }
 
     private void assertRefused(Context context) {
