@@ -31,6 +31,11 @@ public record Lifetime(long beganMillis, boolean isCutShort, long rank, boolean 
         }
     }
 
+    /** Returns whether the expiry is the store's default, taken because the writers have seen no value or choice. */
+    boolean isGuessed() {
+        return isInherited && rank < 0 && !isCutShort;
+    }
+
     /** Writes the times as differences from a nearby time, which keeps them short. */
     void write(Bytes.Writer out, long baseMillis) {
         boolean hasPrevious = !previous.equals(End.NONE);

@@ -89,8 +89,8 @@ final class SiblingExpiry {
             return false;
         }
         // If the sibling's life is the older one, the value's writer has cut it short or has never seen it. Only the
-        // sibling's choice of its expiry can then have extended the value.
-        long sinceMillis = longer.beganMillis() >= shorter.beganMillis()
+        // sibling's choice of its expiry can then have extended the value, unless its writer has made no choice either.
+        long sinceMillis = longer.beganMillis() >= shorter.beganMillis() || shorter.isGuessed()
                 ? longer.beganMillis()
                 : Math.min(Math.abs(longer.rank()), writtenMillis(sibling));
         return sinceMillis < endMillis;

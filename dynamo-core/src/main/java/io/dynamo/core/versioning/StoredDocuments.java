@@ -38,7 +38,7 @@ public final class StoredDocuments {
     }
 
     /** Returns whether a value begins like a document. */
-    private static boolean isDocument(@Nullable Slice value) {
+    static boolean isDocument(@Nullable Slice value) {
         return value != null
                 && Document.isEncoded(Arrays.copyOfRange(
                         value.array(), value.from(), value.from() + Math.min(value.length(), Long.BYTES)));
