@@ -41,8 +41,10 @@ final class Visitor {
         return send(request(port, path)).join();
     }
 
-    HttpResponse<String> post(int port, String path, String form) {
-        return send(request(port, path)
+    /** Posts a form. The further headers are pairs of a name and a value. */
+    HttpResponse<String> post(int port, String path, String form, String... headers) {
+        HttpRequest.Builder request = request(port, path);
+        return send((headers.length == 0 ? request : request.headers(headers))
                         .header("Content-Type", "application/x-www-form-urlencoded")
                         .POST(BodyPublishers.ofString(form)))
                 .join();
