@@ -177,7 +177,11 @@ public final class StoreWriter<V> {
      * Sends a write. A generated id contains the time, so it is refused if a client has missed a jump of the cluster's
      * clock. The refusal corrects the client's clock, and the write is sent once more with a new id (ADR 0029).
      */
-    private static Step<WriteResult> send(Operation<WriteResult> operation, Supplier<Write> newWrite, long leftNanos, Function<WriteResult, Step<WriteResult>> then) {
+    private static Step<WriteResult> send(
+            Operation<WriteResult> operation,
+            Supplier<Write> newWrite,
+            long leftNanos,
+            Function<WriteResult, Step<WriteResult>> then) {
         return operation.send(newWrite.get(), leftNanos, then, failure -> {
             if (operation.hasCallerId() || !mayRebuild(operation, failure)) {
                 throw failure;

@@ -103,7 +103,9 @@ public final class ApiMapper {
 
     public static WriteResult result(WriteResponse response) {
         return new WriteResult(
-                SealingContext.of(response.getContext().toByteArray(), response.getSealingKey().toByteArray()),
+                SealingContext.of(
+                        response.getContext().toByteArray(),
+                        response.getSealingKey().toByteArray()),
                 writeId(response.getId()),
                 response.getCoordinator(),
                 response.getAcknowledgedList(),

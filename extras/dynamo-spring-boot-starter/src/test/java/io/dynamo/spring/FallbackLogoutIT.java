@@ -187,8 +187,8 @@ class FallbackLogoutIT {
 
     /** Lets the server's threads use the simulated cluster, one at a time. */
     private <T> T synchronizing(Class<T> type, Object target) {
-        return type.cast(
-                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
                     synchronized (this) {
                         try {
                             Object result = method.invoke(target, arguments);

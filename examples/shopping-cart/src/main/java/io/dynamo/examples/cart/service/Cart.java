@@ -32,8 +32,9 @@ public record Cart(
     }
 
     private static Cart of(String id, Optional<AddWinsCart> merged, List<AddWinsCart> versions) {
-        List<Sibling> siblings =
-                versions.stream().map(version -> new Sibling(version.quantities())).toList();
+        List<Sibling> siblings = versions.stream()
+                .map(version -> new Sibling(version.quantities()))
+                .toList();
         return new Cart(id, merged.orElse(AddWinsCart.EMPTY).quantities(), siblings, /* partial= */ false);
     }
 
