@@ -199,6 +199,8 @@ public final class ClusterWatch implements AutoCloseable {
 
     /** Polls all nodes, brings the tables of hints and gossip up to date with their answers, and returns the state. */
     public synchronized ClusterOverview pollState() {
+        // Read first: a change that ends during the poll must not appear finished beside the members from before it.
+        String change = runningChange;
         Optional<Layout> layout = fetchLayout();
         List<String> owners =
                 layout.map(current -> current.placement().owners()).orElse(List.of());
@@ -206,7 +208,7 @@ public final class ClusterWatch implements AutoCloseable {
                 backend.ids().stream().map(id -> pollNode(id, owners)).toList();
         hints.retain(nodes.stream().map(ClusterOverview.Node::id).toList());
         Optional<Membership> members = layout.map(Layout::members);
-        boolean isExternalChange = runningChange.isEmpty()
+        boolean isExternalChange = change.isEmpty()
                 && members.filter(membership -> membership.phase() != Phase.STABLE)
                         .isPresent();
         ClusterBackend.Description description = backend.description();
@@ -217,7 +219,7 @@ public final class ClusterWatch implements AutoCloseable {
                         number,
                         members.map(membership -> membership.phase().name().toLowerCase(Locale.ROOT))
                                 .orElse(""),
-                        isExternalChange ? "The ring is changing" : runningChange,
+                        isExternalChange ? "The ring is changing" : change,
                         backend.nextId().map(NodeIds::format).orElse(""),
                         announcement.textAt(number),
                         gossip.informed(),
