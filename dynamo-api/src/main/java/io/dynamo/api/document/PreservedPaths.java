@@ -35,14 +35,31 @@ final class PreservedPaths {
     /** Returns the cell of a new put, and of each earlier one that was the last to write a path that it preserves. */
     static List<Cell> withEarlier(Cell put, List<Cell> earlier) {
         List<Cell> cells = new ArrayList<>(List.of(put));
-        List<String> unwritten = new ArrayList<>(patterns(put));
+        Set<String> unwritten = new TreeSet<>(patterns(put));
         for (int i = earlier.size() - 1; i >= 0; i--) {
-            if (unwritten.retainAll(patterns(earlier.get(i)))) {
+            Set<String> common = intersection(unwritten, patterns(earlier.get(i)));
+            if (!common.equals(unwritten)) {
                 cells.add(earlier.get(i));
+                unwritten = common;
             }
         }
         cells.sort(Cell.ORDER);
         return cells;
+    }
+
+    /** Returns the patterns of the paths that both sides cover. One side may name an ancestor of the other's path. */
+    private static Set<String> intersection(Collection<String> ours, Collection<String> theirs) {
+        Set<String> common = new TreeSet<>();
+        for (String our : ours) {
+            for (String their : theirs) {
+                if (covers(their, our)) {
+                    common.add(our);
+                } else if (covers(our, their)) {
+                    common.add(their);
+                }
+            }
+        }
+        return common;
     }
 
     /** Applies an overruled delete to the paths that all of the puts have preserved. */

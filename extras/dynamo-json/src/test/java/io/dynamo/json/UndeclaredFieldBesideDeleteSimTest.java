@@ -35,6 +35,8 @@ class UndeclaredFieldBesideDeleteSimTest {
 
     record OldUser(String name, Map<String, OldHome> homes, List<OldHome> stays) {}
 
+    record NoHomes(String phone, Set<String> roles, @Sum long coins) {}
+
     private static final String KEY = "k";
     private static final User NEW = new User("", "", Set.of(), 0, Map.of(), List.of());
     private static final Home HOME = new Home("Paris", "1234");
@@ -84,6 +86,18 @@ class UndeclaredFieldBesideDeleteSimTest {
     void fieldsThatAnotherPutHasWrittenAfterTheDelete_stay() {
         runAndHeal(
                 () -> large.delete(KEY), () -> small.put(KEY, FULL), () -> old.put(KEY, PUT), () -> old.put(KEY, PUT));
+
+        assertThat(large.get(KEY)).contains(FULL);
+    }
+
+    @Test
+    void nestedFieldsThatAnotherPutHasWritten_stay_ifTheNextPutLacksTheirParent() {
+        Records<NoHomes> other = Records.open(cluster.node(nodes.get(2)), "users", new NoHomes("", Set.of(), 0));
+        runAndHeal(
+                () -> large.delete(KEY),
+                () -> small.put(KEY, FULL),
+                () -> other.put(KEY, new NoHomes("555", Set.of("admin"), 7)),
+                () -> old.put(KEY, PUT));
 
         assertThat(large.get(KEY)).contains(FULL);
     }
