@@ -69,7 +69,7 @@ public final class Main implements Callable<Integer> {
         Shop shop = file.isPresent() ? Shop.member(config, host, http, names) : Shop.local(config, host, http, names);
         Runtime.getRuntime().addShutdownHook(new Thread(shop::close));
         Dashboard dashboard = Dashboard.of(shop.anyNode())
-                .showValues("carts", AddWinsCart.CODEC, AddWinsCart::items)
+                .showValues("carts", AddWinsCart.CODEC, AddWinsCart::quantities)
                 .start(port.isPresent() ? 0 : http + 1_000);
         System.out.println("The dashboard is at http://localhost:" + dashboard.port() + "/");
         System.out.println("Open http://localhost:" + shop.port() + "/ in a browser; Ctrl-C stops");
