@@ -1,0 +1,72 @@
+package io.dynamo.internal;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.Reader;
+import java.io.StringWriter;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Reads the text that users supply. It must be UTF-8, and a leading byte order mark is ignored. */
+public final class TextFiles {
+
+    private static final char BYTE_ORDER_MARK = '\uFEFF';
+
+    /** Reports text in another encoding. The message names the source and the remedy. */
+    public static final class NotUtf8Exception extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        private NotUtf8Exception(String source, CharacterCodingException cause) {
+            super(source + " is not valid UTF-8: save it as UTF-8", cause);
+        }
+    }
+
+    private TextFiles() {}
+
+    /**
+     * Reads a whole file.
+     *
+     * @throws NotUtf8Exception if the file is not valid UTF-8
+     */
+    public static String read(Path file) throws IOException {
+        try (Reader in = reader(Files.newInputStream(file), file.toString())) {
+            StringWriter text = new StringWriter();
+            in.transferTo(text);
+            return text.toString();
+        }
+    }
+
+    /**
+     * Decodes a stream. The reader throws {@link NotUtf8Exception} at invalid bytes, and closes the stream with itself.
+     *
+     * @param source what error messages call the stream, for example the name of its file
+     */
+    public static Reader reader(InputStream bytes, String source) {
+        Reader in = new InputStreamReader(bytes, StandardCharsets.UTF_8.newDecoder());
+        return new Reader() {
+            private boolean isAtStart = true;
+
+            @Override
+            public void close() throws IOException {
+                in.close();
+            }
+
+            @Override
+            public int read(char[] buffer, int offset, int length) throws IOException {
+                try {
+                    if (!isAtStart || length == 0) {
+                        return in.read(buffer, offset, length);
+                    }
+                    isAtStart = false;
+                    int count = in.read(buffer, offset, 1);
+                    return count > 0 && buffer[offset] == BYTE_ORDER_MARK ? in.read(buffer, offset, length) : count;
+                } catch (CharacterCodingException e) {
+                    throw new NotUtf8Exception(source, e);
+                }
+            }
+        };
+    }
+}
