@@ -18,11 +18,9 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -67,8 +65,14 @@ public final class Backup {
      *
      * @param completeBefore the file has every write that was acknowledged before this time, by this machine's clock;
      *     empty if the backup is {@linkplain Backup#degraded() degraded}
+     * @param keptFile the new name of the previous file, if {@link Backup#writeTo(Path)} has kept it
      */
-    public record Summary(List<String> stores, long keys, Optional<Instant> completeBefore) {}
+    public record Summary(List<String> stores, long keys, Optional<Instant> completeBefore, Optional<Path> keptFile) {
+        /** Creates the result of a backup that has kept no previous file. */
+        public Summary(List<String> stores, long keys, Optional<Instant> completeBefore) {
+            this(stores, keys, completeBefore, Optional.empty());
+        }
+    }
 
     private Backup(Dynamo dynamo) {
         this.dynamo = dynamo;
@@ -120,6 +124,9 @@ public final class Backup {
      * Writes the backup to a file that only its owner may read. It replaces an earlier file only once it is complete
      * and synced to disk. A symbolic link is followed, even if its target does not exist yet.
      *
+     * <p>If a store has lost more than a quarter of its keys since the earlier file was written, that file is
+     * {@linkplain Summary#keptFile() kept} under another name. Partial files of killed backups are deleted.
+     *
      * @see #writeTo(OutputStream)
      */
     public Summary writeTo(Path file) throws IOException {
@@ -134,21 +141,16 @@ public final class Backup {
                 || (Files.exists(file) && !Files.isRegularFile(file))) {
             throw new IOException(file + "; allowed: a regular file in a directory that exists");
         }
-        Path part = Files.createTempFile(directory, "." + target.getFileName(), ".part");
-        part.toFile().deleteOnExit();
-        try {
-            Summary summary;
-            try (FileChannel channel = FileChannel.open(part, StandardOpenOption.WRITE)) {
-                summary = writeTo(Channels.newOutputStream(channel));
-                channel.force(true);
-            }
-            Files.move(part, target, StandardCopyOption.ATOMIC_MOVE);
-            return summary;
+        try (PartialFile part = PartialFile.create(directory)) {
+            Run run = new Run();
+            Summary saved = run.write(Channels.newOutputStream(part.channel()));
+            part.channel().force(true);
+            Optional<Path> kept = PreviousBackup.keepIfNeeded(target, run.keysByStore);
+            Files.move(part.path(), target, StandardCopyOption.ATOMIC_MOVE);
+            return new Summary(saved.stores(), saved.keys(), saved.completeBefore(), kept);
         } catch (IOException e) {
             Pace.stopIfInterrupted(); // an interrupt closes the file
             throw e;
-        } finally {
-            Files.deleteIfExists(part);
         }
     }
 
@@ -167,6 +169,7 @@ public final class Backup {
     private final class Run {
         private final Pace pace = new Pace(dynamo, maxWait);
         private Optional<Instant> completeBefore = Optional.empty();
+        private final Map<String, Long> keysByStore = new TreeMap<>();
         private long savedKeys;
         private long total; // the estimated number of keys; 0 (unknown) if only some stores are saved
 
@@ -278,6 +281,7 @@ public final class Backup {
                 }
                 for (Entry<byte[]> entry : page) {
                     writer.write(SavedKey.of(name, entry, limits));
+                    keysByStore.merge(name, 1L, Long::sum);
                     listener.accept(new Progress("saving " + name, ++savedKeys, total));
                     pace.recordSuccess();
                 }

@@ -145,7 +145,7 @@ class RestoreLimitsTest {
 
         assertThatIOException()
                 .isThrownBy(() -> Restore.from(file).into(node))
-                .withMessageContaining("line 1: the line is longer than");
+                .withMessageContainingAll("line 1: the line is longer than", "limits.value");
     }
 
     private void write(String key, int siblings, int length) {

@@ -219,6 +219,46 @@ class RestoreTest {
     }
 
     @Test
+    void exactRestore_ofAnUnverifiedFile_isRefused() throws IOException {
+        Files.write(file, unzipped().lines().limit(2).toList());
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Restore.from(file)
+                        .withoutVerification()
+                        .store("carts")
+                        .exact()
+                        .into(node))
+                .withMessageContaining("use --overwrite");
+        assertNothingWasWritten();
+    }
+
+    @Test
+    void fileFromWindows_isImportedIfItIsUtf8() throws IOException {
+        String line = "{\"store\":\"carts\",\"key\":\"Zürich\",\"values\":[{\"text\":\"1\"}]}\r\n";
+        Restore restore = Restore.from(file).withoutVerification();
+        for (var charset : List.of(StandardCharsets.UTF_16, StandardCharsets.ISO_8859_1)) {
+            Files.writeString(file, line, charset);
+            assertThatIOException().isThrownBy(() -> restore.into(node)).withMessageContaining("save it as UTF-8");
+        }
+        assertNothingWasWritten();
+
+        Files.writeString(file, "\uFEFF" + line);
+        restore.into(node);
+        assertThat(Contents.of(node, "carts")).containsKey("Zürich");
+    }
+
+    @Test
+    void lineThatIsNotJson_isNotQuoted() throws IOException {
+        Files.writeString(file, "{\"store\":\"carts\",\"key\":\"k\",\"values\":[{\"text\":secret}]}");
+
+        assertThatIOException()
+                .isThrownBy(() -> Restore.from(file).withoutVerification().into(node))
+                .withMessageContaining("line 1: not JSON at column")
+                .withMessageNotContaining("secret")
+                .withNoCause();
+    }
+
+    @Test
     void newerFormat_isRefusedByName() throws IOException {
         Files.writeString(file, unzipped().replace("\"version\":1", "\"version\":2"));
 
