@@ -101,7 +101,7 @@ spec:
       containers:
         - name: monitor
           image: dynamo:0.1.0
-          args: [monitor-backups, /backups, --http-port, "7180"]
+          args: [monitor-backups, /backups, --address, 0.0.0.0, --http-port, "7180"]
           workingDir: /backups
           ports:
             - { name: http, containerPort: 7180 }

@@ -193,6 +193,11 @@ public record RequestOptions(
         return combined(PrimaryNeed.NONE, options);
     }
 
+    /** {@return the option that makes a put keep the expiry of the value that its context has seen} */
+    public static Option keepingExpiry() {
+        return new Option(Builder::keepExpiry);
+    }
+
     private static Option combined(PrimaryNeed need, Option... options) {
         Consumer<Builder> setter = builder -> builder.primary(need);
         for (Option option : Objects.requireNonNull(options, "options")) {

@@ -24,8 +24,21 @@ class AddressesTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "", "a", "a:", ":1", "a:65536", "a:-1", "http://a:1", "a:1 b:2", "a:1;b:2", "a:1,b:2", "a:1:2", "fd00::1",
-                "[::1]", "[::1:1", "[a]:1"
+                "",
+                "a",
+                "a:",
+                ":1",
+                "a:65536",
+                "a:-1",
+                "http://a:1",
+                "a:1 b:2",
+                "a:1;b:2",
+                "a:1,b:2",
+                "a:1:2",
+                "fd00::1",
+                "[::1]",
+                "[::1:1",
+                "[a]:1"
             })
     void parse_anythingElse_isEmpty(String text) {
         assertThat(Addresses.parse(text)).isEmpty();

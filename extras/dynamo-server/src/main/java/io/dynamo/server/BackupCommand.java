@@ -2,9 +2,12 @@ package io.dynamo.server;
 
 import io.dynamo.backup.Backup;
 import io.dynamo.client.DynamoClient;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +32,7 @@ import picocli.CommandLine.Spec;
         },
         footer = {
             "%nExamples:",
-            "  dynamo backup > shop.jsonl.gz",
+            "  dynamo backup --output shop.jsonl.gz",
             "  dynamo backup --store carts --output carts.jsonl.gz"
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
@@ -58,11 +61,13 @@ final class BackupCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        if (output == null && ProgressBar.isTerminal("/dev/stdout")) {
-            throw new ParameterException(
-                    spec.commandLine(), "Cannot write a backup to a terminal: add > FILE or --output FILE");
+        if (output == null && dynamo.writesToTerminal()) {
+            throw new ParameterException(spec.commandLine(), "Cannot write a backup to a terminal: add --output FILE");
         }
         PrintWriter err = dynamo.err();
+        if (output == null && dynamo.output instanceof FileOutputStream) {
+            restrictRedirectedOutput();
+        }
         Backup.Summary saved;
         try (DynamoClient client = dynamo.connect();
                 ProgressBar bar = new ProgressBar(err)) {
@@ -83,7 +88,24 @@ final class BackupCommand implements Callable<Integer> {
                 ProgressBar.keysText(saved.keys()),
                 saved.stores(),
                 describeCompleteness(saved.completeBefore()));
+        saved.keptFile()
+                .ifPresent(kept ->
+                        err.println("The previous backup may have keys that the cluster has lost, so it was kept as "
+                                + kept + ". Restore it, or delete it."));
         return ExitCode.OK;
+    }
+
+    /** Closes the file of {@code backup > FILE} to other users. The shell has created it with its own umask. */
+    private void restrictRedirectedOutput() {
+        Path redirected = Path.of("/dev/stdout");
+        try {
+            if (Files.isRegularFile(redirected)) {
+                Files.setPosixFilePermissions(redirected, PosixFilePermissions.fromString("rw-------"));
+            }
+        } catch (IOException e) { // the file has another owner, or its file system has no permissions
+            dynamo.err()
+                    .println("Other users may be able to read this backup, unlike with --output: " + e.getMessage());
+        }
     }
 
     /** Describes a backup, given the time before which it has all acknowledged writes; empty if there is none. */

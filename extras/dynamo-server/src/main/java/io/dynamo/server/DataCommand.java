@@ -11,9 +11,6 @@ import io.dynamo.client.DynamoClient;
 import io.dynamo.internal.store.Stores;
 import io.dynamo.json.Json;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
@@ -34,7 +31,7 @@ abstract class DataCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "STORE", description = "The name of the store.")
     String name;
 
-    abstract void run(Store<byte[]> store) throws IOException;
+    abstract void run(DynamoClient client, Store<byte[]> store) throws IOException;
 
     /** Called if the store does not exist. Opening it would create it, so by default the command fails here. */
     void onMissingStore(List<String> existingStores) {
@@ -53,10 +50,12 @@ abstract class DataCommand implements Callable<Integer> {
             if (!modes.containsKey(name)) {
                 onMissingStore(List.copyOf(modes.keySet()));
             }
-            run(client.store(
-                    name,
-                    Codec.bytes(),
-                    modes.get(name) == StoreMode.LWW ? Reconciler.lastWriteWins() : Reconciler.siblings()));
+            run(
+                    client,
+                    client.store(
+                            name,
+                            Codec.bytes(),
+                            modes.get(name) == StoreMode.LWW ? Reconciler.lastWriteWins() : Reconciler.siblings()));
         }
         return ExitCode.OK;
     }
@@ -75,7 +74,8 @@ abstract class DataCommand implements Callable<Integer> {
             return read.siblings().stream()
                     .map(Document.CODEC::decode)
                     .reduce(Document.RECONCILER::merge)
-                    .map(Json::of);
+                    .map(Json::of)
+                    .map(Escapes::json);
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }
@@ -85,27 +85,6 @@ abstract class DataCommand implements Callable<Integer> {
     static List<String> displayLines(ReadResult<byte[]> read) {
         return recordAsJson(read)
                 .map(List::of)
-                .orElseGet(
-                        () -> read.siblings().stream().map(DataCommand::escaped).toList());
-    }
-
-    /** Returns bytes as one line, with the escapes of {@code printf %b}. Non-ASCII bytes are escaped unless UTF-8. */
-    static String escaped(byte[] bytes) {
-        String text = new String(bytes, StandardCharsets.UTF_8);
-        boolean isText = Arrays.equals(text.getBytes(StandardCharsets.UTF_8), bytes);
-        StringBuilder line = new StringBuilder();
-        (isText ? text : new String(bytes, StandardCharsets.ISO_8859_1))
-                .chars()
-                .forEach(c -> line.append(
-                        switch (c) {
-                            case '\\' -> "\\\\";
-                            case '\n' -> "\\n";
-                            case '\t' -> "\\t";
-                            default ->
-                                c < ' ' || c == 0x7f || (c > 0x7f && !isText)
-                                        ? "\\x" + HexFormat.of().toHexDigits((byte) c)
-                                        : String.valueOf((char) c);
-                        }));
-        return line.toString();
+                .orElseGet(() -> read.siblings().stream().map(Escapes::value).toList());
     }
 }

@@ -2,6 +2,7 @@ package io.dynamo.server;
 
 import io.dynamo.api.RequestOptions;
 import io.dynamo.api.Store;
+import io.dynamo.client.DynamoClient;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -17,7 +18,7 @@ final class DeleteCommand extends DataCommand {
     private String key;
 
     @Override
-    void run(Store<byte[]> store) {
+    void run(DynamoClient client, Store<byte[]> store) {
         store.delete(
                 key, getExisting(store, key, RequestOptions.needingPrimary()).context());
     }

@@ -12,6 +12,7 @@ import io.dynamo.api.admin.StoreDrop;
 import io.dynamo.api.admin.StoreMode;
 import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.client.DynamoClient;
+import java.io.FileOutputStream;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintWriter;
@@ -234,6 +235,10 @@ final class DynamoCommand extends ChangeCommands {
                         .forClient()
                         .get("client.seeds")
                         .orElse("127.0.0.1:7101");
+    }
+
+    boolean writesToTerminal() {
+        return output instanceof FileOutputStream && ProgressBar.isTerminal("/dev/stdout");
     }
 
     PrintWriter out() {

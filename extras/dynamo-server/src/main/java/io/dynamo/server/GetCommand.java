@@ -2,8 +2,10 @@ package io.dynamo.server;
 
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.Store;
+import io.dynamo.client.DynamoClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +24,7 @@ final class GetCommand extends DataCommand {
     @Parameters(index = "1", paramLabel = "KEY", description = "The key.")
     private String key;
 
-    @Option(names = "--raw", description = "Prints the stored bytes, even if they look like a record.")
+    @Option(names = "--raw", description = "Prints the stored bytes, even on a terminal or for a record.")
     private boolean isRaw;
 
     @Option(
@@ -31,17 +33,21 @@ final class GetCommand extends DataCommand {
             description = "Selects one of several concurrent values, numbered from 1.")
     private @Nullable Integer sibling;
 
+    @Option(names = "--expiry", description = "Prints when the key expires, or 'never', instead of its value.")
+    private boolean showsExpiry;
+
     @Override
-    @SuppressWarnings("SystemConsoleNull") // at worst, standard error gets an extra empty line
-    void run(Store<byte[]> store) throws IOException {
+    void run(DynamoClient client, Store<byte[]> store) throws IOException {
         ReadResult<byte[]> read = getExisting(store, key);
         Optional<String> recordJson = isRaw || sibling != null ? Optional.empty() : recordAsJson(read);
-        dynamo.output.write(recordJson
-                .map(json -> (json + "\n").getBytes(StandardCharsets.UTF_8))
-                .orElseGet(() -> selectSibling(read.siblings())));
-        if (recordJson.isEmpty() && System.console() != null) {
-            // Ends the line before the shell's prompt. It goes to standard error, so the value's bytes stay exact.
-            dynamo.err().println();
+        if (showsExpiry) {
+            dynamo.out().println(read.expiresAt().map(Instant::toString).orElse("never"));
+        } else if (recordJson.isPresent()) {
+            dynamo.output.write((recordJson.get() + "\n").getBytes(StandardCharsets.UTF_8));
+        } else if (!isRaw && dynamo.writesToTerminal()) {
+            dynamo.out().println(Escapes.lines(new String(selectSibling(read.siblings()), StandardCharsets.UTF_8)));
+        } else {
+            dynamo.output.write(selectSibling(read.siblings()));
         }
     }
 
@@ -50,11 +56,10 @@ final class GetCommand extends DataCommand {
         if (sibling == null ? values.size() == 1 : sibling >= 1 && sibling <= values.size()) {
             return values.get(sibling == null ? 0 : sibling - 1);
         }
-        StringBuilder text =
-                new StringBuilder(name + "/" + key + " has these siblings; choose one, or replace them all with put:");
         for (int i = 0; i < values.size(); i++) {
-            text.append("\n  --sibling ").append(i + 1).append("  ").append(escaped(values.get(i)));
+            dynamo.err().println("  --sibling " + (i + 1) + "  " + Escapes.value(values.get(i)));
         }
-        throw new IllegalStateException(text.toString());
+        throw new IllegalStateException(
+                name + "/" + key + " has the siblings above; choose one, or replace them all with put");
     }
 }

@@ -14,9 +14,6 @@ import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.TreeMap;
@@ -59,25 +56,7 @@ public final class Main {
         // The other commands avoid System.out because it swallows write errors, such as a full disk.
         OutputStream output =
                 commandName(args).equals("serve") ? QueuedOutput.install() : new FileOutputStream(FileDescriptor.out);
-        CommandLine dynamo = commandLine(System.in, output, args);
-        try {
-            System.exit(dynamo.execute(recoverUtf8Arguments(args)));
-        } catch (IOException e) {
-            dynamo.getErr()
-                    .println(
-                            "an argument is not valid text in this locale: use UTF-8, or - to read a value from standard input");
-            System.exit(ExitCode.USAGE);
-        }
-    }
-
-    /** With {@code LANG=C}, the JVM garbles non-ASCII arguments. On Linux, this rereads their original bytes. */
-    private static String[] recoverUtf8Arguments(String[] args) throws IOException {
-        if (Stream.of(args).noneMatch(argument -> argument.contains("\uFFFD"))) {
-            return args;
-        }
-        // The file holds the JVM's whole command line. Each word ends with NUL, so the last element is empty.
-        String[] all = Files.readString(Path.of("/proc/self/cmdline")).split("\0", -1);
-        return Arrays.copyOfRange(all, all.length - 1 - args.length, all.length - 1);
+        System.exit(commandLine(System.in, output, args).execute(args));
     }
 
     /** Builds the command line parser. Its output is UTF-8 in every locale, like keys and records. */
@@ -152,6 +131,13 @@ public final class Main {
         }
         List<CommandLine> commands = parsed.asCommandLineList();
         CommandLine last = commands.get(commands.size() - 1);
+        // The JVM puts U+FFFD in place of the bytes that it cannot decode, which would change a key or value.
+        if (parsed.originalArgs().stream().anyMatch(argument -> argument.contains("\uFFFD"))) {
+            throw new ParameterException(
+                    last,
+                    "an argument is not valid text in this locale: use UTF-8 (LC_ALL=C.UTF-8),"
+                            + " or - to read a value from standard input");
+        }
         commands.get(0).<DynamoCommand>getCommand().applyCommonOptions(last);
         try {
             return new RunLast().execute(parsed);
@@ -186,7 +172,14 @@ public final class Main {
         if (!"Broken pipe".equals(failure.getMessage())) {
             // Without a reason, the message is only a file name, so print the exception's class too.
             boolean isBareFileName = failure instanceof FileSystemException file && file.getReason() == null;
-            command.getErr().println(isBareFileName ? failure : failure.getMessage());
+            String message = String.valueOf(isBareFileName ? failure : failure.getMessage());
+            // A line break may be part of a key, unless the message is about settings or the cluster.
+            Object failed = command.getCommand();
+            boolean mayQuoteKey = !(failure instanceof ConfigException)
+                    && (failed instanceof DataCommand
+                            || failed instanceof BackupCommand
+                            || failed instanceof RestoreCommand);
+            command.getErr().println(mayQuoteKey ? Escapes.line(message) : Escapes.lines(message));
         }
         return exitCode;
     }

@@ -29,12 +29,19 @@ final class MonitorBackupsCommand implements Callable<Integer> {
             names = "--http-port",
             paramLabel = "PORT",
             required = true,
-            description = "Serves /metrics on all addresses.")
+            description = "The port on which to serve /metrics.")
     private int httpPort;
+
+    @Option(
+            names = "--address",
+            paramLabel = "HOST",
+            defaultValue = "127.0.0.1",
+            description = "The address to listen on; 0.0.0.0 for all. Default: ${DEFAULT-VALUE}.")
+    private String address;
 
     @Override
     public Integer call() throws InterruptedException {
-        try (MonitoringServer server = new MonitoringServer("0.0.0.0", httpPort)) {
+        try (MonitoringServer server = new MonitoringServer(address, httpPort)) {
             server.export(meters(directory, System.currentTimeMillis()));
             new CountDownLatch(1).await(); // blocks until the process is stopped
         }

@@ -51,7 +51,7 @@ final class ProgressBar implements Consumer<Progress>, AutoCloseable {
     /** Prints a permanent line in place of the bar. */
     void println(String line) {
         close();
-        err.println(line);
+        err.println(Escapes.line(line));
     }
 
     static String keysText(long keys) {
@@ -59,7 +59,7 @@ final class ProgressBar implements Consumer<Progress>, AutoCloseable {
     }
 
     static String text(Progress progress) {
-        String text = keysText(progress.done()) + ", " + progress.step();
+        String text = keysText(progress.done()) + ", " + Escapes.line(progress.step());
         if (progress.total() == 0) {
             return text; // the total is unknown
         }

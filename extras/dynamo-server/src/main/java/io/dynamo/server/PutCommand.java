@@ -1,30 +1,50 @@
 package io.dynamo.server;
 
 import io.dynamo.api.Entry;
+import io.dynamo.api.LimitExceededException;
 import io.dynamo.api.QuorumException;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.RequestOptions;
 import io.dynamo.api.Store;
+import io.dynamo.client.DynamoClient;
+import io.dynamo.internal.admin.MembershipMapper;
+import io.dynamo.proto.ClusterStatus;
+import io.dynamo.spi.ConfigUnits;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.SequenceInputStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** Writes one value. It refuses a store that holds Java records, whose readers could not decode plain bytes. */
 @Command(
         name = "put",
-        description = "Replaces a value and its siblings. Creates the store if necessary.",
+        description = "Replaces a value and its siblings, and keeps its expiry. Creates the store if necessary.",
         footer = {
             "%nExamples:",
             "  dynamo put notes todo 'buy tea'",
             "  dynamo put photos alice - < alice.jpg",
+            "  dynamo put invitations code-1 editor --expires-after 2h",
             "  dynamo put notes mood -- -happy"
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class PutCommand extends DataCommand {
+
+    // The default of limits.value. Shorter input is read without asking the cluster for its limit.
+    private static final int SHORT_INPUT_BYTES = 1 << 20;
+
+    @Spec
+    private CommandSpec spec;
 
     @Parameters(index = "1", paramLabel = "KEY", description = "The key.")
     private String key;
@@ -38,21 +58,65 @@ final class PutCommand extends DataCommand {
     @Option(names = "--raw", description = "Writes without checking whether the store holds records.")
     private boolean isRaw;
 
+    // Null if the key keeps its expiry.
+    private io.dynamo.api.@Nullable Option expiry;
+
+    @Option(
+            names = "--expires-after",
+            paramLabel = "TIME",
+            description = "A new time to live, such as 30m or 7d; off makes the key permanent.")
+    void expiresAfter(String text) {
+        Duration lifetime = ConfigUnits.duration(text);
+        if (text.strip().equalsIgnoreCase("off")) {
+            expiry = io.dynamo.api.Option.neverExpires();
+        } else if (lifetime != null) {
+            expiry = io.dynamo.api.Option.expiresAfter(lifetime);
+        } else {
+            throw new ParameterException(
+                    spec.commandLine(), "--expires-after " + text + "; allowed: off, or a time such as 90s, 30m or 7d");
+        }
+    }
+
     @Override
     void onMissingStore(List<String> existingStores) {
         dynamo.err().println("creating store " + name + ", with mode = siblings");
     }
 
     @Override
-    void run(Store<byte[]> store) throws IOException {
-        byte[] bytes = value.equals("-") ? dynamo.input.readAllBytes() : value.getBytes(StandardCharsets.UTF_8);
-        ReadResult<byte[]> read = store.get(key, RequestOptions.ignoringValue());
+    void run(DynamoClient client, Store<byte[]> store) throws IOException {
+        byte[] bytes = value.equals("-") ? readInput(client) : value.getBytes(StandardCharsets.UTF_8);
+        // A fallback node may not know the key, and so not its expiry.
+        ReadResult<byte[]> read =
+                store.get(key, expiry == null ? RequestOptions.needingPrimary() : RequestOptions.ignoringValue());
         if (!isRaw && holdsRecords(store, read)) {
             throw new IllegalArgumentException(
                     "store " + name + " holds records, and their readers would fail on this value:"
                             + " change them through Records in Java. --raw writes it anyway");
         }
-        store.put(key, bytes, read.context());
+        store.put(key, bytes, read.context(), expiry == null ? RequestOptions.keepingExpiry() : expiry);
+    }
+
+    /** Reads standard input, but stops as soon as it exceeds {@code limits.value}. */
+    private byte[] readInput(DynamoClient client) throws IOException {
+        byte[] start = dynamo.input.readNBytes(SHORT_INPUT_BYTES + 1);
+        if (start.length <= SHORT_INPUT_BYTES) {
+            return start;
+        }
+        int limit = MembershipMapper.restoreLimits(status(client)).valueBytes();
+        byte[] bytes = new SequenceInputStream(new ByteArrayInputStream(start), dynamo.input).readNBytes(limit + 1);
+        if (bytes.length > limit) {
+            throw new LimitExceededException("the value of " + name + "/" + key + " is too large; limits.value is "
+                    + limit + " bytes. Nothing was written");
+        }
+        return bytes;
+    }
+
+    private static ClusterStatus status(DynamoClient client) {
+        try {
+            return client.admin().status().toCompletableFuture().join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
     }
 
     /** Guesses whether a store holds Java records: from the value of the key, or else from the first entry. */

@@ -57,7 +57,9 @@ final class RestoreCommand implements Callable<Integer> {
     @Option(names = "--overwrite", description = "Also replaces keys whose current value differs from the backup.")
     private boolean mayOverwrite;
 
-    @Option(names = "--exact", description = "Like --overwrite, but also deletes keys that are not in the backup.")
+    @Option(
+            names = "--exact",
+            description = "Like --overwrite, but also deletes keys that are not in the backup, which must be complete.")
     private boolean isExact;
 
     @Option(names = "--dry-run", description = "Only checks the file, and counts what would change.")

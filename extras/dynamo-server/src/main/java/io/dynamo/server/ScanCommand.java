@@ -2,6 +2,7 @@ package io.dynamo.server;
 
 import io.dynamo.api.Entry;
 import io.dynamo.api.Store;
+import io.dynamo.client.DynamoClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
@@ -32,10 +33,9 @@ final class ScanCommand extends DataCommand {
     private boolean isKeysOnly;
 
     @Override
-    void run(Store<byte[]> store) throws IOException {
-        try (Stream<String> lines = isKeysOnly
-                ? keys(store).map(ScanCommand::escapedKey)
-                : store.scan(prefix).flatMap(ScanCommand::rows)) {
+    void run(DynamoClient client, Store<byte[]> store) throws IOException {
+        try (Stream<String> lines =
+                isKeysOnly ? keys(store).map(Escapes::key) : store.scan(prefix).flatMap(ScanCommand::rows)) {
             for (Iterator<String> each = lines.iterator(); each.hasNext(); ) {
                 dynamo.output.write((each.next() + "\n").getBytes(StandardCharsets.UTF_8));
             }
@@ -47,10 +47,6 @@ final class ScanCommand extends DataCommand {
     }
 
     private static Stream<String> rows(Entry<byte[]> entry) {
-        return displayLines(entry.read()).stream().map(value -> escapedKey(entry.key()) + "\t" + value);
-    }
-
-    private static String escapedKey(String key) {
-        return escaped(key.getBytes(StandardCharsets.UTF_8));
+        return displayLines(entry.read()).stream().map(value -> Escapes.key(entry.key()) + "\t" + value);
     }
 }

@@ -3,6 +3,7 @@ package io.dynamo.server;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.Store;
 import io.dynamo.api.Watch;
+import io.dynamo.client.DynamoClient;
 import io.dynamo.spi.KeyGroups;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -43,7 +44,7 @@ final class WatchCommand extends DataCommand {
 
     @Override
     @SuppressWarnings("try") // the body does not use the watch
-    void run(Store<byte[]> store) throws IOException {
+    void run(DynamoClient client, Store<byte[]> store) throws IOException {
         if (isPrefix) {
             watchGroup(store);
             return;
@@ -67,7 +68,7 @@ final class WatchCommand extends DataCommand {
     private void watchGroup(Store<byte[]> store) throws IOException {
         BlockingQueue<IOException> failure = new ArrayBlockingQueue<>(1);
         try (Watch unused = store.watchGroup(key, (changed, read) -> {
-            StringBuilder line = new StringBuilder(escaped(changed.getBytes(StandardCharsets.UTF_8)));
+            StringBuilder line = new StringBuilder(Escapes.key(changed));
             displayLines(read).forEach(value -> line.append('\t').append(value));
             try {
                 dynamo.output.write((line + "\n").getBytes(StandardCharsets.UTF_8));
@@ -85,7 +86,7 @@ final class WatchCommand extends DataCommand {
         if (!values.equals(lastPrinted)) {
             lastPrinted = values;
             if (values.isEmpty()) {
-                dynamo.err().println(name + "/" + key + " not found");
+                dynamo.err().println(Escapes.line(name + "/" + key + " not found"));
             }
             dynamo.output.write((String.join("\t", values) + "\n").getBytes(StandardCharsets.UTF_8));
         }

@@ -64,7 +64,11 @@ class BackupCommandsIT {
         Path file = Files.write(
                 directory.resolve("lines"),
                 List.of(
-                        String.format(Locale.ROOT, line, "long", "{\"text\":\"" + "x".repeat(2 << 20) + "\"}"),
+                        String.format(
+                                Locale.ROOT,
+                                line,
+                                "long\\u001b\\nforged",
+                                "{\"text\":\"" + "x".repeat(2 << 20) + "\"}"),
                         String.format(Locale.ROOT, line, "merged", siblings)));
         try (CommandLineCluster cluster =
                 CommandLineCluster.open(2, DynamoConfig.empty().with("request.timeout", "9s"))) {
@@ -74,7 +78,7 @@ class BackupCommandsIT {
 
                 assertThat(run.exitCode()).isEqualTo(1);
                 assertThat(run.out()).containsPattern("(?s)created +1.*refused +1");
-                assertThat(run.err()).contains("refused notes/long", "limits.value");
+                assertThat(run.err()).contains("refused notes/long\\x1b\\nforged", "limits.value");
             }
 
             try (DynamoClient client = DynamoClient.connect(
@@ -90,12 +94,18 @@ class BackupCommandsIT {
     }
 
     @Test
-    void degradedBackup_whileAMemberIsDead_savesEveryStore() {
+    void degradedBackup_whileAMemberIsDead_savesEveryStore_butIsNotRestoredExactly(@TempDir Path directory) {
         try (CommandLineCluster cluster = CommandLineCluster.open(3, DynamoConfig.empty())) {
             List.of("put notes a 1", "put other a 1").forEach(cluster::run);
             cluster.nodes().kill("c");
+            Path file = directory.resolve("backup");
 
-            assertThat(cluster.run("backup --degraded").err()).contains("Saved 2 keys of [notes, other]", "degraded");
+            assertThat(cluster.run("backup --degraded --output " + file).err())
+                    .contains("Saved 2 keys of [notes, other]", "degraded");
+            cluster.run("put notes b 1");
+            assertThat(cluster.run("restore " + file + " --store notes --exact").err())
+                    .contains("is a degraded backup", "--overwrite");
+            assertThat(cluster.run("get notes b").out()).isEqualTo("1");
         }
     }
 

@@ -61,7 +61,9 @@ class BackupIT {
             new Shell(directory).run("""
                     gzip -t first.gz
                     cat first.gz | DYNAMO restore -
+                    umask 022
                     DYNAMO backup > second.gz
+                    ls -l second.gz | grep -q '^-rw-------'
                     for file in first second; do
                       zcat $file.gz | jq -c 'select(.key) | [.key, (.values | map(.text) | sort)]' | sort > $file.txt
                     done

@@ -7,6 +7,7 @@ import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
+import io.dynamo.api.Option;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.api.admin.StoreView;
@@ -16,6 +17,11 @@ import io.dynamo.json.Counters;
 import io.dynamo.json.Records;
 import io.dynamo.server.CommandLineCluster.Run;
 import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -148,6 +154,72 @@ class DataCommandsIT {
         Records.open(node, "rolls", new Rolls(List.of())).put("k", new Rolls(List.of(6, 1, 6)));
 
         assertThat(cluster.run("get rolls k")).isEqualTo(done("{\"all\":[6,1,6]}\n"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void put_keepsTheExpiry_unlessItSetsOne(boolean isLww) {
+        String name = "invitations-" + isLww;
+        Store<String> store =
+                node.store(name, Codec.utf8(), isLww ? Reconciler.lastWriteWins() : Reconciler.siblings());
+        store.put("k", "editr", Option.expiresAfter(Duration.ofHours(1)));
+        Instant end = store.get("k").expiresAt().orElseThrow();
+
+        assertThat(cluster.run("put " + name + " k editor")).isEqualTo(done(""));
+        assertThat(store.get("k").siblings()).containsExactly("editor");
+        assertThat(cluster.run("get --expiry " + name + " k")).isEqualTo(done(end + "\n"));
+
+        cluster.run("put " + name + " k editor --expires-after 2d");
+        assertThat(store.get("k").expiresAt().orElseThrow())
+                .isBetween(end.plus(Duration.ofHours(47)), end.plus(Duration.ofHours(48)));
+        cluster.run("put " + name + " k editor --expires-after off");
+        assertThat(cluster.run("get --expiry " + name + " k")).isEqualTo(done("never\n"));
+        assertFailed("put " + name + " k editor --expires-after 5", 2, "--expires-after 5; allowed");
+
+        store.put("old", "gone", Option.expiresAt(Instant.now().minusSeconds(1)));
+        cluster.run("put " + name + " old new");
+        assertThat(cluster.run("get --expiry " + name + " old")).isEqualTo(done("never\n"));
+    }
+
+    @Test
+    void put_ofEndlessInput_stopsAtTheLimit() {
+        InputStream endless = new InputStream() {
+            private int count;
+
+            @Override
+            public int read() {
+                if (++count > 2 << 20) {
+                    throw new AssertionError("read far beyond the limit");
+                }
+                return 'x';
+            }
+        };
+        StringWriter err = new StringWriter();
+
+        int exitCode = Main.commandLine(endless, new ByteArrayOutputStream())
+                .setErr(new PrintWriter(err))
+                .execute("put", "videos", "k", "-", "--connect", cluster.seed());
+
+        assertThat(exitCode).isEqualTo(4);
+        assertThat(err.toString()).contains("limits.value is 1048576 bytes");
+        assertFailed("get videos k", 3, "not found");
+    }
+
+    @Test
+    void controlCharacters_areEscapedInListsRecordsAndErrors() {
+        record Profile(String name) {}
+        node.store("texts", Codec.utf8(), Reconciler.siblings()).put("k\u009b", "é\033[2K\u202e");
+        Records.open(node, "profiles", new Profile("")).put("k", new Profile("a\u009b\n"));
+
+        assertThat(cluster.run("scan texts")).isEqualTo(done("k\\xc2\\x9b\té\\x1b[2K\\xe2\\x80\\xae\n"));
+        assertThat(cluster.run("get profiles k")).isEqualTo(done("{\"name\":\"a\\u009b\\n\"}\n"));
+        assertFailed("get texts a\033\nb", 3, "texts/a\\x1b\\nb not found");
+    }
+
+    @Test
+    void argument_thatTheLocaleHasGarbled_isRefused() {
+        assertFailed("put garbled K\uFFFDln v", 2, "LC_ALL=C.UTF-8");
+        assertThat(node.admin().stores()).extracting(StoreView::name).doesNotContain("garbled");
     }
 
     private static Run done(String out) {

@@ -46,20 +46,20 @@ class ServeIT {
     }
 
     @Test
-    void putAndGet_inTheLocaleC_keepEveryByte_andLogNothing() {
-        String dynamo =
-                "LC_ALL=C " + String.join(" ", DynamoJar.command(List.of("client.timeout=10s"), "--connect", address));
+    void putAndScan_inTheLocaleC_keepEveryByte_andLogNothing() {
+        String dynamo = "LC_ALL=C PATH='" + Path.of(System.getProperty("java.home"), "bin") + "':$PATH sh '"
+                + Path.of("deploy", "dynamo").toAbsolutePath() + "' -Ddynamo.client.timeout=10s --connect " + address;
         try (ChildProcess node = DynamoJar.start(directory, onPort, "serve")) {
             node.awaitOutput(DynamoJar.OPEN);
 
             new Shell(directory).run("""
                 city=$(printf 'K\\303\\266ln')
                 printf '\\000\\377\\n' | DYNAMO put photos "$city" -
-                DYNAMO get photos "$city" > value 2>&1
+                DYNAMO scan photos "$city" > value 2>&1
                 DYNAMO scan --keys photos > keys 2>&1
                 """.replace("DYNAMO", dynamo));
         }
-        assertThat(directory.resolve("value")).hasBinaryContent(new byte[] {0, -1, '\n'});
+        assertThat(directory.resolve("value")).content(StandardCharsets.UTF_8).isEqualTo("Köln\t\\x00\\xff\\n\n");
         assertThat(directory.resolve("keys")).content(StandardCharsets.UTF_8).isEqualTo("Köln\n");
     }
 

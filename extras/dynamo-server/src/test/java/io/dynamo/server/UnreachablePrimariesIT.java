@@ -80,6 +80,10 @@ class UnreachablePrimariesIT {
             notes.put(note, "put");
             notes.putAll(Stream.of(Map.entry(note, "putAll")));
             assertThat(cluster.run("put --raw notes " + note + " command").exitCode())
+                    .as("the expiry to keep is unknown")
+                    .isEqualTo(4);
+            assertThat(cluster.run("put --raw --expires-after off notes " + note + " command")
+                            .exitCode())
                     .isZero();
             logins.delete(login, loggedIn);
             logins.delete(login);
