@@ -263,6 +263,7 @@ final class NativeDatabase {
         if (space == KeySpace.RECORDS) {
             // The Reclaimer collects blob garbage. RocksDB's collector would copy the oldest blobs in every compaction.
             options.setEnableBlobFiles(true)
+                    .setBlobGarbageCollectionAgeCutoff(1.0 / BlobCollector.INITIAL_STEPS)
                     .setMinBlobSize(BLOB_BYTES_MIN)
                     .setBlobFileSize(Math.min(BLOB_FILE_BYTES, compactionSpaceBytes / 16))
                     .setBlobCompressionType(CompressionType.LZ4_COMPRESSION);

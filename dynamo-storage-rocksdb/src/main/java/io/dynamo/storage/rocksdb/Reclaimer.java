@@ -16,7 +16,6 @@ import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.LiveFileMetaData;
-import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.Range;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -37,6 +36,9 @@ import org.rocksdb.Slice;
  *       assumes that deleted values have the average size, and forgets deleted ranges at a restart. The growing amount
  *       ensures that their space is still freed eventually.
  * </ul>
+ *
+ * <p>Overwritten values are in none of these until a compaction has met them. So if recent writes may have replaced a
+ * quarter of the data, a round first compacts the table files, which copies no blobs.
  */
 final class Reclaimer {
 
@@ -50,11 +52,16 @@ final class Reclaimer {
     /** The key spaces whose garbage is estimated. The others are small, or shrink together with these. */
     private static final Set<KeySpace> WATCHED = EnumSet.of(KeySpace.RECORDS, KeySpace.HINTS);
 
-    /** The blob bytes to copy per compaction. The amount is limited because that compaction blocks all others. */
-    private static final long BLOB_STEP_BYTES = 256L << 20;
+    /** The default of {@code limits.siblings-bytes}: the most that one write is assumed to replace. */
+    private static final long LARGE_RECORD_BYTES = 4L << 20;
+    /** The table bytes that each round may rewrite on average to find overwritten values: 1 MB per second. */
+    private static final long SEARCH_PER_ROUND_BYTES = ROUND_SECONDS * 1_000_000;
+    /** The budget for that search at startup, so that a small database need not wait. */
+    private static final long FIRST_SEARCH_BYTES = 512L << 20;
 
     private final NativeDatabase database;
     private final RocksDB db;
+    private final BlobCollector blobs;
     private final ScheduledExecutorService executor;
     private final CompactRangeOptions options = new CompactRangeOptions()
             .setExclusiveManualCompaction(false)
@@ -62,12 +69,14 @@ final class Reclaimer {
             .setCanceled(false);
     // The estimated bytes of deleted ranges, plus the increase per round, since the last compaction.
     private final AtomicLong extraGarbageBytes = new AtomicLong();
+    private final AtomicLong searchBudgetBytes = new AtomicLong(FIRST_SEARCH_BYTES);
     private final AtomicLong compactions = new AtomicLong();
     private final AtomicLong failures = new AtomicLong();
 
     Reclaimer(NativeDatabase database, Path path) {
         this.database = database;
         this.db = database.db();
+        this.blobs = new BlobCollector(database, path);
         this.executor = Executors.newSingleThreadScheduledExecutor(task -> {
             Thread created = new Thread(null, task, "dynamo-rocksdb-reclaimer " + path, 0, false);
             created.setDaemon(true);
@@ -116,9 +125,18 @@ final class Reclaimer {
     /** Compacts the database if that is worth its cost. */
     void compactIfDue() {
         try {
-            if (updateEstimateAndCheckDue()) {
+            long budgetBytes = searchBudgetBytes.addAndGet(SEARCH_PER_ROUND_BYTES);
+            boolean isDue = updateEstimateAndCheckDue();
+            long tableBytes = tableBytes(KeySpace.RECORDS);
+            if (!isDue && tableBytes <= budgetBytes && mayHideGarbage()) {
+                searchBudgetBytes.set(Math.min(budgetBytes - tableBytes, FIRST_SEARCH_BYTES));
+                compactTables(EnumSet.of(KeySpace.RECORDS));
+                isDue = updateEstimateAndCheckDue();
+            }
+            if (isDue) {
                 extraGarbageBytes.set(0);
-                compact();
+                compactTables(EnumSet.allOf(KeySpace.class));
+                blobs.collect(options, tableBytes(KeySpace.RECORDS));
                 compactions.incrementAndGet();
             }
         } catch (RocksDBException e) {
@@ -136,7 +154,7 @@ final class Reclaimer {
             deleted += size * deletedShare(space);
         }
         boolean hasPendingDeletions = deleted > 0 || extraGarbageBytes.get() > 0;
-        double estimate = blobGarbageBytes()
+        double estimate = blobs.garbageBytes()
                 + (hasPendingDeletions ? deleted + extraGarbageBytes.addAndGet(GROWTH_PER_ROUND_BYTES) : 0);
         return estimate > 0 && estimate * GARBAGE_THRESHOLD_DIVISOR >= bytes;
     }
@@ -165,49 +183,42 @@ final class Reclaimer {
         return Math.min(1, 2.0 * deletions / Math.max(1, entries));
     }
 
-    private void compact() throws RocksDBException {
+    private void compactTables(Set<KeySpace> spaces) throws RocksDBException {
         List<ColumnFamilyHandle> families =
                 Stream.of(KeySpace.values()).map(database::handle).toList();
         // Flush all key spaces, because RocksDB deletes a write-ahead log only when all have flushed their part of it.
         try (FlushOptions flush = new FlushOptions()) {
             db.flush(flush, families);
         }
-        for (ColumnFamilyHandle family : families) {
-            db.compactRange(family, /* begin= */ null, /* end= */ null, options);
+        for (KeySpace space : spaces) {
+            db.compactRange(database.handle(space), /* begin= */ null, /* end= */ null, options);
         }
-        collectBlobGarbage();
     }
 
-    /** Copies the live blobs to new files, the oldest first, if the compaction has left garbage among them. */
-    private void collectBlobGarbage() throws RocksDBException {
-        if (blobGarbageBytes() == 0) {
-            return;
-        }
+    /**
+     * Returns whether recent writes may have replaced enough data to make a compaction due. RocksDB learns the size of a
+     * replaced value only in a compaction, and short values cause none.
+     */
+    private boolean mayHideGarbage() throws RocksDBException {
         ColumnFamilyHandle records = database.handle(KeySpace.RECORDS);
-        // Each step is a compaction that copies the oldest 1/steps of the blob files. It also rewrites all table files,
-        // so a step copies about as many blob bytes as the tables have, if that is more than BLOB_STEP_BYTES.
-        long stepBytes = Math.max(BLOB_STEP_BYTES, tableBytes(KeySpace.RECORDS));
-        long steps = 1 + database.blobBytes() / Math.min(stepBytes, database.compactionSpaceBytes);
-        try {
-            db.setOptions(
-                    records,
-                    MutableColumnFamilyOptions.builder()
-                            .setEnableBlobGarbageCollection(true)
-                            .setBlobGarbageCollectionAgeCutoff(1.0 / steps)
-                            .build());
-            for (long step = 0; step < steps; step++) {
-                db.compactRange(records, /* begin= */ null, /* end= */ null, options);
+        long recent = db.getLongProperty(records, "rocksdb.num-entries-active-mem-table")
+                - db.getLongProperty(records, "rocksdb.num-deletes-active-mem-table");
+        long flushed = 0;
+        int lastLevel = db.numberLevels(records) - 1;
+        for (LiveFileMetaData file : db.getLiveFilesMetaData()) {
+            if (Arrays.equals(file.columnFamilyName(), records.getName())) {
+                flushed += file.numEntries();
+                recent += file.level() == lastLevel ? 0 : file.numEntries() - file.numDeletions();
             }
-        } finally {
-            db.setOptions(
-                    records,
-                    MutableColumnFamilyOptions.builder()
-                            .setEnableBlobGarbageCollection(false)
-                            .build());
         }
-    }
-
-    private long blobGarbageBytes() throws RocksDBException {
-        return db.getLongProperty(database.handle(KeySpace.RECORDS), "rocksdb.live-blob-file-garbage-size");
+        if (recent <= 0 || flushed == 0) {
+            return false;
+        }
+        double tableBytes = tableBytes(KeySpace.RECORDS);
+        double blobBytes = database.blobBytes();
+        // A few large values among many small ones can be most of the data, so their average size says too little.
+        double replaced = recent * tableBytes / flushed
+                + Math.min(blobBytes, recent * Math.max(LARGE_RECORD_BYTES, blobBytes / flushed));
+        return (replaced + blobs.garbageBytes()) * GARBAGE_THRESHOLD_DIVISOR >= tableBytes + blobBytes;
     }
 }

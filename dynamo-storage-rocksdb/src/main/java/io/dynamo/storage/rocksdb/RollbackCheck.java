@@ -23,6 +23,7 @@ final class RollbackCheck {
     static Reading beforeOpen(RocksDbSettings settings) {
         try {
             Files.createDirectories(settings.database());
+            DirectoryPermissions.restrict(settings.path());
             Reading reading = SequenceFile.read(settings.sequenceFile());
             boolean databaseExists = !isEmpty(settings.database());
             if (databaseExists && reading.state() == State.MISSING) {

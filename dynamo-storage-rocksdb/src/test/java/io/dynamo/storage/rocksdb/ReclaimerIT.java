@@ -119,6 +119,19 @@ class ReclaimerIT {
         });
     }
 
+    @Test
+    void valuesThatShrank_areReclaimedInOneRound() throws IOException {
+        restart();
+        compactionsAfter(1);
+        WriteBatch batch = new WriteBatch();
+        IntStream.range(0, keys / 2).forEach(i -> batch.put(KeySpace.RECORDS, key(2 * i), key(i)));
+        write(batch);
+
+        compactionsAfter(1);
+
+        assertThat(diskBytes()).isBetween(ALL_BYTES / 2, ALL_BYTES * 6 / 10);
+    }
+
     private void open() {
         engine = RocksDbStorageEngine.open(new RocksDbSettings(directory, 8 << 20, 64 << 20, 32, 100, 64 << 20, ""));
     }
