@@ -32,7 +32,12 @@ public final class TextFiles {
      * @throws NotUtf8Exception if the file is not valid UTF-8
      */
     public static String read(Path file) throws IOException {
-        try (Reader in = reader(Files.newInputStream(file), file.toString())) {
+        return read(Files.newInputStream(file), file.toString());
+    }
+
+    /** Reads a whole stream as {@link #reader} does, and closes it. */
+    public static String read(InputStream bytes, String source) throws IOException {
+        try (Reader in = reader(bytes, source)) {
             StringWriter text = new StringWriter();
             in.transferTo(text);
             return text.toString();

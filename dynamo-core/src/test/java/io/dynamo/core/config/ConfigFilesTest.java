@@ -9,6 +9,7 @@ import io.dynamo.api.DynamoConfig.Setting;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -57,6 +58,37 @@ final class ConfigFilesTest {
         } finally {
             Thread.currentThread().setContextClassLoader(before);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"conf", "json", "properties"})
+    void fileAsWindowsSavesIt_isReadIfUtf8_andElseRefusedWithAdvice(String extension) throws IOException {
+        String text = extension.equals("json")
+                ? "{\"dynamo\": {\"node\": {\"zone\": \"Zürich\"}}}\r\n"
+                : "dynamo.node.zone = Zürich\r\n";
+        Path file = directory.resolve("inner." + extension);
+        for (Path loaded : List.of(
+                file,
+                write("name.conf", "include \"inner\""),
+                write("file.conf", "include file(\"" + file.toString().replace('\\', '/') + "\")"),
+                write("url.conf", "include url(\"" + file.toUri() + "\")"))) {
+            Files.writeString(file, "\uFEFF" + text);
+            assertThat(ConfigFiles.parse(loaded)).containsOnlyKeys("node.zone");
+            assertThat(DynamoConfig.load(loaded).get("node.zone")).contains("Zürich");
+            for (String encoding : List.of("x-UTF-16LE-BOM", "windows-1252")) {
+                Files.writeString(file, text, Charset.forName(encoding));
+                assertThatThrownBy(() -> ConfigFiles.parse(loaded))
+                        .isInstanceOf(ConfigException.class)
+                        .hasMessageContaining("inner." + extension + " is not valid UTF-8: save it as UTF-8");
+            }
+        }
+    }
+
+    @Test
+    void include_ofItself_isRefused() throws IOException {
+        Path file = write("self.conf", "include \"self.conf\"");
+
+        assertThatThrownBy(() -> ConfigFiles.parse(file)).hasMessageContainingAll("self.conf", "cycle");
     }
 
     @Test

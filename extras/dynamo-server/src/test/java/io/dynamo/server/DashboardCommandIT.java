@@ -19,12 +19,16 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** Runs {@code dynamo dashboard} against node a of a cluster on gRPC. */
@@ -48,6 +52,31 @@ class DashboardCommandIT {
                         () -> assertThat(nodes().findValuesAsString("unseen")).containsExactly("", "", ""));
                 stopAndRestartC(cluster.nodes(), atB);
                 joinAndLeave(cluster);
+            } finally {
+                command.interrupt();
+                command.join();
+            }
+        }
+    }
+
+    @Test
+    void tokenFile_withAByteOrderMark_holdsThePlainToken(@TempDir Path directory) throws Exception {
+        String token = "0123456789abcdefghij";
+        Path file = Files.writeString(directory.resolve("token.txt"), "\uFEFF" + token + "\r\n");
+        try (CommandLineCluster cluster = CommandLineCluster.open(1, DynamoConfig.empty())) {
+            Thread command = new Thread(() -> cluster.run("dashboard --port 0 --token-file " + file, out));
+            command.start();
+            try {
+                eventually(
+                        () -> assertThat(out.toString(StandardCharsets.UTF_8)).contains("Ctrl-C"));
+                String login = Base64.getEncoder().encodeToString(("u:" + token).getBytes(StandardCharsets.UTF_8));
+                HttpRequest page = HttpRequest.newBuilder(
+                                URI.create(out.toString(StandardCharsets.UTF_8).split(" ", 3)[1]))
+                        .header("Authorization", "Basic " + login)
+                        .build();
+
+                assertThat(http.send(page, BodyHandlers.discarding()).statusCode())
+                        .isEqualTo(200);
             } finally {
                 command.interrupt();
                 command.join();
