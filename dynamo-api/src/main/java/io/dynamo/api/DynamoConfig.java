@@ -4,12 +4,17 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the settings of a node or client by dotted name, such as {@code quorum.n}. Settings come from a file, a map,
@@ -23,6 +28,7 @@ import java.util.stream.Collectors;
  * }</pre>
  *
  * <p>In every source, a list may be written as comma-separated text. Setting a list replaces all its earlier elements.
+ * Blanks and line ends around a value are dropped, unless the name of the setting contains "secret" or "password".
  *
  * <p>Names and values are checked when a node is opened, and all problems are reported together.
  * {@code docs/configuration.md} lists the names, units and defaults. Environment variables are never read. System
@@ -30,8 +36,13 @@ import java.util.stream.Collectors;
  */
 public final class DynamoConfig {
 
-    private static final DynamoConfig EMPTY = new DynamoConfig(Map.of());
+    private static final DynamoConfig EMPTY = new DynamoConfig(Map.of(), null);
     private static final String SEEDS = "cluster.seeds";
+    private static final Pattern SECRET = Pattern.compile("(?i)secret|password");
+    private static final Pattern OUTER_BLANKS = Pattern.compile("^[\\h\\v]+|(?<![\\h\\v])[\\h\\v]+\\z");
+    private static final Pattern INDEX = Pattern.compile("\\.\\d+$");
+    private static final Pattern BUILT_IN_PLUGIN =
+            Pattern.compile("storage\\.engine=(?i:memory|rocksdb)|transport\\.type=(?i:grpc|in-process)");
 
     /**
      * A value and the place where it was set.
@@ -42,9 +53,11 @@ public final class DynamoConfig {
     public record Setting(String text, String origin) {}
 
     private final Map<String, Setting> settings;
+    private final @Nullable Path file;
 
-    private DynamoConfig(Map<String, Setting> settings) {
+    private DynamoConfig(Map<String, Setting> settings, @Nullable Path file) {
         this.settings = settings;
+        this.file = file;
     }
 
     /** {@return a configuration without settings, so that every default applies} */
@@ -60,9 +73,7 @@ public final class DynamoConfig {
      */
     public static DynamoConfig load(Path file) {
         Objects.requireNonNull(file, "file");
-        Map<String, Setting> loaded = new LinkedHashMap<>();
-        NodeProvider.find().parse(file).forEach((name, setting) -> put(loaded, name, setting));
-        return new DynamoConfig(Collections.unmodifiableMap(loaded));
+        return new DynamoConfig(Map.of(), file).overlay(NodeProvider.find().parse(file));
     }
 
     /**
@@ -103,14 +114,32 @@ public final class DynamoConfig {
      * Call this in applications only, not in libraries, because system properties belong to the whole process.
      */
     public DynamoConfig withSystemProperties() {
-        Map<String, Setting> merged = new LinkedHashMap<>(settings);
+        Map<String, Setting> properties = new LinkedHashMap<>();
         for (String name :
                 System.getProperties().stringPropertyNames().stream().sorted().toList()) {
             if (name.matches("(?i)dynamo\\..*")) {
-                put(merged, withoutPrefix(name), new Setting(System.getProperty(name), "-D" + name));
+                properties.put(withoutPrefix(name), new Setting(System.getProperty(name), "-D" + name));
             }
         }
-        return new DynamoConfig(Collections.unmodifiableMap(merged));
+        return overlay(properties);
+    }
+
+    /**
+     * {@return a copy that has the given settings instead of its own, and the same {@link #file}}
+     *
+     * @hidden
+     */
+    public DynamoConfig withOnly(Map<String, Setting> replacements) {
+        return new DynamoConfig(Map.of(), file).overlay(replacements);
+    }
+
+    /**
+     * {@return the file from which this configuration was loaded, if any}
+     *
+     * @hidden
+     */
+    public Optional<Path> file() {
+        return Optional.ofNullable(file);
     }
 
     /**
@@ -127,7 +156,7 @@ public final class DynamoConfig {
      * Returns the text of one setting.
      *
      * @param name the dotted name; the seeds of a node are {@code cluster.seeds.0}, {@code cluster.seeds.1}, and so on
-     * @return the value as written; empty if it was not set
+     * @return the value without outer blanks; empty if it was not set
      */
     public Optional<String> get(String name) {
         Objects.requireNonNull(name, "name");
@@ -151,31 +180,60 @@ public final class DynamoConfig {
         return value instanceof Object[] elements ? text(List.of(elements)) : value.toString();
     }
 
-    /**
-     * Replaces a setting, or all elements of a list. Only {@code cluster.seeds} is split into numbered elements here;
-     * other lists stay comma-separated text.
-     */
+    /** Only {@code cluster.seeds} is split into numbered elements here; other lists stay comma-separated text. */
     private static void put(Map<String, Setting> settings, String name, Setting setting) {
-        settings.keySet()
-                .removeIf(Pattern.compile(Pattern.quote(name) + "\\.\\d+").asMatchPredicate());
-        if (!name.equals(SEEDS)) {
-            settings.put(name, setting);
-        } else if (!setting.text().isBlank()) {
-            String[] seeds = setting.text().split(",", -1);
-            for (int i = 0; i < seeds.length; i++) {
-                settings.put(SEEDS + "." + i, new Setting(seeds[i].strip(), setting.origin()));
+        String text = SECRET.matcher(name).find() ? setting.text() : trim(setting.text());
+        if (name.equals(SEEDS)) {
+            List<String> seeds = Stream.of(text.split(",", -1))
+                    .map(DynamoConfig::trim)
+                    .filter(seed -> !seed.isEmpty())
+                    .toList();
+            for (int i = 0; i < seeds.size(); i++) {
+                settings.put(SEEDS + "." + i, new Setting(seeds.get(i), setting.origin()));
             }
+            if (seeds.isEmpty() && !text.isEmpty()) {
+                // Only commas, as from unset variables. Keep them to be refused, or the node would start alone.
+                settings.put(SEEDS + ".0", new Setting(text, setting.origin()));
+            }
+        } else {
+            boolean isKeyword = BUILT_IN_PLUGIN.matcher(name + "=" + text).matches();
+            settings.put(name, new Setting(isKeyword ? text.toLowerCase(Locale.ROOT) : text, setting.origin()));
         }
     }
 
+    private static String trim(String text) {
+        return OUTER_BLANKS.matcher(text).replaceAll("");
+    }
+
     private DynamoConfig overlay(Map<String, String> overrides, String origin) {
-        Map<String, Setting> merged = new LinkedHashMap<>(settings);
+        Map<String, Setting> named = new LinkedHashMap<>();
         overrides.forEach((name, text) -> {
             Objects.requireNonNull(name, "the name of a setting");
             Objects.requireNonNull(text, () -> "the value of " + name);
-            put(merged, withoutPrefix(name), new Setting(text, origin));
+            named.put(withoutPrefix(name), new Setting(text, origin));
         });
-        return new DynamoConfig(Collections.unmodifiableMap(merged));
+        return overlay(named);
+    }
+
+    /** Replaces settings. The name of a list replaces all its elements. */
+    private DynamoConfig overlay(Map<String, Setting> overrides) {
+        Map<String, Setting> merged = new LinkedHashMap<>(settings);
+        // Only these names need a search for elements, so that the time stays linear.
+        Set<String> lists = new LinkedHashSet<>();
+        Stream.concat(settings.keySet().stream(), overrides.keySet().stream())
+                .forEach(name -> listOf(name).ifPresent(lists::add));
+        overrides.forEach((name, setting) -> {
+            if (lists.contains(name)) {
+                merged.keySet().removeIf(key -> listOf(key).equals(Optional.of(name)));
+            }
+            put(merged, name, setting);
+        });
+        return new DynamoConfig(Collections.unmodifiableMap(merged), file);
+    }
+
+    /** Returns the name of the list of which a setting is an element. */
+    private static Optional<String> listOf(String name) {
+        return INDEX.matcher(name).find() ? Optional.of(name.substring(0, name.lastIndexOf('.'))) : Optional.empty();
     }
 
     private static String withoutPrefix(String name) {
@@ -187,7 +245,7 @@ public final class DynamoConfig {
         StringBuilder text = new StringBuilder();
         settings.forEach((name, setting) -> text.append(name)
                 .append(" = ")
-                .append(name.matches("(?i).*(secret|password).*") ? "***" : setting.text())
+                .append(SECRET.matcher(name).find() ? "***" : setting.text())
                 .append("  # ")
                 .append(setting.origin())
                 .append('\n'));

@@ -118,9 +118,9 @@ public final class PluginConfig {
     /** {@return the configured value of a declared setting; empty if there is none, or if it is invalid} */
     public Optional<String> given(String key) {
         return Optional.ofNullable(settings.get(key))
-                .map(Setting::text)
-                .filter(text ->
-                        declaration(key).filter(known -> known.allows(text)).isPresent());
+                .flatMap(setting -> declaration(key)
+                        .filter(known -> known.allows(setting.text()))
+                        .map(known -> known.canonical(setting.text())));
     }
 
     /** Declares a setting that allows any text, and reads it. Without a default, it is required. */

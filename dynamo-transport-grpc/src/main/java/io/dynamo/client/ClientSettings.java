@@ -3,6 +3,7 @@ package io.dynamo.client;
 import io.dynamo.api.ConfigException;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoConfig.Setting;
+import io.dynamo.internal.Addresses;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.ConfigUnits;
 import io.dynamo.spi.PluginConfig;
@@ -12,6 +13,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The settings under {@code client}.
@@ -43,7 +46,6 @@ record ClientSettings(
             .map(SettingDeclaration::name)
             .filter(name -> name.startsWith(PREFIX + "."))
             .toList();
-    private static final int PORT_MAX = 65_535;
 
     /**
      * The settings under {@code client.tls}. If no file is set, connections use plaintext.
@@ -96,17 +98,18 @@ record ClientSettings(
             texts.add(client.text("seeds." + i, ""));
         }
         if (texts.isEmpty()) {
-            texts.addAll(List.of(client.text("seeds").split(",", -1)));
+            String text = client.text("seeds");
+            List<String> parts = Stream.of(text.split(",", -1))
+                    .filter(part -> !part.isBlank())
+                    .toList();
+            texts.addAll(parts.isEmpty() ? List.of(text) : parts);
         } else if (given.containsKey("seeds")) {
             client.refuse("seeds", "either a list or a text with commas, not both");
         }
         List<Address> seeds = new ArrayList<>();
         for (String text : texts) {
-            String seed = text.trim();
-            int colon = seed.lastIndexOf(':');
-            // -1 marks an invalid seed: one without a host or a valid port, or with a slash, as in a URL.
-            int port = colon <= 0 || seed.contains("/") ? -1 : port(seed.substring(colon + 1));
-            if (port < 0) {
+            Optional<Address> seed = Addresses.parse(text).filter(address -> address.port() > 0);
+            if (seed.isEmpty()) {
                 if (given.keySet().stream().anyMatch(name -> name.startsWith("seeds"))) {
                     client.refuse(
                             given.containsKey("seeds") ? "seeds" : "seeds." + seeds.size(),
@@ -114,19 +117,9 @@ record ClientSettings(
                 }
                 return List.of();
             }
-            seeds.add(new Address(seed.substring(0, colon), port));
+            seeds.add(seed.get());
         }
         return seeds;
-    }
-
-    /** Parses a port number; returns -1 if it is invalid. */
-    private static int port(String text) {
-        try {
-            int port = Integer.parseInt(text);
-            return port < 1 || port > PORT_MAX ? -1 : port;
-        } catch (NumberFormatException e) {
-            return -1;
-        }
     }
 
     private static Tls tls(PluginConfig client) {

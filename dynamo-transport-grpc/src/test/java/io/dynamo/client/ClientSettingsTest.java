@@ -18,7 +18,7 @@ class ClientSettingsTest {
 
     @Test
     void settings_notGiven_haveTheirDefaults() {
-        ClientSettings settings = ClientSettings.read(DynamoConfig.of(Map.of("client.seeds", "one:1, two:65535")));
+        ClientSettings settings = ClientSettings.read(DynamoConfig.of(Map.of("client.seeds", "one:1, two:65535, ")));
         assertThat(settings.seeds()).containsExactly(new Address("one", 1), new Address("two", 65_535));
         assertThat(settings.timeout()).isEqualTo(Duration.ofSeconds(4));
         assertThat(settings.refresh()).isEqualTo(Duration.ofSeconds(10));

@@ -320,6 +320,7 @@ class ConnectIT {
 
     private static DynamoNode nodeAt(int port) {
         return DynamoNode.open(DynamoConfig.empty()
+                .with("storage.engine", "memory")
                 .with("transport.type", "grpc")
                 .with("transport.grpc.port", port)
                 .with("cluster.partitions", 8));

@@ -52,7 +52,8 @@ class NettyUnloadIT {
     static final class Program {
         @SuppressWarnings("try") // the node is used only through the network
         public static void main(String[] args) throws Exception {
-            try (DynamoNode node = DynamoNode.open(tls("transport.grpc.tls").with("transport.grpc.port", args[0]))) {
+            try (DynamoNode node = DynamoNode.open(
+                    tls("transport.grpc.tls").with("storage.engine", "memory").with("transport.grpc.port", args[0]))) {
                 put(args[0]);
                 long ownLibraries = countNativeLibraries();
                 WeakReference<ClassLoader> other = loadAnotherNetty();

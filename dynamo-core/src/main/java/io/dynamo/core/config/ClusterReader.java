@@ -2,6 +2,8 @@ package io.dynamo.core.config;
 
 import io.dynamo.core.config.NodeSettings.Cluster;
 import io.dynamo.core.config.NodeSettings.Member;
+import io.dynamo.internal.Addresses;
+import io.dynamo.internal.ForeignText;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.ConfigUnits;
 import io.dynamo.spi.PluginConfig;
@@ -14,7 +16,6 @@ import java.util.Optional;
 final class ClusterReader {
 
     private static final String SEEDS = "cluster.seeds.";
-    private static final int PORT_MAX = 65_535;
     private static final Duration SEED_TIMEOUT = Duration.ofHours(1);
     /** Forming a new cluster takes up to 7 s even if all seeds are running (ADR 0043). */
     private static final Duration SEED_TIMEOUT_MIN = Duration.ofSeconds(10);
@@ -32,7 +33,7 @@ final class ClusterReader {
         Address address = config.given("node.address")
                 .flatMap(text -> parseAddress("node.address", text))
                 .orElse(listening);
-        Member self = new Member(nodeId, address, config.number("node.weight"), config.text("node.zone"));
+        Member self = new Member(nodeId, address, config.number("node.weight"), zone());
         List<Address> seeds = seedKeys().stream()
                 .flatMap(key -> parseAddress(key, config.text(key)).stream())
                 .toList();
@@ -60,19 +61,20 @@ final class ClusterReader {
     }
 
     private Optional<Address> parseAddress(String setting, String text) {
-        int colon = text.lastIndexOf(':');
-        Optional<Integer> port = parsePort(text.substring(colon + 1)).filter(number -> colon > 0);
-        if (port.isEmpty()) {
-            config.refuse(setting, "HOST:PORT");
+        Optional<Address> address = Addresses.parse(text);
+        if (address.isEmpty()) {
+            config.refuse(setting, setting.startsWith(SEEDS) ? "HOST:PORT, several separated by commas" : "HOST:PORT");
         }
-        return port.map(number -> new Address(text.substring(0, colon), number));
+        return address;
     }
 
-    static Optional<Integer> parsePort(String text) {
-        return Optional.of(text)
-                .filter(digits -> digits.matches("\\d{1,5}"))
-                .map(Integer::parseInt)
-                .filter(number -> number <= PORT_MAX);
+    /** Reads the zone. Other nodes would refuse the messages of a node whose zone has invisible characters. */
+    private String zone() {
+        String zone = config.text("node.zone");
+        if (!ForeignText.sanitize(zone).equals(zone)) {
+            config.refuse("node.zone", "visible characters only");
+        }
+        return zone;
     }
 
     /** Returns the configured id. The default is the host name, or a fixed id for a node without seeds. */

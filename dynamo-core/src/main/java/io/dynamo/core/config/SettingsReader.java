@@ -9,6 +9,7 @@ import io.dynamo.core.config.NodeSettings.Detector;
 import io.dynamo.core.config.NodeSettings.Hints;
 import io.dynamo.core.config.NodeSettings.Limits;
 import io.dynamo.core.config.NodeSettings.Requests;
+import io.dynamo.internal.Addresses;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.ConfigUnits;
 import io.dynamo.spi.PluginConfig;
@@ -195,7 +196,11 @@ public final class SettingsReader {
         Setting port = settings.get("transport." + transport + ".port");
         return new Address(
                 host == null || host.text().isBlank() ? "127.0.0.1" : host.text(),
-                port == null ? 0 : ClusterReader.parsePort(port.text()).orElse(0));
+                port == null
+                        ? 0
+                        : Addresses.parse("host:" + port.text())
+                                .map(Address::port)
+                                .orElse(0));
     }
 
     private Limits limits() {

@@ -15,9 +15,20 @@ public final class Zones {
 
     private Zones() {}
 
-    /** Returns {@code zone}, except that {@link #UNNAMED} becomes "" if some existing members have no zone. */
+    /**
+     * Returns {@code zone} as the existing members have stored it. {@link #UNNAMED} becomes "" if some have no zone. A
+     * stored zone may have outer blanks, which a setting cannot have.
+     */
     public static String resolve(String zone, List<String> existing) {
-        return zone.equals(UNNAMED) && existing.contains("") ? "" : zone;
+        if (zone.equals(UNNAMED) && existing.contains("")) {
+            return "";
+        }
+        return existing.contains(zone)
+                ? zone
+                : existing.stream()
+                        .filter(stored -> stored.strip().equals(zone))
+                        .findFirst()
+                        .orElse(zone);
     }
 
     /** Returns why a new node cannot join members in the given zones; empty if it can. */

@@ -61,7 +61,9 @@ record Permissions(boolean enabled, Map<String, Map<Permission, Set<String>>> gr
 
     private static List<String> stores(PluginConfig config, String key) {
         String text = config.text(key, "").trim();
-        List<String> stores = text.isEmpty() ? List.of() : List.of(text.split("\\s*,\\s*", -1));
+        List<String> stores = text.isEmpty()
+                ? List.of()
+                : List.of(text.replaceFirst("\\s*,$", "").split("\\s*,\\s*", -1));
         try {
             stores.stream().filter(store -> !store.equals(ALL)).forEach(Stores::checkName);
         } catch (IllegalArgumentException e) {

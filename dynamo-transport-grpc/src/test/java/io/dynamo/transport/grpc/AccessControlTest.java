@@ -81,8 +81,9 @@ class AccessControlTest {
         assertThat(Permissions.Permission.values())
                 .noneMatch(right -> permissions.allows(List.of("shop", "shop.example.com"), right, "carts"));
         assertThat(permissions.isKnownClient(List.of("stranger"))).isFalse();
-        assertThat(catchThrowable(() ->
-                        DynamoNode.open(config.with("transport.type", "grpc")).close()))
+        assertThat(catchThrowable(() -> DynamoNode.open(
+                                config.with("transport.type", "grpc").with("storage.engine", "memory"))
+                        .close()))
                 .hasMessageContaining("access needs them")
                 .hasMessageNotContaining("unknown key");
     }
@@ -93,8 +94,8 @@ class AccessControlTest {
         ManagedChannel channel = Grpc.newChannelBuilder("127.0.0.1:" + port, InsecureChannelCredentials.create())
                 .build();
         List<String> methods = new ArrayList<>();
-        try (DynamoNode node =
-                DynamoNode.open(DynamoConfig.of(Map.of("transport.type", "grpc", "transport.grpc.port", "" + port)))) {
+        try (DynamoNode node = DynamoNode.open(
+                DynamoConfig.of(Map.of("storage.engine", "memory", "transport.grpc.port", "" + port)))) {
             assertThat(node.health().live()).isTrue();
             for (ServiceResponse service : ask(
                             channel, ServerReflectionRequest.newBuilder().setListServices(""))

@@ -89,6 +89,8 @@ class BlackholedLinkIT {
         int port = FreePorts.inARow(1);
         try (BlackholeProxy between = new BlackholeProxy(port);
                 DynamoNode node = DynamoNode.open(DynamoConfig.of(Map.of(
+                        "storage.engine",
+                        "memory",
                         "node.id",
                         "a",
                         "transport.type",

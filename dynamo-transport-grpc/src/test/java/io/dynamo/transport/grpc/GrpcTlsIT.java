@@ -125,6 +125,8 @@ class GrpcTlsIT {
         Path withClient = Certificates.trust(folder.resolve("with-client.pem"), a, b, client);
         int port = FreePorts.inARow(1);
         DynamoConfig config = DynamoConfig.of(Map.of(
+                "storage.engine",
+                "memory",
                 "node.id",
                 "b",
                 "cluster.name",

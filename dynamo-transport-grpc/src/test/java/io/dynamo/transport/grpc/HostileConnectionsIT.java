@@ -250,6 +250,7 @@ class HostileConnectionsIT {
     private DynamoConfig plaintext() {
         return DynamoConfig.empty()
                 .with("node.id", "a")
+                .with("storage.engine", "memory")
                 .with("transport.type", "grpc")
                 .with("transport.grpc.port", port);
     }

@@ -69,7 +69,7 @@ class StrangersIT {
     @BeforeEach
     void open() {
         node = DynamoNode.open(
-                DynamoConfig.of(Map.of("node.id", "a", "transport.type", "grpc", "transport.grpc.port", "" + port)));
+                DynamoConfig.of(Map.of("node.id", "a", "storage.engine", "memory", "transport.grpc.port", "" + port)));
         channel =
                 NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();
         root.addHandler(capture);

@@ -131,7 +131,7 @@ class TlsFilesIT {
                 .with(section + "trust", path("root.crt"));
         return section.equals(CLIENT)
                 ? files.with("client.seeds", "127.0.0.1:" + port)
-                : files.with("transport.type", "grpc").with("transport.grpc.port", port);
+                : files.with("storage.engine", "memory").with("transport.grpc.port", port);
     }
 
     private static String path(String file) {

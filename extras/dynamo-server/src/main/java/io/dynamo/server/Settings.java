@@ -5,6 +5,7 @@ import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoConfig.Setting;
 import io.dynamo.internal.SettingNames;
 import io.dynamo.spi.PluginConfig;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -71,13 +72,8 @@ final class Settings {
     }
 
     private DynamoConfig select(Predicate<String> isWanted) {
-        DynamoConfig config = DynamoConfig.empty();
-        for (Map.Entry<String, Setting> entry : settings.entrySet()) {
-            Setting setting = entry.getValue();
-            if (isWanted.test(entry.getKey())) {
-                config = config.with(entry.getKey(), setting.text(), setting.origin());
-            }
-        }
-        return config;
+        Map<String, Setting> wanted = new LinkedHashMap<>(settings);
+        wanted.keySet().removeIf(isWanted.negate());
+        return file.withOnly(wanted);
     }
 }

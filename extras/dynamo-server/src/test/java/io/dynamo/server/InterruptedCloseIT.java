@@ -118,7 +118,7 @@ class InterruptedCloseIT {
     @Test
     void watchesAndNode_onGrpc() throws Exception {
         for (int round = 0; round < 10; round++) {
-            try (DynamoNode node = DynamoNode.open(grpc);
+            try (DynamoNode node = DynamoNode.open(grpc.with("storage.engine", "memory"));
                     DynamoClient client = DynamoClient.connect("127.0.0.1:" + port)) {
                 for (Dynamo dynamo : List.of(node, client)) {
                     closeInterrupted(store(dynamo).watch("k", read -> {}));

@@ -73,7 +73,11 @@ class ServeIT {
             first.signal("INT");
 
             assertThat(first.exitCode()).as("128 + SIGINT").isEqualTo(130);
-            assertThat(first.output()).endsWith("Node a has stopped\n").doesNotContain("WARN", "ERROR");
+            assertThat(first.output())
+                    .endsWith("Node a has stopped\n")
+                    .doesNotContain("ERROR")
+                    .containsOnlyOnce("WARN")
+                    .containsPattern("WARN.*a new, empty store");
         }
         try (ChildProcess second = new ChildProcess(directory, command);
                 NodeClient client = new NodeClient(address)) {

@@ -88,7 +88,9 @@ final class DynamoProperties {
 
     /** Returns the settings of HTTP sessions, which the library does not know. */
     PluginConfig sessionConfig() {
-        return new PluginConfig(SESSIONS, sessionSettings).declareBuiltIn(SESSIONS);
+        return new PluginConfig(
+                        SESSIONS, DynamoConfig.empty().withOnly(sessionSettings).settings())
+                .declareBuiltIn(SESSIONS);
     }
 
     /** Returns whether the properties describe a client, not a node. */
@@ -102,11 +104,7 @@ final class DynamoProperties {
      * @throws ConfigException if a member of a cluster has no id of its own
      */
     DynamoConfig config() {
-        DynamoConfig config = DynamoConfig.empty();
-        for (Map.Entry<String, Setting> entry : settings.entrySet()) {
-            Setting setting = entry.getValue();
-            config = config.with(entry.getKey(), setting.text(), setting.origin());
-        }
+        DynamoConfig config = DynamoConfig.empty().withOnly(settings);
         Setting seed = config.settings().get(SEEDS + ".0");
         // The default id is the host name. Pods get new names, so every deployment would leave dead members behind.
         if (seed != null && !isClient() && !settings.containsKey("node.id")) {

@@ -72,6 +72,7 @@ class DynamoAutoConfigurationTest {
                 application.withPropertyValues("dynamo.client.seeds=127.0.0.1:" + port, "dynamo.client.timeout=10s");
         application
                 .withPropertyValues(
+                        "dynamo.storage.engine=memory",
                         "dynamo.transport.type=grpc",
                         "dynamo.transport.grpc.port=" + port,
                         "dynamo.request.timeout=10s")
@@ -117,6 +118,7 @@ class DynamoAutoConfigurationTest {
         int port = FreePorts.inARow(1);
         application
                 .withPropertyValues(
+                        "dynamo.storage.engine=memory",
                         "dynamo.transport.type=grpc",
                         "dynamo.transport.grpc.port=" + port,
                         "dynamo.request.timeout=10s")

@@ -11,8 +11,10 @@ import io.dynamo.core.config.SettingsReader;
 import io.dynamo.spi.SettingDeclaration;
 import io.dynamo.testsupport.FreePorts;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -20,6 +22,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -110,6 +114,51 @@ class OmittedSettingsIT {
                 assertThat(node.health().ready()).isTrue();
             }
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"transport.type, grpc", "transport.grpc.clients, false"})
+    void nodeOnTheNetwork_needsItsStorage(String setting, String value) {
+        assertRefused(onPort().with(setting, value), "storage.engine (not set); a node on the network must choose");
+        DynamoNode.open(onPort(Given.MEMORY).with(setting, value)).close();
+    }
+
+    @Test
+    void newStore_isAnnouncedWithItsAbsolutePath_onlyOnce() {
+        Runnable start = () -> DynamoNode.open(config(Set.of(Given.PATH))).close();
+
+        assertThat(log(start)).anyMatch(line -> line.contains("WARN") && line.contains("store at " + directory));
+        assertThat(log(start)).noneMatch(line -> line.contains("empty store"));
+    }
+
+    @Test
+    void relativePath_withDataOnlyBesideTheFile_isRefused_andCreatesNothing() throws IOException {
+        String relative = "target/" + directory.getFileName();
+        Path data = directory.resolve(relative);
+        DynamoConfig onDisk = config(Set.of()).with("storage.rocksdb.path", data);
+        DynamoNode.open(onDisk).close();
+        Path file = Files.writeString(directory.resolve("a.conf"), "dynamo.storage.rocksdb.path = " + relative);
+        Path other = Files.createDirectory(directory.resolve("other"));
+        Path including = Files.writeString(other.resolve("b.conf"), "include \"../a.conf\"");
+        Path empty = Files.writeString(directory.resolve("empty.conf"), "");
+
+        assertRefused(DynamoConfig.load(file), Path.of(relative).toAbsolutePath() + " has no data, but " + data);
+        assertRefused(DynamoConfig.load(including), "relative to the configuration file");
+        assertRefused(DynamoConfig.load(empty).with("storage.rocksdb.path", relative), data.toString());
+        assertThat(Path.of(relative)).doesNotExist();
+        DynamoNode.open(DynamoConfig.load(file).withOnly(onDisk.settings())).close();
+        DynamoNode.open(DynamoConfig.load(file).with("storage.engine", "memory"))
+                .close();
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void dataInADirectoryWithOuterBlanks_isNotLeftBehind() throws IOException {
+        DynamoConfig config = config(Set.of()).with("storage.rocksdb.path", directory.resolve("data") + " ");
+        DynamoNode.open(config).close();
+        Files.move(directory.resolve("data"), directory.resolve("data "));
+
+        assertRefused(config, "remove the outer blanks from its name");
     }
 
     @Test

@@ -50,8 +50,10 @@ class ThreadLimitIT {
             .with("cluster.partitions", 8)
             .with("request.timeout", "10s")
             .with("transport.type", "grpc")
-            .with("transport.grpc.port", PORT);
-    private static final DynamoConfig DISK = GRPC.with("storage.rocksdb.path", "data");
+            .with("transport.grpc.port", PORT)
+            .with("storage.engine", "memory");
+    private static final DynamoConfig DISK =
+            GRPC.with("storage.engine", "rocksdb").with("storage.rocksdb.path", "data");
 
     @Tag("deep")
     @Test

@@ -80,10 +80,13 @@ class DocumentedConfigurationsIT {
             }
         }
 
-        /** Replaces the addresses, and supplies the id that a file shared by several nodes leaves out. */
+        /** Replaces the addresses, and supplies the id and storage that a shared or partial file leaves out. */
         private static void startNode(DynamoConfig shown, String port) {
             DynamoConfig config = shown.with("transport.grpc.port", port)
                     .with("node.id", shown.get("node.id").orElse("a"));
+            if (shown.get("cluster.seeds.0").isEmpty()) {
+                config = config.with("storage.engine", shown.storageEngine());
+            }
             // A first start without seeds saves a node with a disk the wait before it bootstraps.
             DynamoNode.open(config.with("cluster.seeds", List.of())).close();
             if (shown.get("cluster.seeds.0").isPresent()) {

@@ -40,7 +40,7 @@ class ConfiguredReconcilerTest {
     @ValueSource(strings = {"siblings", "lww", "add-wins-cart", "union-cart"})
     void everyOtherReconciler_isRefusedByNodeAndClient_andLeavesTheStoreUsable(String configured) {
         int port = FreePorts.inARow(1);
-        DynamoConfig config = PATIENT.with("transport.type", "grpc").with("transport.grpc.port", port);
+        DynamoConfig config = PATIENT.with("storage.engine", "memory").with("transport.grpc.port", port);
         try (DynamoNode node = DynamoNode.open(config.with("stores.s.reconciler", configured));
                 Dynamo client = DynamoClient.connect(DynamoConfig.empty().with("client.seeds", "127.0.0.1:" + port))) {
             String setting = "stores.s.reconciler = " + configured;
