@@ -42,7 +42,7 @@ public final class ConfigUnits {
      */
     public static @Nullable Duration duration(String text) {
         Matcher matcher = NUMBER_AND_UNIT.matcher(text);
-        Duration unit = matcher.matches() ? TIMES.get(matcher.group(2).toLowerCase(Locale.ROOT)) : null;
+        Duration unit = matcher.matches() && !matcher.group(2).equals("M") ? TIMES.get(matcher.group(2).toLowerCase(Locale.ROOT)) : null;
         try {
             return unit == null ? Duration.parse(text.strip()) : unit.multipliedBy(Long.parseLong(matcher.group(1)));
         } catch (ArithmeticException | NumberFormatException | DateTimeParseException e) {
