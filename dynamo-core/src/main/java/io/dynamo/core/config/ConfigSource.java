@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
@@ -50,16 +51,19 @@ record ConfigSource(String name, String text, int depth)
     }
 
     ConfigSyntax syntax() {
-        return name.endsWith(".properties")
+        String lower = name.toLowerCase(Locale.ROOT);
+        return lower.endsWith(".properties")
                 ? ConfigSyntax.PROPERTIES
-                : name.endsWith(".json") ? ConfigSyntax.JSON : ConfigSyntax.CONF;
+                : lower.endsWith(".json") ? ConfigSyntax.JSON : ConfigSyntax.CONF;
     }
 
     /** Parses the text with all that it includes. Substitutions are not resolved yet. */
     ConfigObject parse() {
         ConfigParseOptions options =
                 ConfigParseOptions.defaults().setSyntax(syntax()).setOriginDescription(name);
-        return ConfigFactory.parseString(text, options.setIncluder(this)).root();
+        // The parser knows only line feeds, so a comment in a file with carriage returns would hide all that follows.
+        String lines = text.replaceAll("\r(?!\n)", "\n");
+        return ConfigFactory.parseString(lines, options.setIncluder(this)).root();
     }
 
     @Override
@@ -95,7 +99,7 @@ record ConfigSource(String name, String text, int depth)
     }
 
     private static Stream<String> withExtensions(String included) {
-        return EXTENSIONS.stream().anyMatch(included::endsWith)
+        return EXTENSIONS.stream().anyMatch(included.toLowerCase(Locale.ROOT)::endsWith)
                 ? Stream.of(included)
                 : EXTENSIONS.stream().map(extension -> included + extension);
     }

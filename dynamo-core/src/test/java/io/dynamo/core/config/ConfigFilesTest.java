@@ -85,6 +85,14 @@ final class ConfigFilesTest {
     }
 
     @Test
+    void parse_carriageReturnsOrAnExtensionInCapitals_changeNothing() throws IOException {
+        assertThat(ConfigFiles.parse(write("mac.conf", "# node b\rdynamo.node.id = b\r")))
+                .containsOnlyKeys("node.id");
+        assertThat(ConfigFiles.parse(write("B.PROPERTIES", "dynamo.cluster.seeds = a:1")))
+                .containsOnlyKeys("cluster.seeds");
+    }
+
+    @Test
     void include_ofItself_isRefused() throws IOException {
         Path file = write("self.conf", "include \"self.conf\"");
 
