@@ -6,6 +6,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Thrown when the application's codec or reconciler fails on a value that was read. The stored versions stay unchanged.
  *
+ * <p>Neither the message nor the cause quotes a stored value, so both are safe to log. The cause is a copy of the
+ * application's exception with its class name and stack trace, but without its message.
+ *
  * <p>To recover, repair the value from {@link #values()}, and put it with {@link #context()}; or delete the key with
  * that context.
  *

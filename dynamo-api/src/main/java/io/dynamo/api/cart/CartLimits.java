@@ -22,7 +22,7 @@ final class CartLimits {
     static Set<Map.Entry<String, Integer>> checkItems(Map<String, Integer> items) {
         Objects.requireNonNull(items, "items").forEach((sku, quantity) -> {
             if (quantity == null || quantity < 1) {
-                throw new IllegalArgumentException("quantity of " + sku + " = " + quantity + "; allowed: 1 or more");
+                throw new IllegalArgumentException("quantity of a SKU = " + quantity + "; allowed: 1 or more");
             }
         });
         return items.entrySet();

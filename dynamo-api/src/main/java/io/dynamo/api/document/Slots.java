@@ -16,8 +16,13 @@ import java.util.TreeMap;
 final class Slots {
     static final int PAGE_SIZE = 128;
 
+    /** The lengths, counts and references that {@link TreeCodec} writes for a slot take at least this many bytes. */
+    private static final int OVERHEAD_BYTES_MIN = 7;
+
     /** The pages by the lowest path that they may hold. Only the first one can be empty. */
     private final NavigableMap<String, List<Slot>> pages = new TreeMap<>(Map.of("", new ArrayList<>()));
+
+    private long addedBytes;
 
     /** Fills a new instance with slots that are sorted and not empty. */
     void fill(List<Slot> sorted) {
@@ -38,10 +43,11 @@ final class Slots {
         List<Slot> page = entry.getValue();
         int index = indexOf(page, slot.path());
         if (isAt(page, index, slot.path())) {
-            page.remove(index);
+            addedBytes -= bytesMin(page.remove(index));
         }
         if (!slot.isEmpty()) {
             page.add(index, slot);
+            addedBytes += bytesMin(slot);
         }
         if (page.size() == 2 * PAGE_SIZE) {
             List<Slot> upperHalf = page.subList(PAGE_SIZE, page.size());
@@ -101,6 +107,16 @@ final class Slots {
             }
         }
         return low;
+    }
+
+    /** Returns roughly by how much {@link #put} has grown the encoded slots. */
+    long addedBytes() {
+        return addedBytes;
+    }
+
+    private static long bytesMin(Slot slot) {
+        String value = slot.value();
+        return (long) OVERHEAD_BYTES_MIN + slot.path().length() + (value == null ? 0 : value.length());
     }
 
     private static boolean isAt(List<Slot> page, int index, String path) {

@@ -4,6 +4,7 @@ import static io.dynamo.core.versioning.ContextTokens.scope;
 
 import io.dynamo.api.Context;
 import io.dynamo.api.Expiry;
+import io.dynamo.api.LimitExceededException;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.ReplicaAnswer;
 import io.dynamo.api.RequestOptions;
@@ -118,6 +119,11 @@ final class NodeByteStore implements ByteStore {
         return node.stores().ignoredReconciler(store).isPresent()
                 ? ""
                 : settings.store(store).reconciler().orElse("");
+    }
+
+    @Override
+    public int valueBytesMax() {
+        return settings.limits().valueBytesMax();
     }
 
     @Override
@@ -394,7 +400,7 @@ final class NodeByteStore implements ByteStore {
         int valueMax = settings.limits().valueBytesMax();
         if (write.value() != null && write.value().length > valueMax) {
             String obstacle = Document.isEncoded(write.value()) ? node.routing().completeReadObstacle() : "";
-            throw new IllegalArgumentException("the value of " + store + "/" + key + " has " + write.value().length
+            throw new LimitExceededException("the value of " + store + "/" + key + " has " + write.value().length
                     + " bytes; limits.value is " + valueMax + " bytes"
                     + (obstacle.isEmpty() ? "" : "; a document cannot compact its metadata while " + obstacle));
         }

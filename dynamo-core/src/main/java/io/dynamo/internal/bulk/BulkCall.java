@@ -5,6 +5,7 @@ import io.dynamo.api.BulkReadResult;
 import io.dynamo.api.BulkWriteException;
 import io.dynamo.api.DynamoException;
 import io.dynamo.api.Expiry;
+import io.dynamo.api.LimitExceededException;
 import io.dynamo.api.Option;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.RequestOptions;
@@ -104,7 +105,7 @@ public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Re
         BatchWriter<V> batches = new BatchWriter<>(writer, options);
         return writeAll(writer.store, options, entries, (String key, V value) -> {
             // The stream may reuse the object, so it is encoded at once.
-            byte[] bytes = writer.encodeForPut(value);
+            byte[] bytes = writer.encodeForPut(key, value);
             return new Task<>(
                     key,
                     given -> writer.putEncoded(key, value, bytes, given).start(),
@@ -131,7 +132,7 @@ public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Re
                 // batch's read, so this trial stamp serves only to measure the encoded size.
                 Document.Stamped sample = created.stamp(
                         writer.store.environment().newWriteId(), /* lowWatermarkMillis= */ 0, /* previous= */ null);
-                int bytes = writer.store.encode(sample.document()).length;
+                int bytes = writer.store.encode(key, sample.document()).length;
                 return new Task<>(key, update, () -> batches.create(key, created, bytes), bytes);
             } catch (RuntimeException e) {
                 return Task.unbatched(key, update); // The single update runs the change again, and fails.
@@ -170,7 +171,11 @@ public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Re
             public Task<R> next() {
                 var entry = Objects.requireNonNull(given.next(), "entries");
                 String key = Objects.requireNonNull(entry.getKey(), "key");
-                return toTask.apply(key, Objects.requireNonNull(entry.getValue(), "value"));
+                try {
+                    return toTask.apply(key, Objects.requireNonNull(entry.getValue(), "value"));
+                } catch (LimitExceededException tooLarge) {
+                    return Task.unbatched(key, unused -> CompletableFuture.failedFuture(tooLarge));
+                }
             }
         };
         Bulk<R> bulk = new Bulk<>(store, Verb.PUT_ALL, options, source, (key, written) -> {});

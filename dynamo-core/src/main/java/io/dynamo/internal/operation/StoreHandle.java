@@ -1,6 +1,7 @@
 package io.dynamo.internal.operation;
 
 import io.dynamo.api.Codec;
+import io.dynamo.api.LimitExceededException;
 import io.dynamo.api.Option;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.Reconciler;
@@ -37,7 +38,29 @@ public record StoreHandle<V>(
                 }));
     }
 
-    public byte[] encode(V value) {
+    /** Encodes a value. One that is clearly too large is refused first; the node checks the exact size. */
+    public byte[] encode(String key, V value) {
+        int bytesMax = bytes.valueBytesMax();
+        if (exceeds(value, bytesMax)) {
+            throw tooLarge(name + "/" + key, bytesMax);
+        }
         return Objects.requireNonNull(codec.encode(value), "a codec must not return null");
+    }
+
+    private boolean exceeds(V value, int bytesMax) {
+        if (codec instanceof MeasuringCodec<V> measuring) {
+            return measuring.exceeds(value, bytesMax);
+        }
+        // These codecs only copy the value. If that is cheap, the node's refusal is better, as it names the size.
+        if (value instanceof String text) {
+            return text.length() > 2L * bytesMax && codec == Codec.utf8();
+        }
+        return value instanceof byte[] array && array.length > 2L * bytesMax && codec == Codec.bytes();
+    }
+
+    /** Returns the refusal of a value that was measured only up to the limit. */
+    public static LimitExceededException tooLarge(String storeAndKey, int bytesMax) {
+        return new LimitExceededException(
+                "the value of " + storeAndKey + " is too large to store; limits.value is " + bytesMax + " bytes");
     }
 }

@@ -2,6 +2,7 @@ package io.dynamo.internal.update;
 
 import io.dynamo.api.DynamoException;
 import io.dynamo.api.Expiry;
+import io.dynamo.api.LimitExceededException;
 import io.dynamo.api.RequestOptions;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteId;
@@ -199,7 +200,7 @@ final class CoalescingUpdate<V> extends Update<V> {
         var sent = Failures.attempt(() -> super.request(next, leftNanos));
         return Failures.cancelling(sent, sent.exceptionally(thrown -> {
             Throwable failure = Failures.unwrap(thrown);
-            throw failure instanceof IllegalArgumentException || failure instanceof SecurityException
+            throw failure instanceof LimitExceededException || failure instanceof IllegalArgumentException || failure instanceof SecurityException
                     ? new UnavailableException(this + ": " + failure.getMessage())
                     : Failures.unchecked(thrown);
         }));

@@ -86,7 +86,7 @@ final class Mutation<V> {
         Optional<Document> cleared = current.history().map(Document::clear);
         Optional<V> value = DecodedRead.withDocument(
                 returned, document -> stamp(cleared.map(document::after).orElse(document), id));
-        byte[] bytes = value.map(writer.store::encode).orElse(null);
+        byte[] bytes = value.map(present -> writer.store.encode(key, present)).orElse(null);
         // A document without a root reads as a missing key, so it is stored as a delete, unless its codec wraps it.
         boolean isRootless = bytes != null
                 && Document.isEncoded(bytes)
@@ -115,7 +115,8 @@ final class Mutation<V> {
 
     private Document stamp(Document document, WriteId id) {
         Dot previous = dot != null ? dot : writer.lastDots.lastDot(key);
-        Document.Stamped stamped = document.stamp(id, before.read().lowWatermarkMillis(), previous);
+        Document.Stamped stamped = document.stamp(
+                id, before.read().lowWatermarkMillis(), previous, writer.store.bytes().valueBytesMax());
         dot = stamped.dot();
         isRemoval |= stamped.removesParent();
         isOnlyTime = stamped.isOnlyTime();

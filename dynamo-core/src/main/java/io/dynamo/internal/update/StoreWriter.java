@@ -72,22 +72,22 @@ public final class StoreWriter<V> {
     }
 
     /** Encodes the value of a put, or refuses a value that only an update may write. */
-    public byte[] encodeForPut(V value) {
+    public byte[] encodeForPut(String key, V value) {
         CartRule.checkPut(value);
-        return store.encode(value);
+        return store.encode(key, value);
     }
 
     /** Prepares a put that replaces the versions of a context. */
     public Call<WriteResult> put(String key, V value, Context context, Option... options) {
         Operation<WriteResult> put = store.operation(Verb.PUT, key, options);
-        byte[] encoded = encodeForPut(value);
+        byte[] encoded = encodeForPut(key, value);
         put.holdValue(encoded.length);
         return new Call<>(put, () -> sendPut(put, value, encoded, context, put.timeoutNanos));
     }
 
     /** Prepares a put that replaces whatever a read of the key finds. */
     public Call<WriteResult> put(String key, V value, Option... options) {
-        return putEncoded(key, value, encodeForPut(value), options);
+        return putEncoded(key, value, encodeForPut(key, value), options);
     }
 
     /** Prepares a put without a context, for a value that {@link #encodeForPut} has already encoded. */

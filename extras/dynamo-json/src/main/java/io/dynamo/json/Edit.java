@@ -1,7 +1,9 @@
 package io.dynamo.json;
 
+import io.dynamo.api.LimitExceededException;
 import io.dynamo.api.document.Document;
 import io.dynamo.api.document.Node;
+import io.dynamo.internal.operation.StoreHandle;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.BiPredicate;
@@ -23,6 +25,20 @@ final class Edit {
     /** Shortens a random long to 46 bits, which take nine characters in base 36. */
     private static final int TAG_SHIFT = 18;
 
+    /** A stored path takes at least this many bytes beside its text and that of its value. */
+    private static final int PATH_OVERHEAD_BYTES = 6;
+
+    /** The setting {@code limits.value}, and the key to name if it is exceeded. */
+    record Limit(String store, String key, int bytes) {
+        LimitExceededException exceeded() {
+            return StoreHandle.tooLarge(store + "/" + key, bytes);
+        }
+    }
+
+    final Limit limit;
+    /** A lower bound of the stored size of what this edit has written. */
+    private long writtenBytes;
+
     final long millis;
     /** The objects that an update's function was given and has returned. Empty for a put. */
     final ListObjects objects = new ListObjects();
@@ -42,7 +58,8 @@ final class Edit {
     /** Whether this is a put, whose record does not depend on the stored one, rather than an update. */
     final boolean isPut;
 
-    Edit(Document stored, boolean isPut, long millis, LongSupplier random) {
+    Edit(Document stored, boolean isPut, long millis, LongSupplier random, Limit limit) {
+        this.limit = limit;
         this.random = random;
         this.isPut = isPut;
         this.millis = millis;
@@ -52,7 +69,7 @@ final class Edit {
 
     /** Returns a new edit for storing normalized fields. It acts as a put, so equal concurrent ones count once. */
     Edit newCorrection() {
-        Edit correction = new Edit(original, /* isPut= */ true, millis, random);
+        Edit correction = new Edit(original, /* isPut= */ true, millis, random, limit);
         correction.isRepair = true;
         correction.isCorrection = true;
         return correction;
@@ -60,7 +77,7 @@ final class Edit {
 
     /** Returns an edit with the same settings and no changes, which starts from the given document. */
     Edit restartOn(Document corrected) {
-        Edit restarted = new Edit(corrected, isPut, millis, random);
+        Edit restarted = new Edit(corrected, isPut, millis, random, limit);
         restarted.isRepair = isRepair;
         return restarted;
     }
@@ -86,7 +103,27 @@ final class Edit {
         set(stored.path(), value);
     }
 
+    /** Refuses a list before its elements are compared and named, if not even their paths would fit. */
+    void checkRoom(Node list, int elements) {
+        if ((long) elements * (list.path().length() + PATH_OVERHEAD_BYTES) > limit.bytes) {
+            throw limit.exceeded();
+        }
+    }
+
+    private void count(String path, String value) {
+        writtenBytes += (long) path.length() + value.length() + PATH_OVERHEAD_BYTES;
+        if (writtenBytes > limit.bytes) {
+            throw limit.exceeded();
+        }
+    }
+
+    void add(String path, long amount) {
+        count(path, "");
+        changed = changed.add(path, amount);
+    }
+
     void set(String path, String value) {
+        count(path, value);
         changed = isCorrection ? changed.remove(path).setDefault(path, value) : changed.set(path, value);
     }
 

@@ -3,6 +3,7 @@ package io.dynamo.json;
 import io.dynamo.api.Codec;
 import io.dynamo.api.document.Document;
 import io.dynamo.internal.Dependency;
+import io.dynamo.internal.operation.MeasuringCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import tools.jackson.core.JacksonException;
@@ -22,7 +23,28 @@ public final class Json {
         @Override
         protected Codec<?> computeValue(Class<?> type) {
             Declarations.check(ANNOTATED, type);
-            return Codec.<Object>of(value -> encode(type, value), bytes -> ANNOTATED.readValue(bytes, type));
+            return new OfType(type);
+        }
+
+        private record OfType(Class<?> type) implements MeasuringCodec<Object> {
+            @Override
+            public boolean exceeds(Object value, int bytes) {
+                return LengthCounter.exceeds(ANNOTATED, value, bytes);
+            }
+
+            @Override
+            public byte[] encode(Object value) {
+                return Codecs.encode(type, Objects.requireNonNull(value, "value"));
+            }
+
+            @Override
+            public Object decode(byte[] bytes) {
+                try {
+                    return ANNOTATED.readValue(Objects.requireNonNull(bytes, "bytes"), type);
+                } catch (JacksonException e) {
+                    throw Refusals.unreadable(type.getSimpleName(), e);
+                }
+            }
         }
 
         /** Encodes a value, and throws if decoding the result would not give the same value back. */
@@ -32,11 +54,11 @@ public final class Json {
                 Object read = ANNOTATED.readValue(bytes, type);
                 String text = new String(bytes, StandardCharsets.UTF_8);
                 String again = new String(write(type, read), StandardCharsets.UTF_8);
-                Jackson.checkReadBack(text.equals(again), type.getSimpleName(), text, again);
                 Inventory.check(ANNOTATED, type, value, read, field -> false);
+                Refusals.checkReadBack(text.equals(again), type.getSimpleName(), Refusals.NOT_SHOWN);
                 return bytes;
             } catch (JacksonException e) {
-                throw Jackson.refusal(type.getSimpleName(), e);
+                throw Refusals.unstorable(type.getSimpleName(), e);
             }
         }
 

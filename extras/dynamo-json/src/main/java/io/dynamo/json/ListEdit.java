@@ -100,7 +100,7 @@ record ListEdit(Edit edit, Node stored, @Nullable String id, List<Item> items) {
     }
 
     private static IllegalStateException wrongFormException(Node stored, String form, String declared) {
-        return new IllegalStateException(stored.path() + " is stored as " + form
+        return new IllegalStateException(Refusals.field(stored.path()) + " is stored as " + form
                 + ", and cannot be changed as " + declared
                 + ": declare it as it is stored, or move its elements to a new field");
     }
@@ -195,8 +195,8 @@ record ListEdit(Edit edit, Node stored, @Nullable String id, List<Item> items) {
                     : unmatched.getOrDefault(wanted.get(i), new ArrayDeque<>(0)).poll();
             if (item == null && id != null && !ids.containsKey(i)) {
                 String name = StoredList.name(id, after.get(i));
-                throw new IllegalArgumentException(stored.path() + " has "
-                        + (name == null ? "no '" + id + "' at index " + i : "more than one element with " + name)
+                throw new IllegalArgumentException(Refusals.field(stored.path()) + " has "
+                        + (name == null ? "no '" + id + "' at index " + i : "a repeated '" + id + "' at index " + i)
                         + "; allowed: a distinct @Id for each element");
             }
             storedItems.add(item);

@@ -144,7 +144,7 @@ class ListClassChangeTest {
         Document whole = writers.change(Document.EMPTY, older, r -> r.part.all.add(plain("a")));
         assertThatIllegalStateException()
                 .isThrownBy(() -> writers.change(whole, new Newer(BY_ID), vote))
-                .withMessageStartingWith("/part/all is stored as one value");
+                .withMessageStartingWith("/part/... is stored as one value");
         Document list = writers.change(Document.EMPTY, new Newer(BY_ID), r -> r.part.all.add(new Keyed("a", "a", 5)));
         Document merged = writers.race(list, new Newer(BY_ID), vote, vote);
 
@@ -152,7 +152,7 @@ class ListClassChangeTest {
         assertThat(writers.read(renamed, older).part.all).containsExactly(new Plain("a", "a", 7));
         assertThatIllegalStateException()
                 .isThrownBy(() -> writers.change(merged, older, r -> r.part.all.add(plain("b"))))
-                .withMessageStartingWith("/part/all is stored as a list with @Id on 'id'");
+                .withMessageStartingWith("/part/... is stored as a list with @Id on 'id'");
     }
 
     @Test

@@ -269,7 +269,7 @@ class ListMergeTest {
         for (String text : List.of("", "other")) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> writers.change(start, NEW, b -> b.tasks.add(new Task("B", text, 0))))
-                    .withMessageStartingWith("/tasks has more than one element with id=\"B\"");
+                    .withMessageStartingWith("/tasks has a repeated 'id' at index 4");
         }
     }
 

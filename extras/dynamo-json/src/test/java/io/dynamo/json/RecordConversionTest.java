@@ -160,7 +160,7 @@ class RecordConversionTest {
                     .hasSize(4);
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> pairs.update("k", inPlace(pair -> pair.names.add("c"))))
-                    .withMessageContainingAll("cannot be stored", "too many");
+                    .withMessageContainingAll("cannot be stored", "the constructor of Pair rejects it");
         }
     }
 }

@@ -243,7 +243,7 @@ class RejectedRecordTest {
                 })
                 .hasMessageContainingAll("wallets/{g}k", "concurrent changes", "constructor of Wallet", "@Whole", "put")
                 .hasMessageNotContainingAny("secret", "delete")
-                .hasRootCauseMessage("secret");
+                .hasRootCauseMessage("java.lang.IllegalArgumentException (message not shown)");
     }
 
     private static void require(boolean isValid) {

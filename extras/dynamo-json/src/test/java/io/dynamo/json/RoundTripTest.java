@@ -231,10 +231,10 @@ class RoundTripTest {
                 Arguments.of(List.class, List.of(new Money(1)), "List"),
                 Arguments.of(Dated.class, new Dated(null, calendar("Asia/Tokyo"), null), "calendar"),
                 Arguments.of(Dated.class, new Dated(Timestamp.from(Instant.EPOCH.plusNanos(1)), null, null), "date"),
-                Arguments.of(User.class, new Admin(), "level"),
+                Arguments.of(User.class, new Admin(), "Admin"),
                 Arguments.of(User.class, new Guest(), "Guest"),
-                Arguments.of(Team.class, new Team(List.of(new Admin())), "level"),
-                Arguments.of(Escaped.class, new Escaped("&"), "&amp;amp;"));
+                Arguments.of(Team.class, new Team(List.of(new Admin())), "Team.users"),
+                Arguments.of(Escaped.class, new Escaped("&"), "Escaped = (not shown)"));
     }
 
     @ParameterizedTest(name = "{1}")

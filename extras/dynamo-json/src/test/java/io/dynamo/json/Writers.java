@@ -45,10 +45,10 @@ final class Writers {
 
     /** Returns a mapper whose clock stands still. */
     static <R extends Record> RecordMapper<R> mapperOf(R initial) {
-        return new RecordMapper<>("s", initial, () -> 0, new Random(1)::nextLong);
+        return new RecordMapper<>("s", initial, () -> 0, new Random(1)::nextLong, () -> Integer.MAX_VALUE);
     }
 
     private <R extends Record> RecordMapper<R> mapper(R initial) {
-        return new RecordMapper<>("s", initial, () -> millis, random::nextLong);
+        return new RecordMapper<>("s", initial, () -> millis, random::nextLong, () -> Integer.MAX_VALUE);
     }
 }

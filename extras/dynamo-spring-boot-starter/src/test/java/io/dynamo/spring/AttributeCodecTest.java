@@ -8,6 +8,7 @@ import io.dynamo.api.Outcome;
 import io.dynamo.api.QuorumException;
 import io.dynamo.api.ReplicaAnswer;
 import io.dynamo.api.WriteId;
+import java.io.InvalidObjectException;
 import java.io.Serializable;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -218,6 +219,23 @@ class AttributeCodecTest {
         Map<Object, Object> map = MapsKt.createMapBuilder();
         Stream.of(values).forEach(value -> map.put(map.size(), value));
         return MapsKt.build(map);
+    }
+
+    @Test
+    void failureToDecode_quotesNoValue() {
+        assertThatThrownBy(() -> codec.decode(codec.serialize(new Talkative())))
+                .hasStackTraceContaining("InvalidObjectException")
+                .rootCause()
+                .hasMessageNotContaining("4000-0000");
+    }
+
+    /** An exception, because those may always be deserialized. */
+    private static final class Talkative extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        private Object readResolve() throws InvalidObjectException {
+            throw new InvalidObjectException("card 4000-0000 has expired");
+        }
     }
 
     private void assertRefused(byte[] bytes, String reason) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.api.AsyncStore;
 import io.dynamo.api.Dynamo;
+import io.dynamo.api.LimitExceededException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -32,7 +33,7 @@ class ClientStoreIT extends StoreContract {
         queued.complete(null);
 
         assertThat(calls.get(0).join()).contains("a");
-        assertThatThrownBy(calls.get(1)::join).hasCauseInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(calls.get(1)::join).hasCauseInstanceOf(LimitExceededException.class);
         assertThat(calls.get(2).join()).contains("ab");
     }
 }

@@ -385,7 +385,7 @@ abstract class StoreContract extends WatchContract {
 
             ValueException get = catchThrowableOfType(ValueException.class, () -> store.get("k", Option.r(3)));
 
-            assertThat(get).hasCause(thrown);
+            assertThat(get).hasStackTraceContaining(thrown.getClass().getName());
             store.delete("k", get.context());
             assertThat(store.get("k", Option.r(3)).value()).isEmpty();
         }

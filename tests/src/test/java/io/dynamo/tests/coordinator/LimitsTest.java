@@ -154,7 +154,7 @@ class LimitsTest {
     void valueOrKeyTooLarge_namesLimitAndSize() {
         try (TestCluster cluster = TestCluster.of(1, "limits.value", "1KiB", "limits.key", "16B")) {
             assertThatThrownBy(() -> cluster.text("a").put("k", "x".repeat(1025), Context.none()))
-                    .isInstanceOf(IllegalArgumentException.class)
+                    .isInstanceOf(LimitExceededException.class)
                     .hasMessageContaining("1025")
                     .hasMessageContaining("limits.value is 1024");
             assertThatThrownBy(() -> cluster.text("a").put("x".repeat(17), "v", Context.none()))

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoException;
+import io.dynamo.api.LimitExceededException;
 import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.Store;
@@ -92,7 +93,7 @@ class CoalescedPutsTest {
         var second = put("second");
         var large = put("x".repeat(2_000));
 
-        assertThatThrownBy(() -> await(large)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> await(large)).isInstanceOf(LimitExceededException.class);
         assertThat(await(first).id()).isEqualTo(await(second).id());
         assertThat(text.get("k").siblings()).containsExactly("second");
     }

@@ -191,7 +191,7 @@ class CoalescedWriteTest {
         update(text, old -> old.orElseThrow().contains("x") ? refuse(old) : old);
         append("b");
 
-        assertThat(results()).containsExactly("a", IllegalArgumentException.class, "a", "a", "ab");
+        assertThat(results()).containsExactly("a", Outcome.NOT_APPLIED, "a", "a", "ab");
         assertThat(text.get("k").value()).contains("ab");
     }
 
@@ -207,6 +207,7 @@ class CoalescedWriteTest {
                 yield CompletableFuture.failedFuture(new SecurityException());
             }
             case "reconciler" -> "";
+            case "valueBytesMax" -> 1 << 20;
             default -> TestCluster.SECOND.toNanos();
         };
         var bytes = (ByteStore)

@@ -68,7 +68,7 @@ class ReconcilingTest {
                             ValueException.class, e -> assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED))
                     .hasMessageContaining("store notes")
                     .hasMessageContaining("key k")
-                    .hasRootCauseMessage("my own");
+                    .hasRootCauseMessage("java.lang.IllegalStateException (message not shown)");
             assertThatThrownBy(() -> store.update("k", old -> Optional.of("x"))).isInstanceOf(ValueException.class);
             assertThat(store.get("k").siblings()).containsExactlyInAnyOrder("one", "two");
             assertThat(cluster.node("a").health().live()).as("the node goes on").isTrue();
@@ -83,7 +83,7 @@ class ReconcilingTest {
 
             assertThatThrownBy(() -> store.get("k").value())
                     .isInstanceOf(ValueException.class)
-                    .hasRootCauseMessage("a reconciler must not return null");
+                    .hasRootCauseMessage("java.lang.NullPointerException: a reconciler must not return null");
             assertThat(cluster.values("b", "k")).containsExactly("one", "two");
         }
     }
