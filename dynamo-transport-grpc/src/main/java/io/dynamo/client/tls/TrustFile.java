@@ -1,16 +1,15 @@
 package io.dynamo.client.tls;
 
+import io.dynamo.internal.Addresses;
+import io.dynamo.spi.Address;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.group.ChannelGroup;
 import io.grpc.netty.shaded.io.netty.channel.group.DefaultChannelGroup;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.grpc.netty.shaded.io.netty.util.concurrent.ImmediateEventExecutor;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CRL;
@@ -21,9 +20,12 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -40,12 +42,23 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TrustFile extends X509ExtendedTrustManager {
 
-    private static final Pattern BLOCK = Pattern.compile("-----BEGIN ([^-]+)-----[^-]*(-----END \\1-----)?");
+    private static final Pattern REVOCATION_LIST =
+            Pattern.compile("-----BEGIN X509 CRL-----[^-]*-----END X509 CRL-----");
 
     /** The authentication type for checks after the handshake. The JDK passes this value for TLS 1.3. */
     private static final String ANY_EXCHANGE = "UNKNOWN";
 
-    private record Content(X509ExtendedTrustManager authorities, List<CRL> revocations) {}
+    private record Content(X509ExtendedTrustManager authorities, List<CRL> revocations) {
+        /** Returns whether a chain is from one of the authorities, even if it has expired or was revoked. */
+        boolean knows(X509Certificate[] chain) {
+            try {
+                authorities.checkServerTrusted(chain, ANY_EXCHANGE);
+                return true;
+            } catch (CertificateException e) {
+                return !ConnectionErrors.isUnknownAuthority(e);
+            }
+        }
+    }
 
     private interface Check {
         void by(X509ExtendedTrustManager authorities) throws CertificateException;
@@ -56,6 +69,8 @@ public final class TrustFile extends X509ExtendedTrustManager {
     private final BiConsumer<String, String> onRefusal;
     private final ChannelGroup connections = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
     private volatile Content content;
+    /** The chain that a node presented in the latest handshake, whether it was trusted or not. */
+    private volatile List<X509Certificate[]> lastNode = List.of();
 
     /**
      * Reads the file.
@@ -78,15 +93,51 @@ public final class TrustFile extends X509ExtendedTrustManager {
     }
 
     /**
-     * Reads the file again; if that fails, its previous content stays in use. Then closes each connection whose
-     * certificate has expired or is no longer trusted.
+     * Reads the file again; if that fails, or the file would disconnect this side from the cluster, its previous content
+     * stays in use. Then closes each connection whose certificate has expired or is no longer trusted.
+     *
+     * @param own a node's chain in use, followed by its renewal if one is pending; empty for a client
      */
-    void reload() throws GeneralSecurityException {
+    void reload(List<X509Certificate[]> own) throws GeneralSecurityException, SSLPeerUnverifiedException {
         try {
-            content = read();
+            Content next = read();
+            requireAuthority(next, own, "this node's certificate");
+            // A node that gets a new authority and its certificate together is ahead of its peers.
+            if (own.stream().skip(1).noneMatch(next::knows)) {
+                // A client may have no connection for a long time.
+                List<X509Certificate[]> nodes = new ArrayList<>(own.isEmpty() ? lastNode : List.of());
+                for (Channel connection : connections) {
+                    addCalledNode(connection, nodes);
+                }
+                // A node that is a seed also connects to itself.
+                nodes.removeIf(chain -> !own.isEmpty() && chain[0].equals(own.get(0)[0]));
+                requireAuthority(next, nodes, "the nodes that it connects to");
+            }
+            content = next;
         } finally {
             connections.forEach(this::closeIfUntrusted);
         }
+    }
+
+    private void requireAuthority(Content next, List<X509Certificate[]> chains, String owner)
+            throws CertificateException {
+        if (chains.stream().noneMatch(next::knows) && chains.stream().anyMatch(content::knows)) {
+            throw new CertificateException(setting + " = " + file + " lacks the CA of " + owner
+                    + ": add that CA, or restart to use the file as it is");
+        }
+    }
+
+    private static void addCalledNode(Channel connection, List<X509Certificate[]> nodes)
+            throws SSLPeerUnverifiedException {
+        SslHandler tls = connection.pipeline().get(SslHandler.class);
+        if (tls != null && tls.handshakeFuture().isSuccess() && tls.engine().getUseClientMode()) {
+            nodes.add(peerChain(tls.engine().getSession()));
+        }
+    }
+
+    private static X509Certificate[] peerChain(SSLSession session) throws SSLPeerUnverifiedException {
+        Certificate[] presented = session.getPeerCertificates();
+        return Arrays.copyOf(presented, presented.length, X509Certificate[].class);
     }
 
     private void closeIfUntrusted(Channel connection) {
@@ -103,8 +154,7 @@ public final class TrustFile extends X509ExtendedTrustManager {
     /** Returns whether the peer of a session is trusted now; {@code isCaller} says whether it is the TLS client. */
     public boolean trusts(SSLSession session, boolean isCaller) {
         try {
-            Certificate[] presented = session.getPeerCertificates();
-            X509Certificate[] chain = Arrays.copyOf(presented, presented.length, X509Certificate[].class);
+            X509Certificate[] chain = peerChain(session);
             if (isCaller) {
                 checkClientTrusted(chain, ANY_EXCHANGE);
             } else {
@@ -131,20 +181,16 @@ public final class TrustFile extends X509ExtendedTrustManager {
         return PemFiles.read(setting, file, "CA certificates and optional CRLs in PEM format", TrustFile::parse);
     }
 
-    private static Content parse(InputStream file) throws IOException, GeneralSecurityException {
+    private static Content parse(String pem) throws IOException, GeneralSecurityException {
         CertificateFactory parser = CertificateFactory.getInstance("X.509");
         KeyStore authorities = KeyStore.getInstance(KeyStore.getDefaultType());
         authorities.load(null, null);
-        List<CRL> revocations = new ArrayList<>();
-        for (MatchResult block : BLOCK.matcher(new String(file.readAllBytes(), StandardCharsets.ISO_8859_1))
-                .results()
-                .toList()) {
-            InputStream pem = new ByteArrayInputStream(block.group().getBytes(StandardCharsets.ISO_8859_1));
-            if (block.group(1).equals("X509 CRL")) {
-                revocations.add(parser.generateCRL(pem));
-            } else {
-                authorities.setCertificateEntry("authority-" + authorities.size(), parser.generateCertificate(pem));
-            }
+        // The JDK reads certificates or revocation lists, but not both from one stream.
+        Matcher lists = REVOCATION_LIST.matcher(pem);
+        List<CRL> revocations = List.copyOf(parser.generateCRLs(
+                PemFiles.bytes(lists.results().map(MatchResult::group).collect(Collectors.joining("\n")))));
+        for (Certificate authority : parser.generateCertificates(PemFiles.bytes(lists.replaceAll("")))) {
+            authorities.setCertificateEntry("authority-" + authorities.size(), authority);
         }
         if (authorities.size() == 0) {
             throw new CertificateException("the file contains no certificate in PEM format");
@@ -192,7 +238,20 @@ public final class TrustFile extends X509ExtendedTrustManager {
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
-        check(chain, authorities -> authorities.checkServerTrusted(chain, type, engine));
+        lastNode = List.<X509Certificate[]>of(chain);
+        // The JDK matches no host name that a URI cannot have, such as shop_dynamo. gRPC leaves the port on such a
+        // name.
+        Optional<Address> unusual = Optional.ofNullable(engine.getPeerHost())
+                .filter(host -> engine.getPeerPort() < 0)
+                .flatMap(Addresses::parse);
+        if (unusual.isEmpty()) {
+            check(chain, authorities -> authorities.checkServerTrusted(chain, type, engine));
+            return;
+        }
+        checkServerTrusted(chain, type);
+        if (!CertificateNames.hasHost(chain[0], unusual.get().host())) {
+            throw new CertificateException("No name matching " + unusual.get().host() + " found");
+        }
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.dynamo.transport.grpc;
 import io.dynamo.client.GrpcProviders;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.TransportProvider.Identity;
+import io.dynamo.transport.dns.NodeResolver;
 import io.grpc.Attributes;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
@@ -11,9 +12,8 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.util.NetUtil;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
+import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +51,7 @@ final class Dialer {
      * @param resolved where to connect; if null, the host name is looked up. TLS verifies the host name in both cases.
      */
     ManagedChannel dial(Address to, @Nullable InetSocketAddress resolved, EventLoop loop, Executor lookups) {
-        NettyChannelBuilder builder = newChannelBuilder(to, resolved)
+        NettyChannelBuilder builder = newChannelBuilder(to, resolved, lookups)
                 .eventLoopGroup(loop)
                 .channelFactory(loops::newMemberConnection, InetSocketAddress.class)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int)
@@ -93,19 +93,12 @@ final class Dialer {
         return settings;
     }
 
-    private NettyChannelBuilder newChannelBuilder(Address to, @Nullable InetSocketAddress resolved) {
-        byte[] ipLiteral = NetUtil.createByteArrayFromIpAddressString(to.host());
-        if (ipLiteral == null) { // the host is a name, not an IP address
-            return resolved == null
-                    ? NettyChannelBuilder.forAddress(to.host(), to.port(), credentials.client())
-                    : NettyChannelBuilder.forAddress(resolved, credentials.client())
-                            .overrideAuthority(to.toString());
+    private NettyChannelBuilder newChannelBuilder(Address to, @Nullable InetSocketAddress resolved, Executor lookups) {
+        String host = resolved == null ? to.host() : resolved.getAddress().getHostAddress();
+        if (NetUtil.createByteArrayFromIpAddressString(host) == null) { // a name, not an IP address
+            return new NodeResolver.Host(to, Map.of(), lookups).newChannel(credentials.client());
         }
-        try {
-            InetAddress ip = InetAddress.getByAddress(ipLiteral);
-            return NettyChannelBuilder.forAddress(new InetSocketAddress(ip, to.port()), credentials.client());
-        } catch (UnknownHostException e) {
-            throw new IllegalArgumentException("not an IP address: " + to.host(), e);
-        }
+        return NettyChannelBuilder.forAddress(new InetSocketAddress(host, to.port()), credentials.client())
+                .overrideAuthority(NodeResolver.authority(to));
     }
 }

@@ -14,7 +14,7 @@ public final class CapturedLog extends Handler implements AutoCloseable {
     private final List<String> lines = new CopyOnWriteArrayList<>();
     private final List<String> warnings = new CopyOnWriteArrayList<>();
 
-    CapturedLog() {
+    public CapturedLog() {
         this("io.dynamo.transport.grpc");
     }
 

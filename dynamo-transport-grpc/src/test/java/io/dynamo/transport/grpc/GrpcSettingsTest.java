@@ -19,6 +19,20 @@ import org.junit.jupiter.api.io.TempDir;
 class GrpcSettingsTest {
 
     @Test
+    void host_isANameOrAnAddress_withoutAPort() {
+        assertThat(GrpcTransports.settings("host", "shop_dynamo", "bind", "localhost")
+                        .host())
+                .isEqualTo("shop_dynamo");
+        assertThat(GrpcTransports.settings("host", "[::1]", "bind", "localhost").host())
+                .isEqualTo("::1");
+        for (String host : new String[] {"db1:7101", "http://db1", "db1 db2"}) {
+            PluginConfig config = GrpcTransports.config("host", host, "bind", "localhost");
+            GrpcSettings.read(config);
+            assertThat(config.problems()).singleElement().asString().contains("host = " + host, "without a port");
+        }
+    }
+
+    @Test
     void provider_isFoundByItsName() {
         TransportProvider provider = Plugins.load(TransportProvider.class)
                 .filter(found -> found.name().equals("grpc"))

@@ -118,7 +118,7 @@ class NameServerOutageIT {
                 // The peer would cut the connection only after a minute.
                 await().atMost(Duration.ofSeconds(20)).until(() -> {
                     from.send(address, Frame.of(new byte[1]));
-                    return from.problem(address).contains("Unable to resolve host");
+                    return from.problem(address).contains("cannot resolve the host name");
                 });
                 assertThat(log.warnings()).anyMatch(line -> line.contains("not valid for this host name"));
             }

@@ -1,12 +1,13 @@
-package io.dynamo.client;
+package io.dynamo.transport.dns;
 
-import io.dynamo.internal.runtime.Threads;
+import com.google.common.net.HostAndPort;
 import io.dynamo.spi.Address;
+import io.grpc.ChannelCredentials;
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;
 import io.grpc.Status;
 import io.grpc.StatusOr;
-import io.grpc.internal.GrpcUtil;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -18,13 +19,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves a node's host name each time its channel reconnects; gRPC's own resolver keeps a result for 30 s. The JVM
- * and the name server have caches too, so the IP address at which other nodes reach the node is added as a fallback.
+ * Resolves a node's host name each time its channel reconnects; gRPC's own resolver keeps a result for 30 s, and
+ * refuses a name with an underscore. The JVM and the name server have caches too, so the IP address at which other
+ * nodes reach the node is added as a fallback.
  * While lookups fail or hang, the last result stays in use. TLS verifies the host name, whichever address is used.
  *
  * <p>Thread: the channel's synchronization context, except for the lookup, which may block.
  */
-final class NodeResolver extends NameResolver {
+public final class NodeResolver extends NameResolver {
 
     private final Host host;
     private final Args args;
@@ -36,17 +38,29 @@ final class NodeResolver extends NameResolver {
         this.args = args;
     }
 
+    /** Returns an address as HTTP/2 names a server: {@code HOST:PORT}, with an IPv6 address in brackets. */
+    public static String authority(Address node) {
+        return HostAndPort.fromParts(node.host(), node.port()).toString();
+    }
+
     /** Creates the resolvers for one node, which share one thread and the last successful lookup. Thread-safe. */
-    static final class Host extends NameResolver.Factory {
+    public static final class Host extends NameResolver.Factory {
         private final Address node;
         private final Map<Address, InetAddress> reportedIps;
-        private final Executor lookups = Threads.latestOnly("dynamo-client-lookup");
+        private final Executor lookups;
         private volatile List<InetAddress> resolved = List.of(); // empty until a lookup has succeeded
 
         /** {@code reportedIps} is a live map, which is read again at each lookup. */
-        Host(Address node, Map<Address, InetAddress> reportedIps) {
+        public Host(Address node, Map<Address, InetAddress> reportedIps, Executor lookups) {
             this.node = node;
             this.reportedIps = reportedIps;
+            this.lookups = lookups;
+        }
+
+        /** Starts building a channel to the node. */
+        @SuppressWarnings("deprecation") // Its replacement is a registry that all channels of the JVM share.
+        public NettyChannelBuilder newChannel(ChannelCredentials credentials) {
+            return NettyChannelBuilder.forTarget(authority(node), credentials).nameResolverFactory(this);
         }
 
         @Override
@@ -85,7 +99,7 @@ final class NodeResolver extends NameResolver {
 
     @Override
     public String getServiceAuthority() {
-        return GrpcUtil.authorityFromHostAndPort(host.node.host(), host.node.port());
+        return authority(host.node);
     }
 
     @Override
@@ -113,7 +127,7 @@ final class NodeResolver extends NameResolver {
                 });
             });
         } catch (OutOfMemoryError noThread) {
-            // An error would disable the channel for good. If it has no address yet, Channels.reconnect replaces it.
+            // An error would disable the channel for good. If it has no address yet, its owner replaces it.
             isResolving = false;
         }
     }
