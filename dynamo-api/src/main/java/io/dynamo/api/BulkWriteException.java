@@ -4,8 +4,8 @@ import java.util.Map;
 
 /**
  * Thrown when {@link Store#putAll} has not stored every entry: a key failed, or the call made no progress, was
- * interrupted or cancelled, or its node or client was closed. The outcome is {@link Outcome#UNKNOWN};
- * {@link #failures()} has the reason and the outcome of each failed key.
+ * interrupted or cancelled, or its node or client was closed. The outcome is {@link Outcome#UNKNOWN}, unless every
+ * attempted entry was refused. {@link #failures()} has the reason and the outcome of each failed key.
  *
  * <p>To continue, write the failed keys again, and all entries after the first {@link #attempted()}. The call may have
  * taken one of those later entries from the stream, so use a new stream.
@@ -30,12 +30,18 @@ public final class BulkWriteException extends UnavailableException {
         super(
                 reason.getMessage() + "; " + stored + " of the first " + attempted
                         + " entries are known to be stored, and no later entry was written",
-                Outcome.UNKNOWN,
+                areAllRefused(attempted, failures) ? Outcome.NOT_APPLIED : Outcome.UNKNOWN,
                 null,
                 reason.getCause());
         this.attempted = attempted;
         this.stored = stored;
         this.failures = failures;
+    }
+
+    private static boolean areAllRefused(long attempted, Map<String, DynamoException> failures) {
+        return attempted > 0
+                && attempted == failures.size()
+                && failures.values().stream().allMatch(failure -> failure.outcome() == Outcome.NOT_APPLIED);
     }
 
     /**

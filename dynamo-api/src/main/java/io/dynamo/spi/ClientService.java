@@ -32,6 +32,9 @@ public interface ClientService {
     /** {@return the mode of a store, siblings or last write wins} Cheap enough to call for each request. */
     StoreMode mode(String store);
 
+    /** {@return the setting {@code limits.value}, in bytes} */
+    int valueBytesMax();
+
     /** Counts a call that the transport has rejected because the node is overloaded. */
     void countShed();
 

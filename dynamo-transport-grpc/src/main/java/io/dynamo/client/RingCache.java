@@ -50,6 +50,7 @@ final class RingCache {
 
     private final ClientSettings settings;
     final Channels channels;
+    final SeedClusters seedClusters;
     final ClusterClock clock = new ClusterClock();
     private final AtomicBoolean isFetching = new AtomicBoolean();
     private volatile @Nullable ClientRing ring; // null until a seed has answered
@@ -60,6 +61,7 @@ final class RingCache {
     RingCache(ClientSettings settings, Channels channels) {
         this.settings = settings;
         this.channels = channels;
+        this.seedClusters = new SeedClusters(settings.cluster());
     }
 
     /** The outcome of a fetch. The response is null if the fetch has failed. */
@@ -77,6 +79,13 @@ final class RingCache {
             fetch(node, RingRequest.getDefaultInstance(), timeoutNanos, observer.andThen(replies::add));
         }
         return replies;
+    }
+
+    /** Records the cluster of a seed that has answered. */
+    void recordSeed(Reply reply) {
+        if (reply.response() != null) {
+            seedClusters.add(reply.node(), reply.response().getCluster());
+        }
     }
 
     /** Returns whether a cluster's {@code NAME/ID} matches a name, a {@code NAME/ID}, or "" for any cluster. */
@@ -180,8 +189,11 @@ final class RingCache {
         RingResponse response = reply.response();
         if (response != null) {
             // A stale DNS record can lead to another member. A mere seed may lead to any of them.
-            boolean isIntended = node.equals(addressOf(response.getNode()))
-                    || !known.members().contains(node);
+            boolean isMereSeed = !known.members().contains(node);
+            boolean isIntended = node.equals(addressOf(response.getNode())) || isMereSeed;
+            if (isMereSeed) {
+                recordSeed(reply);
+            }
             channels.verify(node, isIntended && response.getCluster().equals(cluster()));
             onRingResponse(response);
             channels.clearSuspicion(node);
@@ -238,6 +250,11 @@ final class RingCache {
 
     Duration writeIdRetention() {
         return Duration.ofMillis(lastResponse.getWriteIdRetentionMillis());
+    }
+
+    /** Returns {@code limits.value} of the node that answered last; 0 if that node does not report it. */
+    int valueBytesMax() {
+        return lastResponse.getValueBytesMax();
     }
 
     long digest() {

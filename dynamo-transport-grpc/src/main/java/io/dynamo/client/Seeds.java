@@ -1,31 +1,28 @@
 package io.dynamo.client;
 
+import com.google.common.collect.Queues;
 import io.dynamo.api.ReplicaAnswer;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.client.RingCache.Reply;
-import io.dynamo.client.proto.RingResponse;
 import io.dynamo.client.tls.ConnectionErrors;
 import io.dynamo.spi.Address;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.SSLException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Fetches a client's first ring from the nodes in {@code client.seeds}, and explains why if none of them can be used. */
 final class Seeds {
 
-    private static final Logger LOG = LoggerFactory.getLogger("io.dynamo.client");
+    /** How long the other seeds get to name their cluster, once one seed serves. */
+    private static final long COMPARE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final ClientSettings settings;
     private final RingCache ring;
-    private final Map<String, Address> seedsByCluster = new ConcurrentHashMap<>();
 
     Seeds(ClientSettings settings, RingCache ring) {
         this.settings = settings;
@@ -33,15 +30,16 @@ final class Seeds {
     }
 
     /**
-     * Asks all seeds for the ring at once, and returns when one that serves has answered. The others may be silent or
-     * refuse the client. A new JVM's first call may time out merely because classes are still loading, so after a
-     * timeout the seeds are asked again, until {@code client.connect-timeout} has passed. If only seeds that do not
-     * serve yet have answered by then, their ring is used.
+     * Asks all seeds for the ring at once, and returns at most a second after one that serves has answered. The others
+     * may be silent or refuse the client. A new JVM's first call may time out merely because classes are still
+     * loading, so after a timeout the seeds are asked again, until {@code client.connect-timeout} has passed. If only
+     * seeds that do not serve yet have answered by then, their ring is used.
      *
      * @param waitsForCluster whether to ask again even if the seeds are down, or do not serve yet
      * @throws UnavailableException if none answers; with the reasons of the last attempts
      * @throws SecurityException if none serves, and one refuses this client
-     * @throws IllegalStateException if none serves, and one belongs to another cluster
+     * @throws IllegalStateException if the seeds belong to different clusters, or none serves and one does not belong
+     *     to {@code client.cluster}
      */
     void fetchRing(boolean waitsForCluster) throws InterruptedException {
         List<Address> seeds = settings.seeds();
@@ -54,9 +52,10 @@ final class Seeds {
             asksAgain = false;
             RuntimeException refusal = null;
             long timeoutNanos = Math.min(settings.timeout().toNanos(), endNanos - System.nanoTime());
-            BlockingQueue<Reply> replies = ring.askAll(seeds, timeoutNanos, this::warnOfSecondCluster);
+            BlockingQueue<Reply> replies = ring.askAll(seeds, timeoutNanos, ring::recordSeed);
             for (int i = 0; i < seeds.size(); i++) {
                 Reply reply = replies.take();
+                refuseSecondCluster();
                 Status status = reply.status();
                 if (status.getCode() == Status.Code.PERMISSION_DENIED) {
                     refusal = new SecurityException(status.getDescription(), status.asRuntimeException());
@@ -71,11 +70,13 @@ final class Seeds {
                 } else {
                     try {
                         ring.onRingResponse(reply.response());
-                        if (!reply.response().getNotServing()) {
-                            return;
-                        }
                     } catch (IllegalStateException otherCluster) {
                         refusal = new IllegalStateException("seed " + reply.node() + ": " + otherCluster.getMessage());
+                        continue;
+                    }
+                    if (!reply.response().getNotServing()) {
+                        compareClusters(replies, seeds.size() - i - 1);
+                        return;
                     }
                 }
                 // Retrying does not fix a certificate error.
@@ -109,17 +110,17 @@ final class Seeds {
         return !isLast;
     }
 
-    /** The fastest seed decides on the cluster, so even a reply that arrives after connecting is compared. */
-    private void warnOfSecondCluster(Reply reply) {
-        RingResponse response = reply.response();
-        if (response != null
-                && RingCache.isCluster(response.getCluster(), settings.cluster())
-                && seedsByCluster.putIfAbsent(response.getCluster(), reply.node()) == null
-                && seedsByCluster.size() > 1) {
-            LOG.warn(
-                    "client.seeds leads to different clusters, and the client uses the one that answers first: {};"
-                            + " remove the wrong seeds, or set client.cluster to the intended NAME/ID",
-                    seedsByCluster);
+    /** Waits briefly for the pending replies, unless {@code client.cluster} has the id and so leaves no doubt. */
+    private void compareClusters(BlockingQueue<Reply> replies, int pending) throws InterruptedException {
+        if (!settings.cluster().equals(ring.cluster())) {
+            Queues.drain(replies, new ArrayList<>(), pending, COMPARE_NANOS, TimeUnit.NANOSECONDS);
+            refuseSecondCluster();
         }
+    }
+
+    private void refuseSecondCluster() {
+        ring.seedClusters.conflict().ifPresent(conflict -> {
+            throw new IllegalStateException(conflict);
+        });
     }
 }

@@ -10,7 +10,10 @@ import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
+import io.dynamo.api.Outcome;
 import io.dynamo.api.Reconciler;
+import io.dynamo.api.Store;
+import io.dynamo.api.UnavailableException;
 import io.dynamo.api.admin.ClusterAdmin;
 import io.dynamo.api.admin.Health;
 import io.dynamo.api.admin.StoreQuorum;
@@ -19,7 +22,6 @@ import io.dynamo.client.proto.RingRequest;
 import io.dynamo.client.proto.RingResponse;
 import io.dynamo.spi.Address;
 import io.dynamo.testsupport.FreePorts;
-import io.dynamo.transport.grpc.CapturedLog;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
@@ -35,14 +37,16 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.URI;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -154,33 +158,43 @@ class ConnectIT {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void seedsOfTwoClusters_areNamedInAWarning_unlessTheSettingDecides(boolean isDecided) throws IOException {
+    @Test
+    void seedsOfTwoClusters_areRefused_unlessTheSettingDecides() throws IOException {
+        int near = fakeNode(answer -> send(answer, currentRing()));
+        int far = fakeNode(answer -> sendFromFarAway(answer, currentRing().setCluster("another/1")));
+
+        assertThatThrownBy(() -> DynamoClient.connect(seedAt(near, far)))
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContainingAll(ring.getCluster(), ":" + near, "another/1", ":" + far, "client.cluster");
+        for (String cluster : List.of(ring.getCluster(), ring.getCluster().replaceAll("/.*", ""))) {
+            try (DynamoClient client = DynamoClient.connect(seedAt(near, far).with("client.cluster", cluster))) {
+                assertThat(client.health().serving()).isTrue();
+            }
+        }
+    }
+
+    @Test
+    void seedOfAnotherCluster_thatAnswersLate_failsFurtherCalls() throws IOException {
         CompletableFuture<Void> connected = new CompletableFuture<>();
-        CompletableFuture<Void> answered = new CompletableFuture<>();
-        int early = fakeNode(answer -> send(answer, currentRing()));
         int late = fakeNode(answer -> {
-            var unused = connected
-                    .thenRun(() -> send(answer, currentRing().setCluster("another/1")))
-                    .thenRun(() -> answered.complete(null));
+            var unused = connected.thenRun(() -> send(answer, currentRing().setCluster("another/1")));
         });
 
-        try (CapturedLog log = new CapturedLog("io.dynamo.client");
-                DynamoClient client = DynamoClient.connect(
-                        seedAt(early, late).with("client.cluster", isDecided ? ring.getCluster() : ""))) {
+        try (DynamoClient client = DynamoClient.connect(seedAt(nodes.port("a"), late))) {
+            Store<String> orders = client.store("orders", Codec.utf8(), Reconciler.siblings());
             connected.complete(null);
-            answered.join();
+            await().until(() -> !client.health().serving());
 
-            await().during(Duration.ofMillis(300)).until(() -> log.warnings().size() == (isDecided ? 0 : 1));
-            assertThat(log.warnings())
-                    .allSatisfy(warning -> assertThat(warning)
-                            .contains(
-                                    client.connection.ring.cluster(),
-                                    ":" + early,
-                                    "another/1",
-                                    ":" + late,
-                                    "client.cluster"));
+            assertThatThrownBy(() -> orders.put("k", "v", Context.none()))
+                    .hasMessageContainingAll(ring.getCluster(), "another/1")
+                    .isInstanceOfSatisfying(
+                            UnavailableException.class,
+                            e -> assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED));
+            assertThatThrownBy(() -> orders.get("k")).hasMessageContaining("another/1");
+            assertThatThrownBy(() -> orders.update("k", old -> Optional.of("v")))
+                    .hasMessageContaining("another/1");
+            assertThatThrownBy(() -> orders.putAll(Stream.of(Map.entry("k", "v"))))
+                    .hasMessageContaining("another/1");
         }
     }
 

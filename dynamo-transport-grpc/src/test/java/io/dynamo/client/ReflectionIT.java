@@ -62,6 +62,27 @@ class ReflectionIT {
         }
     }
 
+    /** Both versions of reflection have the same messages. */
+    @Test
+    void reflection_alsoHasItsOlderName() {
+        try (Clusters nodes = Clusters.open(1)) {
+            ManagedChannel channel = nodes.channel("a");
+            try {
+                var older = ServerReflectionGrpc.getServerReflectionInfoMethod().toBuilder()
+                        .setFullMethodName("grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo")
+                        .build();
+                var request =
+                        ServerReflectionRequest.newBuilder().setListServices("").build();
+
+                assertThat(ClientCalls.blockingUnaryCall(channel, older, CallOptions.DEFAULT, request)
+                                .toString())
+                        .contains("dynamo.v1.KeyValue");
+            } finally {
+                channel.shutdownNow();
+            }
+        }
+    }
+
     private static List<String> services(ManagedChannel channel) throws Exception {
         return ask(channel, ServerReflectionRequest.newBuilder().setListServices(""))
                 .getListServicesResponse()

@@ -188,8 +188,8 @@ public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Re
         }
         if (!report.failures().isEmpty()) {
             DynamoException first = report.failures().values().iterator().next();
-            String message =
-                    "putAll failed for " + report.failures().size() + " of its keys (the first failure is the cause)";
+            String message = "putAll failed for " + report.failures().size() + " of its keys (the first: "
+                    + first.getMessage() + ")";
             throw incomplete(report, new UnavailableException(message, first.outcome(), null, first));
         }
         return report.successes();

@@ -72,6 +72,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
                     .setNotServing(!health.serving())
                     .setNowMillis(ring.nowMillis())
                     .setWriteIdRetentionMillis(ring.writeIdRetention().toMillis())
+                    .setValueBytesMax(node.valueBytesMax())
                     .setDigest(ring.digest())
                     .setStoreDefaults(StoreSettings.newBuilder().setN(ring.defaultN()));
             node.admin().stores().forEach(store -> response.addStores(MembershipMapper.toProto(store)));

@@ -61,6 +61,7 @@ final class AccessControl extends ServerTransportFilter implements ServerInterce
             Map.entry("grpc.health.v1.Health/Check", Rule.CLIENT),
             Map.entry("grpc.health.v1.Health/Watch", Rule.CLIENT),
             Map.entry("grpc.reflection.v1.ServerReflection/ServerReflectionInfo", Rule.CLIENT),
+            Map.entry("grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo", Rule.CLIENT),
             Map.entry("dynamo.v1.Admin/Health", Rule.CLIENT),
             Map.entry("dynamo.v1.Admin/Ring", Rule.CLIENT),
             Map.entry("dynamo.v1.Admin/Locate", Rule.CLIENT),

@@ -383,7 +383,7 @@ class GrpcTransportIT {
     }
 
     @Test
-    void server_answersHealthAndReflection() throws Exception {
+    void server_ofANodeThatIsStarting_answersHealthAndReflection() throws Exception {
         try (GrpcTransport node = GrpcTransports.open("red", "a")) {
             Address address = node.start(frame -> {});
             ManagedChannel channel = NettyChannelBuilder.forAddress(address.host(), address.port())
@@ -393,7 +393,7 @@ class GrpcTransportIT {
                 assertThat(HealthGrpc.newBlockingStub(channel)
                                 .check(HealthCheckRequest.getDefaultInstance())
                                 .getStatus())
-                        .isEqualTo(ServingStatus.SERVING);
+                        .isEqualTo(ServingStatus.NOT_SERVING);
                 assertThat(services(channel)).contains("dynamo.internal.v1.Pipe", "grpc.health.v1.Health");
             } finally {
                 channel.shutdownNow();
