@@ -53,6 +53,7 @@ public final class Redacted extends RuntimeException {
     public static boolean isSafe(Throwable failure) {
         StackTraceElement[] trace = failure.getStackTrace();
         return SAFE_TYPES.contains(failure.getClass())
-                || (trace.length > 0 && SAFE_SOURCES.matcher(trace[0].getClassName()).matches());
+                || (trace.length > 0
+                        && SAFE_SOURCES.matcher(trace[0].getClassName()).matches());
     }
 }

@@ -200,7 +200,9 @@ final class CoalescingUpdate<V> extends Update<V> {
         var sent = Failures.attempt(() -> super.request(next, leftNanos));
         return Failures.cancelling(sent, sent.exceptionally(thrown -> {
             Throwable failure = Failures.unwrap(thrown);
-            throw failure instanceof LimitExceededException || failure instanceof IllegalArgumentException || failure instanceof SecurityException
+            throw failure instanceof LimitExceededException
+                            || failure instanceof IllegalArgumentException
+                            || failure instanceof SecurityException
                     ? new UnavailableException(this + ": " + failure.getMessage())
                     : Failures.unchecked(thrown);
         }));

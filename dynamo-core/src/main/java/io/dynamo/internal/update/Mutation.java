@@ -116,7 +116,10 @@ final class Mutation<V> {
     private Document stamp(Document document, WriteId id) {
         Dot previous = dot != null ? dot : writer.lastDots.lastDot(key);
         Document.Stamped stamped = document.stamp(
-                id, before.read().lowWatermarkMillis(), previous, writer.store.bytes().valueBytesMax());
+                id,
+                before.read().lowWatermarkMillis(),
+                previous,
+                writer.store.bytes().valueBytesMax());
         dot = stamped.dot();
         isRemoval |= stamped.removesParent();
         isOnlyTime = stamped.isOnlyTime();

@@ -39,7 +39,8 @@ final class DirectoryPermissions {
         try (Stream<Path> entries = Files.list(directory)) {
             names = entries.map(entry -> String.valueOf(entry.getFileName())).toList();
         }
-        boolean isDedicated = names.stream().allMatch(WITH_DATA.asMatchPredicate().or(WITHOUT_DATA::contains));
+        boolean isDedicated =
+                names.stream().allMatch(WITH_DATA.asMatchPredicate().or(WITHOUT_DATA::contains));
         boolean isClosed = isDedicated && close(directory);
         for (String name : names) {
             if (WITH_DATA.matcher(name).matches() && !close(directory.resolve(name)) && !isClosed) {

@@ -46,7 +46,8 @@ class DecimalCommaIT {
         builder.environment().keySet().removeIf(name -> name.startsWith("LC_") || name.startsWith("LANG"));
         builder.environment().putAll(Map.of("LOCPATH", directory + "/locales", "LC_NUMERIC", "xx_XX"));
 
-        Process child = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
+        Process child =
+                builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
         try {
             assertThat(child.waitFor(2, TimeUnit.MINUTES)).isTrue();
         } finally {
@@ -55,7 +56,9 @@ class DecimalCommaIT {
 
         assertThat(child.exitValue()).as(Files.readString(log)).isZero();
         long liveBytes = (long) values / 2 * VALUE_BYTES;
-        assertThat(Engines.files(data, "").stream().mapToLong(file -> file.toFile().length()).sum())
+        assertThat(Engines.files(data, "").stream()
+                        .mapToLong(file -> file.toFile().length())
+                        .sum())
                 .isBetween(liveBytes, liveBytes * 11 / 10);
     }
 

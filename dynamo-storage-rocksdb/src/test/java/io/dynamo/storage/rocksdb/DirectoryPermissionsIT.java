@@ -54,7 +54,8 @@ class DirectoryPermissionsIT {
 
     private void create(String mode, String... names) throws IOException {
         for (String name : names) {
-            Files.setAttribute(Files.createDirectories(directory.resolve(name)), "unix:mode", Integer.parseInt(mode, 8));
+            Files.setAttribute(
+                    Files.createDirectories(directory.resolve(name)), "unix:mode", Integer.parseInt(mode, 8));
         }
     }
 

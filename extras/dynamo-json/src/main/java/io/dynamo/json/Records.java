@@ -71,7 +71,8 @@ public final class Records<R extends Record> {
 
     private Records(Dynamo dynamo, String name, R initial) {
         // Create the mapper first: if it rejects the record class, the store must not be created in the cluster.
-        this.mapper = new RecordMapper<>(name, initial, () -> store().clusterMillis(), () -> store().random(), () -> store().valueBytesMax());
+        this.mapper = new RecordMapper<>(
+                name, initial, () -> store().clusterMillis(), () -> store().random(), () -> store().valueBytesMax());
         this.store = TypedStore.of(dynamo.store(name, Document.CODEC, Document.RECONCILER));
         this.lenient = store.withCodec(LENIENT);
     }

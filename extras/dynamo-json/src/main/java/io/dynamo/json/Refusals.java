@@ -45,7 +45,8 @@ final class Refusals {
     static void checkReadBack(boolean isSame, String field, String description) {
         if (!isSame) {
             throw new IllegalArgumentException(
-                    String.format(Locale.ROOT, "%.200s = %s would be read as another value", field, description) + REMEDY);
+                    String.format(Locale.ROOT, "%.200s = %s would be read as another value", field, description)
+                            + REMEDY);
         }
     }
 

@@ -59,8 +59,8 @@ class ListPropertyTest {
             Random random = new Random(seed);
             List<Replica> replicas = Stream.generate(Replica::new).limit(4).toList();
             Set<List<String>> ordered = new HashSet<>();
-            RecordMapper<Board> mapper =
-                    new RecordMapper<>("s", NEW, () -> random.nextInt(4) * 3_600_000L, random::nextLong, () -> Integer.MAX_VALUE);
+            RecordMapper<Board> mapper = new RecordMapper<>(
+                    "s", NEW, () -> random.nextInt(4) * 3_600_000L, random::nextLong, () -> Integer.MAX_VALUE);
             for (int step = 0; step < 60; step++) {
                 Replica replica = replicas.get(random.nextInt(4));
                 Board wanted = mapper.read("k", replica.document);

@@ -32,8 +32,8 @@ class OversizedInputTest {
     private static final Readings ENDLESS_LIST = new Readings(Collections.nCopies(Integer.MAX_VALUE, 7), Set.of());
     private static final Readings ENDLESS_SET = new Readings(List.of(), numbers(Integer.MAX_VALUE));
 
-    private final DynamoNode node =
-            DynamoNode.open(DynamoConfig.empty().with("storage.engine", "memory").with("limits.value", "16KiB"));
+    private final DynamoNode node = DynamoNode.open(
+            DynamoConfig.empty().with("storage.engine", "memory").with("limits.value", "16KiB"));
     private final Records<Readings> records = Records.open(node, "records", EMPTY);
 
     @AfterEach
@@ -97,7 +97,9 @@ class OversizedInputTest {
     }
 
     private static void assertRefused(ThrowingCallable write) {
-        assertThatThrownBy(write).isInstanceOf(LimitExceededException.class).hasMessageContaining("limits.value is 16384");
+        assertThatThrownBy(write)
+                .isInstanceOf(LimitExceededException.class)
+                .hasMessageContaining("limits.value is 16384");
     }
 
     private static void assertOnlyKeyFails(ThrowingCallable putAll) {

@@ -73,8 +73,10 @@ final class RecordCalls {
     RecordCalls(Compiled compiled) {
         this.compiled = compiled;
         this.initial = compiled.type().empty(0);
-        this.writer = new RecordMapper<>("s", compiled.fromJson(initial), () -> millis, random::nextLong, () -> Integer.MAX_VALUE);
-        this.reader = new RecordMapper<>("s", compiled.fromJson(compiled.type().empty(999)), () -> 0, () -> 0, () -> Integer.MAX_VALUE);
+        this.writer = new RecordMapper<>(
+                "s", compiled.fromJson(initial), () -> millis, random::nextLong, () -> Integer.MAX_VALUE);
+        this.reader = new RecordMapper<>(
+                "s", compiled.fromJson(compiled.type().empty(999)), () -> 0, () -> 0, () -> Integer.MAX_VALUE);
     }
 
     /** Returns a delete, and each change of a record as each other kind of call. */

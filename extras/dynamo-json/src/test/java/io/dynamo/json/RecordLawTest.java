@@ -67,7 +67,8 @@ class RecordLawTest {
 
     private void runHistory() {
         Normalized.RULES.remove();
-        RecordMapper<Normalized> mapper = new RecordMapper<>("s", initial, () -> writers.millis, random::nextLong, () -> Integer.MAX_VALUE);
+        RecordMapper<Normalized> mapper =
+                new RecordMapper<>("s", initial, () -> writers.millis, random::nextLong, () -> Integer.MAX_VALUE);
         Set<Rule> rules = drawRules();
         Document stored = Document.EMPTY;
         for (int step = 0; step < STEPS; step++) {

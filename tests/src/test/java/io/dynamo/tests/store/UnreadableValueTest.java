@@ -94,7 +94,8 @@ class UnreadableValueTest {
                     ValueException failure = catchThrowableOfType(
                             ValueException.class, () -> store.get("k").value());
 
-                    assertThat(failure).hasStackTraceContaining(thrown.getClass().getName());
+                    assertThat(failure)
+                            .hasStackTraceContaining(thrown.getClass().getName());
                     store.delete("k", failure.context());
                     assertThat(store.get("k").value()).isEmpty();
                 }
