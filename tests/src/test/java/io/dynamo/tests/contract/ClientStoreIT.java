@@ -22,6 +22,13 @@ class ClientStoreIT extends StoreContract {
     }
 
     @Test
+    void valueFarAboveTheLimit_isRefusedByTheClient() {
+        assertThatThrownBy(() -> texts("huge").put("k", "x".repeat(3 << 20)))
+                .isInstanceOf(LimitExceededException.class)
+                .hasMessage("the value of huge/k is too large to store; limits.value is 1048576 bytes");
+    }
+
+    @Test
     void update_thatMakesASharedValueTooLarge_failsAlone() {
         AsyncStore<String> store = texts("shared").async();
         CompletableFuture<Void> queued = new CompletableFuture<>();
