@@ -32,6 +32,7 @@ public final class History {
     /** Writes that two coordinators executed, each with the later writes whose clients had seen its retry. */
     final Map<Integer, SortedSet<Integer>> executedTwice = new TreeMap<>();
 
+    private final Map<Integer, String> firstCoordinators = new TreeMap<>();
     private final List<Destruction> destructions = new ArrayList<>();
     private final Set<Integer> withoutCopy = new TreeSet<>();
     private final List<Absence> absences = new ArrayList<>();
@@ -109,10 +110,23 @@ public final class History {
     /**
      * Records that two coordinators executed a write, because they could not hear each other.
      *
+     * @param first the coordinator of the first attempt
      * @param coveringRetry the writes whose contexts cover the version of the second coordinator
      */
-    public void executedTwice(int number, SortedSet<Integer> coveringRetry) {
+    public void executedTwice(int number, String first, SortedSet<Integer> coveringRetry) {
         executedTwice.put(number, coveringRetry);
+        firstCoordinators.put(number, first);
+    }
+
+    /** Returns whether a write was executed twice, and the only disk that stored its first write id was lost since. */
+    boolean hasLostWriteId(int number) {
+        String first = firstCoordinators.get(number);
+        if (first == null) {
+            return false;
+        }
+        long beganNanos = writes.get(number).beganNanos;
+        return isDestroyedSince(first, beganNanos)
+                || absences.stream().anyMatch(one -> one.node().equals(first) && one.fromNanos() >= beganNanos);
     }
 
     /** Records that a node lost copies that it had acknowledged, by a wiped disk or by a power cut before a sync. */

@@ -96,7 +96,9 @@ public final class HistoryChecker {
         }
         for (int value : end.values()) {
 
-            checkDominated(end.key(), value, end.roots(), end.roots(), "in the end");
+            Collection<Integer> replacing =
+                    history.hasLostWriteId(value) ? ableToReplace(value, end.roots()) : end.roots();
+            checkDominated(end.key(), value, end.roots(), replacing, "in the end");
         }
     }
 

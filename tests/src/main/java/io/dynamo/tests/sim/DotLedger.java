@@ -47,6 +47,7 @@ final class DotLedger {
     private final Map<Dot, List<Version>> successors = new LinkedHashMap<>();
     private final Map<Dot, Integer> numbers = new TreeMap<>();
     private final Map<Dot, VersionSet> firstRecords = new TreeMap<>();
+    private final Map<Dot, String> creators = new TreeMap<>();
     private final Set<Dot> rejectedDots = new TreeSet<>();
     // The key of each read, by coordinator and request.
     private final Map<String, String> reads = new LinkedHashMap<>();
@@ -123,6 +124,7 @@ final class DotLedger {
             Version before = byDot.putIfAbsent(version.dot(), version);
             if (before == null) {
                 firstRecords.put(version.dot(), set);
+                creators.put(version.dot(), node);
                 dotsOf(version.writeId())
                         .forEach(attempt -> successors
                                 .computeIfAbsent(version.dot(), dot -> new ArrayList<>())
@@ -292,6 +294,10 @@ final class DotLedger {
     /** Returns the record in which the coordinator of a version stored it. */
     VersionSet firstRecordOf(Version version) {
         return firstRecords.getOrDefault(version.dot(), VersionSet.EMPTY);
+    }
+
+    String creatorOf(Version version) {
+        return creators.getOrDefault(version.dot(), "");
     }
 
     List<Dot> dotsOf(WriteId id) {

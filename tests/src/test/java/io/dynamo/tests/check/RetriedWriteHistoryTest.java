@@ -27,16 +27,30 @@ class RetriedWriteHistoryTest {
 
     @Test
     void value_whoseRetryWasReplaced_mustNeverBeRead() {
-        history.executedTwice(0, new TreeSet<>(List.of(1)));
+        history.executedTwice(0, "d", new TreeSet<>(List.of(1)));
         assertThat(HistoryChecker.check(history)).singleElement().asString().startsWith(OBSOLETE);
     }
 
     @Test
     void value_withOnlyItsFirstAttemptReplaced_mayBeRead_butMustNotStay() {
-        history.executedTwice(0, new TreeSet<>());
+        history.executedTwice(0, "d", new TreeSet<>());
         assertThat(HistoryChecker.check(history)).isEmpty();
         history.end(firstAndLast);
         assertThat(HistoryChecker.check(history)).singleElement().asString().startsWith(OBSOLETE);
+    }
+
+    @Test
+    void retry_mayStay_onlyIfItWasNotReplaced_andItsFirstCoordinatorHasLostItsDisk() {
+        history.executedTwice(0, "d", new TreeSet<>());
+        history.end(firstAndLast);
+        history.wiped("a", 3);
+        assertThat(HistoryChecker.check(history)).singleElement().asString().startsWith(OBSOLETE);
+
+        history.wiped("d", 3);
+        assertThat(HistoryChecker.check(history)).isEmpty();
+
+        history.executedTwice(0, "d", new TreeSet<>(List.of(1)));
+        assertThat(HistoryChecker.check(history)).anyMatch(violation -> violation.endsWith("in the end"));
     }
 
     @Test
