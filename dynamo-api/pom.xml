@@ -20,6 +20,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>com.typesafe</groupId>
+      <artifactId>config</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
     </dependency>
@@ -43,7 +47,7 @@
             <configuration>
               <rules>
                 <bannedDependencies>
-                  <message>dynamo-api depends on jspecify and protobuf only: move what needs more into dynamo-core or a plug-in module.</message>
+                  <message>dynamo-api depends on jspecify, protobuf and Typesafe Config only: move what needs more into dynamo-core or a plug-in module.</message>
                   <excludes>
                     <exclude>*:*:*:*:compile</exclude>
                     <exclude>*:*:*:*:runtime</exclude>
@@ -52,6 +56,7 @@
                   </excludes>
                   <includes>
                     <include>org.jspecify:jspecify</include>
+                    <include>com.typesafe:config</include>
                     <include>com.google.protobuf:protobuf-java</include>
                   </includes>
                 </bannedDependencies>

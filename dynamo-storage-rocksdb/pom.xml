@@ -83,6 +83,7 @@
                     <include>io.dynamo:dynamo-api</include>
                     <include>org.jspecify:jspecify</include>
                     <include>com.google.protobuf:protobuf-java</include>
+                    <include>com.typesafe:config</include>
                     <include>org.rocksdb:rocksdbjni</include>
                     <include>org.slf4j:slf4j-api</include>
                   </includes>

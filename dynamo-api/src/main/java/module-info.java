@@ -2,11 +2,12 @@
  * A replicated key-value store that runs inside your application. Start with {@link io.dynamo.api.DynamoNode} and
  * {@link io.dynamo.api.Store}. The module {@code io.dynamo.core} implements this API.
  */
-// Protobuf declares its module name, but has no descriptor.
+// Protobuf and Config declare their module names, but have no descriptors.
 @SuppressWarnings({"requires-automatic", "requires-transitive-automatic"})
 module io.dynamo.api {
     requires transitive com.google.protobuf;
     requires static transitive org.jspecify;
+    requires typesafe.config;
 
     exports io.dynamo.api;
     exports io.dynamo.api.admin;

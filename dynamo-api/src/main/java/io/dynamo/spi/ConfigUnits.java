@@ -1,14 +1,14 @@
 package io.dynamo.spi;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigValueFactory;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,32 +20,23 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConfigUnits {
 
-    private static final Pattern NUMBER_AND_UNIT = Pattern.compile("\\s*(\\d+)\\s*([a-zA-Z]*)\\s*");
-    private static final Map<String, Duration> TIMES = Map.of(
-            "us", Duration.ofNanos(1_000),
-            "ms", Duration.ofMillis(1),
-            "s", Duration.ofSeconds(1),
-            "m", Duration.ofMinutes(1),
-            "h", Duration.ofHours(1),
-            "d", Duration.ofDays(1));
-    private static final Map<String, Long> SIZES = Map.of(
-            "", 1L, "b", 1L, "k", 1L << 10, "kib", 1L << 10, "m", 1L << 20, "mib", 1L << 20, "g", 1L << 30, "gib",
-            1L << 30);
+    private static final String NUMBER_AND_UNIT = "\\d+(\\.\\d+)?\\s*[a-z]+";
 
     private ConfigUnits() {}
 
     /**
-     * Parses a duration. The unit is required.
+     * Parses a duration. The unit is required. {@code M} is invalid, because it may mean months.
      *
      * @param text the text, for example {@code 500ms}, or {@code PT0.5S} (ISO 8601)
      * @return the duration; null if the text is invalid
      */
     public static @Nullable Duration duration(String text) {
-        Matcher matcher = NUMBER_AND_UNIT.matcher(text);
-        Duration unit = matcher.matches() && !matcher.group(2).equals("M") ? TIMES.get(matcher.group(2).toLowerCase(Locale.ROOT)) : null;
+        String lower = text.strip().toLowerCase(Locale.ROOT);
         try {
-            return unit == null ? Duration.parse(text.strip()) : unit.multipliedBy(Long.parseLong(matcher.group(1)));
-        } catch (ArithmeticException | NumberFormatException | DateTimeParseException e) {
+            return lower.matches(NUMBER_AND_UNIT) && !text.strip().endsWith("M")
+                    ? hocon(lower).getDuration("value")
+                    : Duration.parse(lower);
+        } catch (ConfigException | DateTimeParseException e) {
             return null;
         }
     }
@@ -57,13 +48,21 @@ public final class ConfigUnits {
      * @return the size in bytes; null if the text is invalid
      */
     public static @Nullable Long bytes(String text) {
-        Matcher matcher = NUMBER_AND_UNIT.matcher(text);
-        Long unit = matcher.matches() ? SIZES.get(matcher.group(2).toLowerCase(Locale.ROOT)) : null;
+        String lower = text.strip().toLowerCase(Locale.ROOT);
+        // HOCON knows "m" for MiB, but wants its own spelling of the decimal units.
+        String spelled = lower.replaceFirst("(?<=[kmgt])ib?$", "").replace("kb", "kB");
         try {
-            return unit == null ? null : Math.multiplyExact(unit, Long.parseLong(matcher.group(1)));
-        } catch (ArithmeticException | NumberFormatException e) {
+            return lower.matches("\\d+|" + NUMBER_AND_UNIT)
+                    ? hocon(spelled.matches(".*[mgt]b") ? spelled.toUpperCase(Locale.ROOT) : spelled)
+                            .getBytes("value")
+                    : null;
+        } catch (ConfigException | IllegalArgumentException e) {
             return null;
         }
+    }
+
+    private static Config hocon(String text) {
+        return ConfigValueFactory.fromAnyRef(text).atKey("value");
     }
 
     /** Formats a size in the largest unit that divides it. */

@@ -10,26 +10,57 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PluginConfigTest {
     private static PluginConfig with(Object value) {
         return new PluginConfig("storage.mine", Map.of("x", new Setting(value.toString(), "test")));
     }
 
-    @Test
-    void fractionOrUnknownUnit_isReportedWithTheAllowedForm() {
-        for (String unit : List.of("s", "ms", "MB", "kB", "GiB", " seconds")) {
-            for (String value : List.of("1.5" + unit, "64" + unit + "x", "64MB")) {
-                PluginConfig config = with(value);
+    @ParameterizedTest
+    @ValueSource(strings = {"6M", "6 M", "P6M", "6 months", "1y", "60", "1,5h", "1d 12h", "-1s", "1e3s", "64MB"})
+    void ambiguousOrUnknownDuration_isReportedWithTheUnits(String value) {
+        PluginConfig config = with(value);
 
-                config.bytes("x", 0, 1L << 40, 0);
-                assertThat(config.problems().get(0))
-                        .endsWith("as a whole number with one of the units B, KiB, MiB, GiB");
-                config.duration("x", Duration.ZERO, Duration.ofDays(1), Duration.ZERO);
-                assertThat(config.problems().get(0))
-                        .endsWith("as a whole number with one of the units us, ms, s, m, h, d");
-            }
-        }
+        config.duration("x", Duration.ZERO, Duration.ofDays(3650), Duration.ZERO);
+        assertThat(config.problems().get(0)).endsWith("units us, ms, s, m, h, d");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"6m, PT6M", "PT6M, PT6M", "5us, PT0.000005S", "5MS, PT0.005S", "1.5H, PT90M", "30 days, P30D", "2D, P2D"
+    })
+    void duration_asTyped_isRead(String value, Duration expected) {
+        assertThat(with(value).duration("x", Duration.ZERO, Duration.ofDays(99), Duration.ZERO))
+                .isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "7, 7",
+        "7b, 7",
+        "2K, 2048",
+        "2kib, 2048",
+        "1 MIB, 1048576",
+        "1Mi, 1048576",
+        "1M, 1048576",
+        "1.5GiB, 1610612736",
+        "2KB, 2000",
+        "1536MB, 1536000000",
+        "1gb, 1000000000"
+    })
+    void size_asTyped_isRead(String value, long expected) {
+        assertThat(with(value).bytes("x", 0, 1L << 40, 0)).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1.024", "1,5GiB", "64MBx", "5s", "-1MiB", "99999999999999999999GiB"})
+    void ambiguousOrUnknownSize_isReportedWithTheUnits(String value) {
+        PluginConfig config = with(value);
+
+        config.bytes("x", 0, 1L << 40, 0);
+        assertThat(config.problems().get(0)).endsWith("units B, KiB, MiB, GiB, kB, MB, GB");
     }
 
     @Test
@@ -65,8 +96,8 @@ class PluginConfigTest {
 
         config.bytes("x", 1 << 20, 1 << 30, 1 << 20);
         assertThat(config.problems())
-                .containsExactly(
-                        given + "a size from 1MiB to 1GiB, as a whole number with one of the units B, KiB, MiB, GiB");
+                .containsExactly(given
+                        + "a size from 1MiB to 1GiB, as a number with one of the units B, KiB, MiB, GiB, kB, MB, GB");
         config.choice("x", List.of("few", "many"), "few");
         assertThat(config.problems()).containsExactly(given + "one of few, many");
         config.flag("x", true);

@@ -65,7 +65,18 @@ class ArchitectureTest {
     static final ArchRule merkle_seesOnlyVersioning = leaf("io.dynamo.core.merkle..", "io.dynamo.core.versioning..");
 
     @ArchTest
-    static final ArchRule api_seesOnlyItselfAndJavaBase = leaf("io.dynamo.api..", "io.dynamo.spi..");
+    static final ArchRule api_seesOnlyItselfJavaBaseAndConfig =
+            leaf("io.dynamo.api..", "io.dynamo.spi..", "com.typesafe.config");
+
+    @ArchTest
+    static final ArchRule api_usesConfigOnlyForUnits = noClasses()
+            .that()
+            .resideInAnyPackage("io.dynamo.api..", "io.dynamo.spi..")
+            .and()
+            .doNotHaveSimpleName("ConfigUnits")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("com.typesafe..");
 
     @ArchTest
     static final ArchRule protobuf_isSeenByCodecAndAdministrationOnly = noClasses()
