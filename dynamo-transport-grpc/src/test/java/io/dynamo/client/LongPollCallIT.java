@@ -74,7 +74,7 @@ class LongPollCallIT {
 
     @Test
     void groupWait_goesToTheNodeOfItsRank() {
-        var wait = new RemoteByteStore(connection, "s", Mode.MODE_SIBLINGS, OpenResponse.getDefaultInstance())
+        var wait = new RemoteByteStore(connection, "s", Mode.MODE_SIBLINGS, OpenResponse.getDefaultInstance(), true)
                 .awaitGroup("{g}", 1, 0, LONG.toNanos());
 
         patiently("the long poll").until(() -> second.asked() == 1);
@@ -88,7 +88,7 @@ class LongPollCallIT {
             Store<String> store = node.cluster().node("a").store("s", Codec.utf8(), Reconciler.siblings());
             Connection client = connect(node.port("a"));
             try {
-                var remote = new RemoteByteStore(client, "s", Mode.MODE_SIBLINGS, OpenResponse.getDefaultInstance());
+                var remote = new RemoteByteStore(client, "s", Mode.MODE_SIBLINGS, OpenResponse.getDefaultInstance(), true);
                 long nanos = Duration.ofSeconds(100).toNanos();
                 var start = remote.awaitGroup("{g}", 1, 0, nanos).join();
                 assertThat(start.isReset()).isTrue();
@@ -162,14 +162,14 @@ class LongPollCallIT {
 
     private static CompletableFuture<Context> held(Clusters node, Connection client, Context seen) {
         CompletableFuture<Context> wait = new RemoteByteStore(
-                        client, "s", Mode.MODE_SIBLINGS, OpenResponse.getDefaultInstance())
+                        client, "s", Mode.MODE_SIBLINGS, OpenResponse.getDefaultInstance(), true)
                 .awaitChange("k", seen, BEFORE_THE_END.plusSeconds(9).toNanos());
         patiently("the wait").until(() -> node.waits() == 1);
         return wait;
     }
 
     private CompletableFuture<Context> await(Duration time) {
-        return new RemoteByteStore(connection, "s", Mode.MODE_SIBLINGS, OpenResponse.getDefaultInstance())
+        return new RemoteByteStore(connection, "s", Mode.MODE_SIBLINGS, OpenResponse.getDefaultInstance(), true)
                 .awaitChange("k", Context.none(), time.toNanos());
     }
 

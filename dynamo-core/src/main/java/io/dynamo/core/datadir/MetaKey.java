@@ -52,6 +52,9 @@ public record MetaKey(String name) {
     /** By store, like {@link #STORE}: the definition with which it was used before any member had answered. */
     public static final MetaKey DEFERRED_STORE = new MetaKey("deferred-store/");
 
+    /** By store and generation: an application has opened it for documents through this node. */
+    public static final MetaKey DOCUMENT_STORE = new MetaKey("document-store/");
+
     /** By member: the data directory that it had when this node connected to it. */
     public static final MetaKey LINKED_DIRECTORY = new MetaKey("directory/");
 

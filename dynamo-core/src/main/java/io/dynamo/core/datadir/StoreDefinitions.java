@@ -1,5 +1,6 @@
 package io.dynamo.core.datadir;
 
+import java.util.concurrent.ConcurrentSkipListSet;
 import io.dynamo.api.admin.StoreMode;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.config.StoreDefinition;
@@ -45,6 +46,8 @@ public final class StoreDefinitions {
     private final NodeRuntime runtime;
     private final MetaStore meta;
     private final ConcurrentMap<String, StoreDefinition> known = new ConcurrentSkipListMap<>();
+    // As NAME/GENERATION. Heartbeats do not spread them, because only tools ask, and they ask all members.
+    private final Set<String> documentStores = new ConcurrentSkipListSet<>();
     private final AtomicLong digest = new AtomicLong();
     // False until a member has sent its definitions. Until then, this node leaves the defaults (siblings, default N)
     // undecided, because in a merge they would override what the cluster has already defined.
@@ -67,6 +70,7 @@ public final class StoreDefinitions {
         this.meta = meta;
         load(MetaKey.STORE, (name, stored) -> update(name, stored::merge));
         load(MetaKey.DEFERRED_STORE, (name, stored) -> deferred.merge(name, stored, StoreDefinition::merge));
+        documentStores.addAll(meta.getAll(MetaKey.DOCUMENT_STORE).keySet());
         settings.stores().forEach((name, store) -> define(name, store.definition()));
     }
 
@@ -260,6 +264,19 @@ public final class StoreDefinitions {
     /** Returns the generation of a store's data on this node. */
     public long generation(String name) {
         return generations.getOrDefault(name, 0L);
+    }
+
+    /** Records that an application has opened a store for documents. This holds until the store is dropped. */
+    public void declareDocuments(String name) {
+        String key = name + '/' + generation(name);
+        if (documentStores.add(key)) {
+            persist(MetaKey.DOCUMENT_STORE.of(key));
+        }
+    }
+
+    /** Returns whether an application has opened a store for documents through this node. */
+    public boolean isForDocuments(String name) {
+        return documentStores.contains(name + '/' + generation(name));
     }
 
     private void defer(String name, StoreDefinition wanted) {

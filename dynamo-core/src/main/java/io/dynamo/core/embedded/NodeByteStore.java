@@ -132,6 +132,11 @@ final class NodeByteStore implements ByteStore {
     }
 
     @Override
+    public void declareDocuments() {
+        node.stores().declareDocuments(store);
+    }
+
+    @Override
     public long generation() {
         return openedGeneration;
     }

@@ -37,6 +37,11 @@ record ServedStore(Environment environment, ByteStore bytes, String name, Execut
     }
 
     @Override
+    public void declareDocuments() {
+        bytes.declareDocuments();
+    }
+
+    @Override
     public long generation() {
         return bytes.generation();
     }

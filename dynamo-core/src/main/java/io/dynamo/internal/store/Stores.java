@@ -71,6 +71,9 @@ public final class Stores {
             // A client waits for a node here, so the map must not be locked.
             ByteStore bytes = openByteStore.apply(name, mode);
             ConfiguredReconciler.check(name, bytes.reconciler(), codec, reconciler);
+            if (codec == Document.CODEC) {
+                bytes.declareDocuments();
+            }
             // Each drop of a store raises its generation. After a drop, the cached store is replaced, because the new
             // one may have another codec and reconciler.
             typed = opened.compute(

@@ -59,6 +59,9 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
                 answer,
                 call -> {
                     ByteStore store = services.store(request.getCluster(), request.getStore(), request.getMode());
+                    if (request.getForDocuments()) {
+                        store.declareDocuments();
+                    }
                     return CompletableFuture.completedFuture(OpenResponse.newBuilder()
                             .setGeneration(store.generation())
                             .setReconciler(store.reconciler())

@@ -1,5 +1,6 @@
 package io.dynamo.transport.grpc;
 
+import io.dynamo.client.proto.OpenRequest;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.dynamo.api.admin.StoreMode;
@@ -167,6 +168,9 @@ final class AccessControl extends ServerTransportFilter implements ServerInterce
         if (missing != null && !isMember(names)) {
             throw new SecurityException("the certificate of " + String.join(", ", names) + " lacks " + missing
                     + ": see transport.grpc.access on the nodes");
+        }
+        if (request instanceof OpenRequest open && open.getForDocuments() && !mayWrite && !isMember(names)) {
+            return check(names, method, open.toBuilder().clearForDocuments().build());
         }
         // The mode says how a store handles concurrent writes. The first request that names one fixes it forever, so
         // the mode is removed if the store has none yet (UNDECIDED) and the caller is a client that may not write.

@@ -1,5 +1,6 @@
 package io.dynamo.server;
 
+import io.dynamo.internal.store.DocumentStores;
 import io.dynamo.api.Entry;
 import io.dynamo.api.LimitExceededException;
 import io.dynamo.api.QuorumException;
@@ -88,7 +89,7 @@ final class PutCommand extends DataCommand {
         // A fallback node may not know the key, and so not its expiry.
         ReadResult<byte[]> read =
                 store.get(key, expiry == null ? RequestOptions.needingPrimary() : RequestOptions.ignoringValue());
-        if (!isRaw && holdsRecords(store, read)) {
+        if (!isRaw && holdsRecords(client, store, read)) {
             throw new IllegalArgumentException(
                     "store " + name + " holds records, and their readers would fail on this value:"
                             + " change them through Records in Java. --raw writes it anyway");
@@ -119,15 +120,13 @@ final class PutCommand extends DataCommand {
         }
     }
 
-    /** Guesses whether a store holds Java records: from the value of the key, or else from the first entry. */
-    private boolean holdsRecords(Store<byte[]> store, ReadResult<byte[]> read) {
+    /** Returns whether a store is for Java records, judging by the value of the key if it has one. */
+    private boolean holdsRecords(DynamoClient client, Store<byte[]> store, ReadResult<byte[]> read) {
         if (!read.siblings().isEmpty()) {
             return recordAsJson(read).isPresent();
         }
-        try (Stream<Entry<byte[]>> entries = store.scan("")) {
-            return entries.findFirst()
-                    .flatMap(first -> recordAsJson(first.read()))
-                    .isPresent();
+        try {
+            return DocumentStores.holdsDocuments(store, () -> DocumentStores.isDeclared(status(client), name));
         } catch (QuorumException e) {
             dynamo.err()
                     .println("cannot check whether store " + name + " holds records; --raw writes without the check");

@@ -1,5 +1,9 @@
 package io.dynamo.server;
 
+import java.nio.file.Path;
+import java.nio.file.Files;
+import java.io.IOException;
+import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -146,6 +150,36 @@ class DataCommandsIT {
                 "put --raw likes copy - --connect " + cluster.seed(), raw.toByteArray(), new ByteArrayOutputStream());
         assertThat(List.of(likes.get("post"), likes.get("other"), likes.get("copy")))
                 .containsExactly(7L, 0L, 7L);
+    }
+
+    @Test
+    void plainValues_areRefusedForRecords_evenWhileTheStoreIsEmpty(@TempDir Path directory) throws IOException {
+        Counters.open(node, "embedded");
+        Counters.open(node, "filled").add("k", 1);
+        try (DynamoClient client = DynamoClient.connect(cluster.seed())) {
+            Counters.open(client, "remote");
+        }
+        node.store("plain", Codec.utf8(), Reconciler.siblings());
+        Path lines = Files.writeString(directory.resolve("lines"), """
+                {"store":"plain","key":"k","values":[{"text":"{\\"count\\":8}"}]}
+                """);
+        Path backup = directory.resolve("backup");
+        assertThat(cluster.run("restore --no-verify " + lines).exitCode()).isZero();
+        cluster.run("backup --store plain --output " + backup);
+
+        for (String name : List.of("embedded", "remote", "filled")) {
+            String into = " --store plain --overwrite --into " + name;
+            assertFailed("put " + name + " k {\"count\":8}", 1, "holds records");
+            assertFailed("restore --no-verify " + lines + into, 1, "holds records");
+            assertFailed("restore " + backup + into, 1, "holds records");
+            assertThat(Counters.open(node, name).get("k")).isEqualTo(name.equals("filled") ? 1 : 0);
+        }
+
+        cluster.run("drop remote --force");
+        assertThat(cluster.run("put remote k text").exitCode()).isZero();
+        cluster.run("drop plain --force");
+        Counters.open(node, "plain");
+        assertFailed("restore " + backup, 1, "holds records");
     }
 
     @Test
