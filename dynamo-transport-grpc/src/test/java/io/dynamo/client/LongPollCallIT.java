@@ -88,7 +88,8 @@ class LongPollCallIT {
             Store<String> store = node.cluster().node("a").store("s", Codec.utf8(), Reconciler.siblings());
             Connection client = connect(node.port("a"));
             try {
-                var remote = new RemoteByteStore(client, "s", Mode.MODE_SIBLINGS, OpenResponse.getDefaultInstance(), true);
+                var remote =
+                        new RemoteByteStore(client, "s", Mode.MODE_SIBLINGS, OpenResponse.getDefaultInstance(), true);
                 long nanos = Duration.ofSeconds(100).toNanos();
                 var start = remote.awaitGroup("{g}", 1, 0, nanos).join();
                 assertThat(start.isReset()).isTrue();

@@ -1,12 +1,12 @@
 package io.dynamo.transport.grpc;
 
-import io.dynamo.client.proto.OpenRequest;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.dynamo.api.admin.StoreMode;
 import io.dynamo.client.mapping.ErrorMapper;
 import io.dynamo.client.proto.DeleteRequest;
 import io.dynamo.client.proto.InspectRequest;
+import io.dynamo.client.proto.OpenRequest;
 import io.dynamo.client.proto.PutRequest;
 import io.dynamo.client.service.CallsService;
 import io.dynamo.internal.admin.Inspection;

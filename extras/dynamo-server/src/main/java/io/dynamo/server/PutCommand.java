@@ -1,7 +1,5 @@
 package io.dynamo.server;
 
-import io.dynamo.internal.store.DocumentStores;
-import io.dynamo.api.Entry;
 import io.dynamo.api.LimitExceededException;
 import io.dynamo.api.QuorumException;
 import io.dynamo.api.ReadResult;
@@ -9,6 +7,7 @@ import io.dynamo.api.RequestOptions;
 import io.dynamo.api.Store;
 import io.dynamo.client.DynamoClient;
 import io.dynamo.internal.admin.MembershipMapper;
+import io.dynamo.internal.store.DocumentStores;
 import io.dynamo.proto.ClusterStatus;
 import io.dynamo.spi.ConfigUnits;
 import java.io.ByteArrayInputStream;
@@ -18,7 +17,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionException;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
