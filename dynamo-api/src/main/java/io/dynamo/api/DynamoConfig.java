@@ -130,6 +130,7 @@ public final class DynamoConfig {
      * @hidden
      */
     public DynamoConfig withOnly(Map<String, Setting> replacements) {
+        Objects.requireNonNull(replacements, "replacements");
         return new DynamoConfig(Map.of(), file).overlay(replacements);
     }
 

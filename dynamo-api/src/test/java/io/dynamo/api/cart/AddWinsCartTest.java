@@ -180,7 +180,7 @@ final class AddWinsCartTest {
         assertThatIllegalArgumentException().isThrownBy(() -> AddWinsCart.EMPTY.set("book", 1_000_001));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> AddWinsCart.of(Map.of("book", 0)))
-                .withMessage("quantity of book = 0; allowed: 1 or more");
+                .withMessage("quantity of a SKU = 0; allowed: 1 or more");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> AddWinsCart.EMPTY.addAll(Collections.singletonMap("book", null)));
         assertThat(AddWinsCart.EMPTY.add("é".repeat(128), 1_000_000).items()).hasSize(1);

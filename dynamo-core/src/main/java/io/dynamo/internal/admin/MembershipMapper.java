@@ -192,4 +192,10 @@ public final class MembershipMapper {
         return new RestoreLimits(
                 limits.getKeyBytes(), limits.getValueBytes(), limits.getSiblings(), limits.getTotalBytes());
     }
+
+    /** Returns whether a node reports that an application has opened the store for documents. */
+    public static boolean isDocumentStore(ClusterStatus status, String name) {
+        return status.getNodesList().stream()
+                .anyMatch(node -> node.getDocumentStoresList().contains(name));
+    }
 }

@@ -3,7 +3,6 @@ package io.dynamo.internal.store;
 import io.dynamo.api.Entry;
 import io.dynamo.api.Store;
 import io.dynamo.api.document.Document;
-import io.dynamo.proto.ClusterStatus;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
@@ -12,13 +11,7 @@ public final class DocumentStores {
 
     private DocumentStores() {}
 
-    /** Returns whether a node reports that an application has opened the store for documents. */
-    public static boolean isDeclared(ClusterStatus status, String name) {
-        return status.getNodesList().stream()
-                .anyMatch(node -> node.getDocumentStoresList().contains(name));
-    }
-
-    /** Judges a store by its first entry, or by {@link #isDeclared} if it is empty. Blocks. */
+    /** Judges a store by its first entry, or by what the application has declared if it is empty. Blocks. */
     public static boolean holdsDocuments(Store<byte[]> store, BooleanSupplier isDeclared) {
         try (Stream<Entry<byte[]>> entries = store.scan("")) {
             return entries.findFirst()

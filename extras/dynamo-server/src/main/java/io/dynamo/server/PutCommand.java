@@ -124,7 +124,7 @@ final class PutCommand extends DataCommand {
             return recordAsJson(read).isPresent();
         }
         try {
-            return DocumentStores.holdsDocuments(store, () -> DocumentStores.isDeclared(status(client), name));
+            return DocumentStores.holdsDocuments(store, () -> MembershipMapper.isDocumentStore(status(client), name));
         } catch (QuorumException e) {
             dynamo.err()
                     .println("cannot check whether store " + name + " holds records; --raw writes without the check");
