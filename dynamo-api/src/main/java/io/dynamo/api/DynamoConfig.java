@@ -38,7 +38,7 @@ public final class DynamoConfig {
 
     private static final DynamoConfig EMPTY = new DynamoConfig(Map.of(), null);
     private static final String SEEDS = "cluster.seeds";
-    private static final Pattern SECRET = Pattern.compile("(?i)secret|password");
+    private static final Pattern SECRET = Pattern.compile("(?i)^(?!stores\\.).*(secret|password)");
     private static final Pattern OUTER_BLANKS = Pattern.compile("^[\\h\\v]+|(?<![\\h\\v])[\\h\\v]+\\z");
     private static final Pattern INDEX = Pattern.compile("\\.\\d+$");
     private static final Pattern BUILT_IN_PLUGIN =

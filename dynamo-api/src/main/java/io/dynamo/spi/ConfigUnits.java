@@ -33,9 +33,11 @@ public final class ConfigUnits {
     public static @Nullable Duration duration(String text) {
         String lower = text.strip().toLowerCase(Locale.ROOT);
         try {
-            return lower.matches(NUMBER_AND_UNIT) && !text.strip().endsWith("M")
+            Duration parsed = lower.matches(NUMBER_AND_UNIT) && !text.strip().endsWith("M")
                     ? hocon(lower).getDuration("value")
                     : Duration.parse(lower);
+            // HOCON saturates instead of failing.
+            return parsed.equals(Duration.ofNanos(Long.MAX_VALUE)) ? null : parsed;
         } catch (ConfigException | DateTimeParseException e) {
             return null;
         }

@@ -1,5 +1,6 @@
 package io.dynamo.internal.store;
 
+import io.dynamo.api.cart.AddWinsCart;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
@@ -71,7 +72,7 @@ public final class Stores {
             // A client waits for a node here, so the map must not be locked.
             ByteStore bytes = openByteStore.apply(name, mode);
             ConfiguredReconciler.check(name, bytes.reconciler(), codec, reconciler);
-            if (codec == Document.CODEC) {
+            if (codec == Document.CODEC || codec == AddWinsCart.CODEC) {
                 bytes.declareDocuments();
             }
             // Each drop of a store raises its generation. After a drop, the cached store is replaced, because the new

@@ -63,6 +63,12 @@ final class SettingsAsTypedTest {
     }
 
     @Test
+    void store_whoseNameContainsPassword_isNoSecret() {
+        assertThat(NODE.with("stores.password-resets.mode", "lww\r").get("stores.password-resets.mode"))
+                .contains("lww");
+    }
+
+    @Test
     void zone_withAnInvisibleCharacter_isRefused() {
         assertThat(SettingsReader.read(NODE.with("node.zone", "e\u200bu")).problems())
                 .singleElement()

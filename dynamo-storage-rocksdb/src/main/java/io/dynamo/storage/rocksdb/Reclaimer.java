@@ -59,6 +59,14 @@ final class Reclaimer {
     /** The budget for that search at startup, so that a small database need not wait. */
     private static final long FIRST_SEARCH_BYTES = 512L << 20;
 
+    /**
+     * Each search flushes, which creates a blob file. So the pause doubles with each search that finds too little, from
+     * the third one on, up to about two hours.
+     */
+    private static final double FIRST_PAUSE_ROUNDS = 0.25;
+
+    private static final double PAUSE_ROUNDS_MAX = 256;
+
     private final NativeDatabase database;
     private final RocksDB db;
     private final BlobCollector blobs;
@@ -70,6 +78,9 @@ final class Reclaimer {
     // The estimated bytes of deleted ranges, plus the increase per round, since the last compaction.
     private final AtomicLong extraGarbageBytes = new AtomicLong();
     private final AtomicLong searchBudgetBytes = new AtomicLong(FIRST_SEARCH_BYTES);
+    // Only rounds use these, and they never overlap.
+    private long roundsSinceSearch;
+    private double searchPauseRounds = FIRST_PAUSE_ROUNDS;
     private final AtomicLong compactions = new AtomicLong();
     private final AtomicLong failures = new AtomicLong();
 
@@ -128,10 +139,13 @@ final class Reclaimer {
             long budgetBytes = searchBudgetBytes.addAndGet(SEARCH_PER_ROUND_BYTES);
             boolean isDue = updateEstimateAndCheckDue();
             long tableBytes = tableBytes(KeySpace.RECORDS);
-            if (!isDue && tableBytes <= budgetBytes && mayHideGarbage()) {
+            roundsSinceSearch++;
+            if (!isDue && roundsSinceSearch >= searchPauseRounds && tableBytes <= budgetBytes && mayHideGarbage()) {
                 searchBudgetBytes.set(Math.min(budgetBytes - tableBytes, FIRST_SEARCH_BYTES));
                 compactTables(EnumSet.of(KeySpace.RECORDS));
                 isDue = updateEstimateAndCheckDue();
+                roundsSinceSearch = 0;
+                searchPauseRounds = isDue ? FIRST_PAUSE_ROUNDS : Math.min(PAUSE_ROUNDS_MAX, 2 * searchPauseRounds);
             }
             if (isDue) {
                 extraGarbageBytes.set(0);

@@ -132,6 +132,22 @@ class ReclaimerIT {
         assertThat(diskBytes()).isBetween(ALL_BYTES / 2, ALL_BYTES * 6 / 10);
     }
 
+    @Test
+    void searches_thatFindNoGarbage_createFewFiles() throws IOException {
+        restart();
+        int before = Engines.files(directory, ".blob").size();
+        for (int round = 0; round < 40; round++) {
+            WriteBatch batch = new WriteBatch();
+            for (int i = 0; i < 30; i++) {
+                batch.put(KeySpace.RECORDS, key(keys + 31 * round + i), key(i));
+            }
+            write(batch.put(KeySpace.RECORDS, key(keys + 31 * round + 30), new byte[10_000]));
+            compactionsAfter(1);
+        }
+
+        assertThat(Engines.files(directory, ".blob")).hasSizeLessThan(before + 12);
+    }
+
     private void open() {
         engine = RocksDbStorageEngine.open(new RocksDbSettings(directory, 8 << 20, 64 << 20, 32, 100, 64 << 20, ""));
     }

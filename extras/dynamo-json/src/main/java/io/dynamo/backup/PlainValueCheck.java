@@ -35,6 +35,7 @@ final class PlainValueCheck {
     IllegalArgumentException refusal(String store, String target) {
         return new IllegalArgumentException("store " + target + " holds records, and their readers would fail on the"
                 + " file's plain values, such as that of key " + firstPlainKeys.get(store)
-                + ": import them with Records.putAll in Java, or restore them --into another store");
+                + ": import them with Records.putAll in Java, or restore them --into another store."
+                + " If the store should hold plain values, drop it first");
     }
 }
