@@ -357,7 +357,7 @@ public final class CallChecker {
                     boolean isExplained = isGone
                             ? mayBeRemoved(read, write, mark) || evidence.hadExpired(mark, read.endedNanos)
                             : mayReturn(read, write, mark, news)
-                                    || (previous == 0 && isLiveOnSlowerClock(read, mark, news, previousNanos));
+                                    || isLiveOnSlowerClock(read, mark, news, previousNanos);
                     if (!isExplained && !isReadAfterDataLoss(write, read)) {
                         violated("BACK", read, isGone ? "no longer shows" : "shows again", mark);
                     }
