@@ -2,7 +2,6 @@ package io.dynamo.client;
 
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.dynamo.api.DynamoConfig;
@@ -32,7 +31,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -101,7 +99,9 @@ class CertificateRenewalIT {
 
             Certificates.trust(trust, old);
             reload.run();
-            assertThat(reconnect(channel)).as("with a trust file that lacks the node").contains("CN=renewed");
+            assertThat(reconnect(channel))
+                    .as("with a trust file that lacks the node")
+                    .contains("CN=renewed");
         } finally {
             server.shutdownNow();
         }

@@ -1,11 +1,11 @@
 package io.dynamo.internal.store;
 
-import io.dynamo.api.cart.AddWinsCart;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.admin.StoreMode;
+import io.dynamo.api.cart.AddWinsCart;
 import io.dynamo.api.document.Document;
 import io.dynamo.internal.operation.Environment;
 import io.dynamo.internal.operation.OperationLimit;

@@ -145,7 +145,8 @@ class IoErrorsIT {
             }
             assertThat(failed).isPositive();
             // Background work may have cached the digests before the fault. A listing is never partial.
-            assertThat(CompletableFuture.supplyAsync(() -> cluster.through("a").keys().count(), Runnable::run))
+            assertThat(CompletableFuture.supplyAsync(
+                            () -> cluster.through("a").keys().count(), Runnable::run))
                     .satisfiesAnyOf(
                             count -> assertThat(count.join()).isEqualTo(KEYS),
                             count -> assertThatThrownBy(count::join).hasCauseInstanceOf(DynamoException.class));

@@ -4,10 +4,10 @@ import static io.dynamo.backup.Contents.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.dynamo.api.Reconciler;
 import io.dynamo.api.Codec;
-import io.dynamo.api.cart.AddWinsCart;
 import io.dynamo.api.LocalCluster;
+import io.dynamo.api.Reconciler;
+import io.dynamo.api.cart.AddWinsCart;
 import io.dynamo.json.Counters;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,10 +35,13 @@ class RestoreIntoRecordsTest {
     }
 
     @Test
-    void ownBackup_ofAStoreThatWasOpenedForRecordsByMistake_isRefusedWithTheRemedy(@TempDir Path directory) throws IOException {
+    void ownBackup_ofAStoreThatWasOpenedForRecordsByMistake_isRefusedWithTheRemedy(@TempDir Path directory)
+            throws IOException {
         Path file = directory.resolve("backup");
         try (LocalCluster cluster = cluster(1)) {
-            cluster.node("a").store("notes", Codec.utf8(), Reconciler.siblings()).put("k", "v");
+            cluster.node("a")
+                    .store("notes", Codec.utf8(), Reconciler.siblings())
+                    .put("k", "v");
             Backup.of(cluster.node("a")).writeTo(file);
         }
         try (LocalCluster cluster = cluster(1)) {
