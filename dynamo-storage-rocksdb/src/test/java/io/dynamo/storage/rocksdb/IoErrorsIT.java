@@ -148,7 +148,7 @@ class IoErrorsIT {
             assertThat(CompletableFuture.supplyAsync(
                             () -> cluster.through("a").keys().count(), Runnable::run))
                     .satisfiesAnyOf(
-                            count -> assertThat(count.join()).isEqualTo(KEYS),
+                            count -> assertThat(count).isCompletedWithValue((long) KEYS),
                             count -> assertThatThrownBy(count::join).hasCauseInstanceOf(DynamoException.class));
             Files.delete(READ_FAULT);
         }
