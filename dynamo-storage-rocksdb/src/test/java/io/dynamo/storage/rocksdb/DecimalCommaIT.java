@@ -79,14 +79,24 @@ class DecimalCommaIT {
             var settings = new RocksDbSettings(Path.of(arguments[0]), 8 << 20, 64 << 20, 32, 100, 64 << 20, "");
             try (RocksDbStorageEngine engine = RocksDbStorageEngine.open(settings)) {
                 SplittableRandom random = new SplittableRandom(1);
-                for (int i = 0; i < 2 * values; i += i < values ? 1 : 2) {
-                    byte[] value = new byte[i < values ? VALUE_BYTES : 1];
+                for (int i = 0; i < values; i++) {
+                    byte[] value = new byte[VALUE_BYTES];
                     random.nextBytes(value);
-                    WriteBatch batch = new WriteBatch().put(KeySpace.RECORDS, Engines.bytes("k" + i % values), value);
-                    Engines.write(engine, batch, Durability.BUFFERED);
+                    put(engine, i, value);
+                }
+            }
+            // Opening moves the log to files, so that the round does not overlap a flush.
+            try (RocksDbStorageEngine engine = RocksDbStorageEngine.open(settings)) {
+                for (int i = 0; i < values; i += 2) {
+                    put(engine, i, new byte[1]);
                 }
                 engine.reclaimer().compactIfDue();
             }
+        }
+
+        private static void put(RocksDbStorageEngine engine, int index, byte[] value) {
+            WriteBatch batch = new WriteBatch().put(KeySpace.RECORDS, Engines.bytes("k" + index), value);
+            Engines.write(engine, batch, Durability.BUFFERED);
         }
     }
 }
