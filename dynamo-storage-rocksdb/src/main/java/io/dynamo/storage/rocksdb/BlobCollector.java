@@ -36,7 +36,8 @@ final class BlobCollector {
     private final ColumnFamilyHandle records;
     private final Path path;
     private boolean hasInitialCutoff = true;
-    private boolean hasWarned;
+    // The garbage that the last collection left for lack of space. Counting it would cause a compaction in every round.
+    private long uncollectableBytes;
 
     BlobCollector(NativeDatabase database, Path path) {
         this.database = database;
@@ -45,12 +46,18 @@ final class BlobCollector {
         this.path = path;
     }
 
-    long garbageBytes() throws RocksDBException {
+    /** Returns the garbage that is worth another collection. */
+    long collectableBytes() throws RocksDBException {
+        return Math.max(0, garbageBytes() - uncollectableBytes);
+    }
+
+    private long garbageBytes() throws RocksDBException {
         return db.getLongProperty(records, "rocksdb.live-blob-file-garbage-size");
     }
 
     /** Frees the garbage that compactions have found. */
     void collect(CompactRangeOptions options, long tableBytes) throws RocksDBException {
+        uncollectableBytes = 0;
         if (garbageBytes() == 0) {
             return;
         }
@@ -77,8 +84,8 @@ final class BlobCollector {
         long liveBytes = database.blobBytes() - garbageBytes();
         if (liveBytes <= path.toFile().getUsableSpace() / 2) {
             copyInSteps(options, 1);
-        } else if (!hasWarned) {
-            hasWarned = true;
+        } else {
+            uncollectableBytes = garbageBytes();
             LOG.warn(
                     "{} has too little free space to reclaim large values under a locale with a decimal comma:"
                             + " restart the node, preferably with LC_NUMERIC=C",

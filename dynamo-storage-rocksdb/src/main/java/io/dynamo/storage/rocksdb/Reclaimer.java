@@ -168,7 +168,7 @@ final class Reclaimer {
             deleted += size * deletedShare(space);
         }
         boolean hasPendingDeletions = deleted > 0 || extraGarbageBytes.get() > 0;
-        double estimate = blobs.garbageBytes()
+        double estimate = blobs.collectableBytes()
                 + (hasPendingDeletions ? deleted + extraGarbageBytes.addAndGet(GROWTH_PER_ROUND_BYTES) : 0);
         return estimate > 0 && estimate * GARBAGE_THRESHOLD_DIVISOR >= bytes;
     }
@@ -233,6 +233,6 @@ final class Reclaimer {
         // A few large values among many small ones can be most of the data, so their average size says too little.
         double replaced = recent * tableBytes / flushed
                 + Math.min(blobBytes, recent * Math.max(LARGE_RECORD_BYTES, blobBytes / flushed));
-        return (replaced + blobs.garbageBytes()) * GARBAGE_THRESHOLD_DIVISOR >= tableBytes + blobBytes;
+        return (replaced + blobs.collectableBytes()) * GARBAGE_THRESHOLD_DIVISOR >= tableBytes + blobBytes;
     }
 }
