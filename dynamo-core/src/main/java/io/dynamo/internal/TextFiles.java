@@ -1,5 +1,6 @@
 package io.dynamo.internal;
 
+import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -10,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Reads the text that users supply. It must be UTF-8, and a leading byte order mark is ignored. */
+/** Reads the text that users supply. It must be UTF-8 without U+0000, and a leading byte order mark is ignored. */
 public final class TextFiles {
 
     private static final char BYTE_ORDER_MARK = '\uFEFF';
@@ -19,7 +20,7 @@ public final class TextFiles {
     public static final class NotUtf8Exception extends IOException {
         private static final long serialVersionUID = 1L;
 
-        private NotUtf8Exception(String source, CharacterCodingException cause) {
+        private NotUtf8Exception(String source, @Nullable CharacterCodingException cause) {
             super(source + " is not valid UTF-8: save it as UTF-8", cause);
         }
     }
@@ -61,13 +62,23 @@ public final class TextFiles {
 
             @Override
             public int read(char[] buffer, int offset, int length) throws IOException {
+                if (!isAtStart || length == 0) {
+                    return decode(buffer, offset, length);
+                }
+                isAtStart = false;
+                int count = decode(buffer, offset, 1);
+                return count > 0 && buffer[offset] == BYTE_ORDER_MARK ? decode(buffer, offset, length) : count;
+            }
+
+            private int decode(char[] buffer, int offset, int length) throws IOException {
                 try {
-                    if (!isAtStart || length == 0) {
-                        return in.read(buffer, offset, length);
+                    int count = in.read(buffer, offset, length);
+                    for (int i = 0; i < count; i++) {
+                        if (buffer[offset + i] == 0) { // ASCII in UTF-16 is valid UTF-8, with zeros in between
+                            throw new NotUtf8Exception(source, /* cause= */ null);
+                        }
                     }
-                    isAtStart = false;
-                    int count = in.read(buffer, offset, 1);
-                    return count > 0 && buffer[offset] == BYTE_ORDER_MARK ? in.read(buffer, offset, length) : count;
+                    return count;
                 } catch (CharacterCodingException e) {
                     throw new NotUtf8Exception(source, e);
                 }

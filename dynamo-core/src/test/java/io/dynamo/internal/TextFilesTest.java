@@ -23,6 +23,14 @@ class TextFilesTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"UTF-16LE", "UTF-16BE"})
+    void read_asciiAsUtf16WithoutByteOrderMark_isRefused(String encoding, @TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("file"), "token", Charset.forName(encoding));
+
+        assertThatThrownBy(() -> TextFiles.read(file)).hasMessageEndingWith("save it as UTF-8");
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"UTF-16", "x-UTF-16LE-BOM", "windows-1252"})
     void read_otherEncoding_isRefusedWithAdvice(String encoding, @TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("file"), "Zürich", Charset.forName(encoding));
