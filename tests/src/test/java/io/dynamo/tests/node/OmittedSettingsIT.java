@@ -152,7 +152,7 @@ class OmittedSettingsIT {
     }
 
     @Test
-    @DisabledOnOs(OS.WINDOWS)
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows allows no blank at the end of a name")
     void dataInADirectoryWithOuterBlanks_isNotLeftBehind() throws IOException {
         DynamoConfig config = config(Set.of()).with("storage.rocksdb.path", directory.resolve("data") + " ");
         DynamoNode.open(config).close();
