@@ -9,8 +9,9 @@ import io.dynamo.api.admin.StoreMode;
  * @param n the store's own N, {@link #DEFAULT_N}, or {@link #UNDECIDED_N}
  * @param generation distinguishes the store from dropped stores of the same name. It is 0 at first, and each drop
  *     raises it to the number of the cluster state that records the drop
+ * @param isForDocuments whether an application has opened the store for documents, so that tools refuse other values
  */
-public record StoreDefinition(StoreMode mode, int n, long generation) {
+public record StoreDefinition(StoreMode mode, int n, long generation, boolean isForDocuments) {
 
     private static final int REPLICAS_MAX = 50;
 
@@ -25,6 +26,10 @@ public record StoreDefinition(StoreMode mode, int n, long generation) {
         if (n != DEFAULT_N && (n < 0 || n > REPLICAS_MAX)) {
             throw new IllegalArgumentException("n = " + n + "; allowed: 1 to " + REPLICAS_MAX);
         }
+    }
+
+    public StoreDefinition(StoreMode mode, int n, long generation) {
+        this(mode, n, generation, /* isForDocuments= */ false);
     }
 
     public StoreDefinition(StoreMode mode, int n) {
@@ -43,13 +48,13 @@ public record StoreDefinition(StoreMode mode, int n, long generation) {
     /** Fills in the undecided parts from another definition. */
     public StoreDefinition orElse(StoreDefinition other) {
         return new StoreDefinition(
-                mode == StoreMode.UNDECIDED ? other.mode : mode, n == UNDECIDED_N ? other.n : n, generation);
+                mode == StoreMode.UNDECIDED ? other.mode : mode, n == UNDECIDED_N ? other.n : n, generation, isForDocuments);
     }
 
     /** Resets the values that always win a {@link #merge}, the siblings mode and the default N, to undecided. */
     public StoreDefinition withDefaultsUndecided() {
         return new StoreDefinition(
-                mode == StoreMode.LWW ? mode : StoreMode.UNDECIDED, hasOwnN() ? n : UNDECIDED_N, generation);
+                mode == StoreMode.LWW ? mode : StoreMode.UNDECIDED, hasOwnN() ? n : UNDECIDED_N, generation, isForDocuments);
     }
 
     /**
@@ -62,6 +67,6 @@ public record StoreDefinition(StoreMode mode, int n, long generation) {
             return generation > other.generation ? this : other;
         }
         return new StoreDefinition(
-                mode.compareTo(other.mode) < 0 ? other.mode : mode, Math.max(n, other.n), generation);
+                mode.compareTo(other.mode) < 0 ? other.mode : mode, Math.max(n, other.n), generation, isForDocuments || other.isForDocuments);
     }
 }

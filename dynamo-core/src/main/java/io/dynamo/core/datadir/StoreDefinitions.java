@@ -17,7 +17,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
@@ -46,8 +45,6 @@ public final class StoreDefinitions {
     private final NodeRuntime runtime;
     private final MetaStore meta;
     private final ConcurrentMap<String, StoreDefinition> known = new ConcurrentSkipListMap<>();
-    // As NAME/GENERATION. Heartbeats do not spread them, because only tools ask, and they ask all members.
-    private final Set<String> documentStores = new ConcurrentSkipListSet<>();
     private final AtomicLong digest = new AtomicLong();
     // False until a member has sent its definitions. Until then, this node leaves the defaults (siblings, default N)
     // undecided, because in a merge they would override what the cluster has already defined.
@@ -70,7 +67,10 @@ public final class StoreDefinitions {
         this.meta = meta;
         load(MetaKey.STORE, (name, stored) -> update(name, stored::merge));
         load(MetaKey.DEFERRED_STORE, (name, stored) -> deferred.merge(name, stored, StoreDefinition::merge));
-        documentStores.addAll(meta.getAll(MetaKey.DOCUMENT_STORE).keySet());
+        for (String key : meta.getAll(MetaKey.DOCUMENT_STORE).keySet()) {
+            String[] nameAndGeneration = key.split("/", -1);
+            update(nameAndGeneration[0], forDocuments(Long.parseLong(nameAndGeneration[1]))::merge);
+        }
         settings.stores().forEach((name, store) -> define(name, store.definition()));
     }
 
@@ -221,7 +221,7 @@ public final class StoreDefinitions {
 
     private void learn(String name, StoreDefinition definition) {
         if (update(name, definition::merge)) {
-            persist(MetaKey.STORE.of(key(name, of(name))));
+            persist(name);
         }
     }
 
@@ -268,15 +268,12 @@ public final class StoreDefinitions {
 
     /** Records that an application has opened a store for documents. This holds until the store is dropped. */
     public void declareDocuments(String name) {
-        String key = name + '/' + generation(name);
-        if (documentStores.add(key)) {
-            persist(MetaKey.DOCUMENT_STORE.of(key));
-        }
+        decide(name, forDocuments(generation(name))::merge);
     }
 
-    /** Returns whether an application has opened a store for documents through this node. */
-    public boolean isForDocuments(String name) {
-        return documentStores.contains(name + '/' + generation(name));
+    private static StoreDefinition forDocuments(long generation) {
+        return new StoreDefinition(
+                StoreMode.UNDECIDED, StoreDefinition.UNDECIDED_N, generation, /* isForDocuments= */ true);
     }
 
     private void defer(String name, StoreDefinition wanted) {
@@ -301,7 +298,7 @@ public final class StoreDefinitions {
 
     private void decide(String name, UnaryOperator<StoreDefinition> change) {
         if (update(name, change)) {
-            persist(MetaKey.STORE.of(key(name, of(name))));
+            persist(name);
             onDefined.accept(name, of(name));
         }
     }
@@ -322,6 +319,14 @@ public final class StoreDefinitions {
         }
     }
 
+    private void persist(String name) {
+        StoreDefinition definition = of(name);
+        persist(MetaKey.STORE.of(key(name, definition)));
+        if (definition.isForDocuments()) {
+            persist(MetaKey.DOCUMENT_STORE.of(name + '/' + definition.generation()));
+        }
+    }
+
     /** Stores a definition and syncs it at once, because a later sync by another thread might not include it. */
     private void persist(MetaKey definition) {
         meta.sync(
@@ -336,6 +341,7 @@ public final class StoreDefinitions {
     }
 
     private static long hash(String name, StoreDefinition definition) {
-        return Ring.position(key(name, definition).getBytes(StandardCharsets.UTF_8));
+        String text = key(name, definition) + (definition.isForDocuments() ? "/documents" : "");
+        return Ring.position(text.getBytes(StandardCharsets.UTF_8));
     }
 }

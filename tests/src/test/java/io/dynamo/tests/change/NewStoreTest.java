@@ -3,6 +3,9 @@ package io.dynamo.tests.change;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dynamo.proto.ClusterStatus;
+import io.dynamo.internal.admin.MembershipMapper;
+import io.dynamo.api.document.Document;
 import io.dynamo.api.AsyncStore;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
@@ -168,6 +171,23 @@ class NewStoreTest {
         assertThat(hosts.await(all.get("k")).siblings()).containsExactlyInAnyOrder("one", "two");
         assertThatThrownBy(() -> hosts.await(last.put("k", "three", Context.none())))
                 .hasMessageContaining("store orders is defined with mode = siblings");
+    }
+
+    @Test
+    void storeOfDocuments_isKnownAsOne_withoutTheNodeThatOpenedIt() {
+        live.stop("c");
+        live.node("a").store("carts", Document.CODEC, Document.RECONCILER);
+        live.run(MOMENT);
+        live.stop("a", "b");
+        live.start("b", 2);
+        live.start("c", 3);
+        live.run(Duration.ofSeconds(10));
+        live.stop("b");
+
+        ClusterStatus status = hosts.await(live.node("c").admin().status());
+
+        assertThat(MembershipMapper.isDocumentStore(status, "carts")).isTrue();
+        assertThat(MembershipMapper.isDocumentStore(status, "notes")).isFalse();
     }
 
     @Test
