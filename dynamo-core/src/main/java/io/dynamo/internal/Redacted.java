@@ -27,7 +27,7 @@ public final class Redacted extends RuntimeException {
             NotSerializableException.class);
 
     /** The classes of this library that decode values, and quote none in the exceptions that they create. */
-    private static final Pattern SAFE_SOURCES = Pattern.compile("io\\.dynamo\\.(api\\.document\\.TreeCodec"
+    private static final Pattern SAFE_SOURCES = Pattern.compile("io\\.dynamo\\.(api\\.document\\.TreeDecoder"
             + "|internal\\.operation\\.TypedReadResult|json\\.(Annotations|Declarations|ListEdit|Refusals)"
             + "|spring\\.(AttributeCodec|BoundedObjectStream))(\\$.*)?");
 

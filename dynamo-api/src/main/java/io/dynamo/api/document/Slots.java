@@ -1,125 +1,115 @@
 package io.dynamo.api.document;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.TreeMap;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the slots of a document, sorted by path. A {@link Slot} is the content of one path, such as {@code /a/b}. Empty
  * slots are left out, so that equal states have the same representation.
  *
- * <p>The slots are kept in short sorted arrays, called pages. An update copies and reads all slots several times, which
- * is much faster with arrays than with a search tree. Paging keeps an insert or a removal from shifting all slots.
+ * <p>The slots that were read stay encoded, and only those that have changed since are objects. So an update of a large
+ * document decodes just the slots that it touches.
  */
 final class Slots {
-    static final int PAGE_SIZE = 128;
+    private static final SlotTable NO_SLOTS = new SlotTable(new byte[0], 0, List.of());
 
-    /** The lengths, counts and references that {@link TreeCodec} writes for a slot take at least this many bytes. */
-    private static final int OVERHEAD_BYTES_MIN = 7;
+    SlotTable encoded = NO_SLOTS;
 
-    /** The pages by the lowest path that they may hold. Only the first one can be empty. */
-    private final NavigableMap<String, List<Slot>> pages = new TreeMap<>(Map.of("", new ArrayList<>()));
-
-    private long addedBytes;
-
-    /** Fills a new instance with slots that are sorted and not empty. */
-    void fill(List<Slot> sorted) {
-        for (int from = 0; from < sorted.size(); from += PAGE_SIZE) {
-            List<Slot> page = new ArrayList<>(sorted.subList(from, Math.min(sorted.size(), from + PAGE_SIZE)));
-            pages.put(from == 0 ? "" : page.get(0).path(), page);
-        }
-    }
+    /** The slots that replace encoded ones, or add to them. An empty one is a removal. */
+    final Map<String, Slot> changes = new LinkedHashMap<>();
+    /** The paths of the changes, in order. Most updates never need them, so this is null until {@link #below} does. */
+    private volatile @Nullable NavigableSet<String> changedPaths;
 
     Slot get(String path) {
-        List<Slot> page = pages.floorEntry(path).getValue();
-        int index = indexOf(page, path);
-        return isAt(page, index, path) ? page.get(index) : Slot.empty(path);
+        Slot changed = changes.get(path);
+        if (changed != null) {
+            return changed;
+        }
+        int index = encoded.search(path);
+        return index < 0 ? Slot.empty(path) : encoded.slot(index);
     }
 
     void put(Slot slot) {
-        Map.Entry<String, List<Slot>> entry = pages.floorEntry(slot.path());
-        List<Slot> page = entry.getValue();
-        int index = indexOf(page, slot.path());
-        if (isAt(page, index, slot.path())) {
-            addedBytes -= bytesMin(page.remove(index));
+        NavigableSet<String> paths = changedPaths;
+        if (changes.put(slot.path(), slot) == null && paths != null) {
+            paths.add(slot.path());
         }
-        if (!slot.isEmpty()) {
-            page.add(index, slot);
-            addedBytes += bytesMin(slot);
-        }
-        if (page.size() == 2 * PAGE_SIZE) {
-            List<Slot> upperHalf = page.subList(PAGE_SIZE, page.size());
-            pages.put(upperHalf.get(0).path(), new ArrayList<>(upperHalf));
-            upperHalf.clear();
-        } else if (page.isEmpty() && !entry.getKey().isEmpty()) {
-            pages.remove(entry.getKey());
-        }
+    }
+
+    List<Slot> sortedChanges() {
+        List<Slot> sorted = new ArrayList<>(changes.values());
+        sorted.sort(Slot.ORDER);
+        return sorted;
     }
 
     /** Returns a new list of all slots. */
     List<Slot> all() {
-        List<Slot> all = new ArrayList<>();
-        pages.values().forEach(all::addAll);
-        return all;
+        return decode(0, encoded.size, sortedChanges());
+    }
+
+    /** Returns a new list of the slots that have shares, in any order. */
+    List<Slot> withShares() {
+        List<Slot> found = new ArrayList<>(0);
+        for (Slot slot : encoded.decoded) {
+            if (!slot.shares().isEmpty() && !changes.containsKey(slot.path())) {
+                found.add(slot);
+            }
+        }
+        for (Slot slot : changes.values()) {
+            if (!slot.shares().isEmpty()) {
+                found.add(slot);
+            }
+        }
+        return found;
     }
 
     /** Returns a new list of the slots below a path. */
     List<Slot> below(String path) {
         String from = path + '/';
         String to = path + '0'; // '0' is the character after '/'
-        List<Slot> below = new ArrayList<>();
-        for (List<Slot> page : pages.subMap(pages.floorKey(from), to).values()) {
-            below.addAll(page.subList(indexOf(page, from), indexOf(page, to)));
+        NavigableSet<String> paths = changedPaths;
+        if (paths == null) {
+            paths = new TreeSet<>(changes.keySet());
+            changedPaths = paths;
         }
-        return below;
+        List<Slot> changed = new ArrayList<>();
+        paths.subSet(from, to).forEach(each -> changed.add(get(each)));
+        return decode(firstFrom(from), firstFrom(to), changed);
     }
 
-    /** Returns the index of each slot's parent in a sorted list; -1 if the list lacks it. */
-    static int[] parentIndexes(List<Slot> sorted) {
-        int[] parents = new int[sorted.size()];
-        for (int i = 0; i < parents.length; i++) {
-            Slot child = sorted.get(i);
-            // The parent is usually the previous slot or an ancestor of it, but not in "/a", "/a-b", "/a/b".
-            int parent = i - 1;
-            while (parent >= 0 && !sorted.get(parent).isParentOf(child)) {
-                parent = parents[parent];
-            }
-            if (parent < 0 && i > 0) {
-                int index = indexOf(sorted, Tree.parent(child.path()));
-                parent = sorted.get(index).isParentOf(child) ? index : -1;
-            }
-            parents[i] = parent;
-        }
-        return parents;
+    private int firstFrom(String path) {
+        int index = encoded.search(path);
+        return index < 0 ? ~index : index;
     }
 
-    /** Returns the index of the first slot whose path is not before the given one. */
-    private static int indexOf(List<Slot> sorted, String path) {
-        int low = 0;
-        for (int high = sorted.size(); low < high; ) {
-            int middle = (low + high) >>> 1;
-            if (sorted.get(middle).path().compareTo(path) < 0) {
-                low = middle + 1;
-            } else {
-                high = middle;
+    private List<Slot> decode(int from, int to, List<Slot> changed) {
+        List<Slot> slots = new ArrayList<>(to - from + changed.size());
+        visit(from, to, changed, index -> slots.add(encoded.slot(index)), slots::add);
+        return slots;
+    }
+
+    /** Visits a range of the encoded slots together with the sorted changes in that range, in the order of their paths. */
+    void visit(int from, int to, List<Slot> changed, IntConsumer onEncoded, Consumer<Slot> onChanged) {
+        int next = from;
+        for (Slot slot : changed) {
+            int index = encoded.search(slot.path());
+            while (next < (index < 0 ? ~index : index)) {
+                onEncoded.accept(next++);
+            }
+            next += index < 0 ? 0 : 1;
+            if (!slot.isEmpty()) {
+                onChanged.accept(slot);
             }
         }
-        return low;
-    }
-
-    /** Returns roughly by how much {@link #put} has grown the encoded slots. */
-    long addedBytes() {
-        return addedBytes;
-    }
-
-    private static long bytesMin(Slot slot) {
-        String value = slot.value();
-        return (long) OVERHEAD_BYTES_MIN + slot.path().length() + (value == null ? 0 : value.length());
-    }
-
-    private static boolean isAt(List<Slot> page, int index, String path) {
-        return index < page.size() && page.get(index).path().equals(path);
+        while (next < to) {
+            onEncoded.accept(next++);
+        }
     }
 }

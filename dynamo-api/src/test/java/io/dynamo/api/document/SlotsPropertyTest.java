@@ -2,16 +2,17 @@ package io.dynamo.api.document;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Compares {@link Slots} with a sorted map, at sizes at which pages are split and dropped. */
+/** Compares {@link Slots} with a sorted map, with encoded slots and changed ones. */
 final class SlotsPropertyTest {
     /** '-' sorts before '/', and '0' directly after it. */
-    private static final List<String> PARTS = List.of("/", "/a", "/b", "-", "0", "a");
+    private static final List<String> PARTS = List.of("/", "/a", "/b", "-", "0", "a", "~0", "\uE000", "😀");
 
     private final SplittableRandom random = new SplittableRandom(Long.getLong("dynamo.seed", 1));
     private final NavigableMap<String, Slot> expected = new TreeMap<>();
@@ -20,7 +21,7 @@ final class SlotsPropertyTest {
     void slots_afterPutsAndRemovals_matchASortedMap() {
         Slots slots = new Slots();
         for (int round = 0; round < 20; round++) {
-            for (int i = 0; i < 10 * Slots.PAGE_SIZE; i++) {
+            for (int i = 0; i < 1_000; i++) {
                 Slot slot = new Slot(anyPath(6), List.of(), i + 1, List.of());
                 slots.put(slot);
                 expected.put(slot.path(), slot);
@@ -34,10 +35,46 @@ final class SlotsPropertyTest {
             check(slots);
 
             if (round % 2 == 1) {
-                slots = new Slots();
-                slots.fill(List.copyOf(expected.values()));
+                Tree tree = new Tree(0);
+                expected.values().forEach(tree.slots::put);
+                slots = TreeDecoder.decode(TreeCodec.encode(tree)).slots;
             }
         }
+    }
+
+    @Test
+    void table_linksTheChildrenOfVisibleSlots_inTheOrderOfTheirNames() {
+        Tree tree = new Tree(0);
+        List<Slot.Cell> value = List.of(new Slot.Cell(new Document.Dot(1, 1, 0), 1, "v"));
+        expected.put("", new Slot("", value, 0, List.of()));
+        for (int i = 0; i < 3_000; i++) {
+            String path = anyPath(5);
+            expected.put(path, new Slot(path, value, 0, List.of()));
+        }
+        expected.values().forEach(tree.slots::put);
+
+        SlotTable table = tree.table();
+
+        assertThat(table.node(0)).isEqualTo(node(""));
+        assertThat(table.orphans)
+                .isNotEmpty()
+                .isEqualTo(expected.values().stream()
+                        .filter(slot -> !isVisible(slot.path()))
+                        .toList());
+    }
+
+    private boolean isVisible(String path) {
+        return path.isEmpty() || (expected.containsKey(path) && isVisible(Tree.parent(path)));
+    }
+
+    private Node node(String path) {
+        List<Node> children = expected.subMap(path + '/', path + '0').keySet().stream()
+                .filter(child -> Tree.parent(child).equals(path))
+                .map(this::node)
+                .sorted(Comparator.comparing(Node::name))
+                .toList();
+        String name = Tree.unescape(path.substring(path.lastIndexOf('/') + 1));
+        return new Node(path, name, path.isEmpty() ? Document.BRANCH : "v", 0, children);
     }
 
     private void check(Slots slots) {
@@ -49,12 +86,6 @@ final class SlotsPropertyTest {
                     .isEqualTo(
                             List.copyOf(expected.subMap(path + '/', path + '0').values()));
         }
-        List<String> paths = List.copyOf(expected.keySet());
-        assertThat(Slots.parentIndexes(slots.all()))
-                .isEqualTo(paths.stream()
-                        .map(Tree::parent)
-                        .mapToInt(paths::indexOf)
-                        .toArray());
     }
 
     private String anyPath(int partsMax) {

@@ -1,5 +1,6 @@
 package io.dynamo.internal.bulk;
 
+import io.dynamo.internal.update.SizedChange;
 import io.dynamo.api.AsyncStore;
 import io.dynamo.api.BulkReadResult;
 import io.dynamo.api.BulkWriteException;
@@ -123,21 +124,24 @@ public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Re
         BatchWriter<Document> batches = new BatchWriter<>(writer, options);
         return writeAll(writer.store, options, entries, (String key, V value) -> {
             UnaryOperator<Optional<Document>> change = toChange.apply(key, value);
-            Function<Option[], CompletionStage<Optional<Document>>> update = given -> writer.update(key, change, given)
-                    .start()
-                    .exceptionallyCompose(failure -> asFailureOfKey(writer.store, key, Failures.unwrap(failure)));
             try {
-                Document created = change.apply(Optional.empty()).orElseThrow();
-                // Stamping gives the changes of a document (a CRDT) their id and time. The real stamp depends on the
-                // batch's read, so this trial stamp serves only to measure the encoded size.
-                Document.Stamped sample = created.stamp(
-                        writer.store.environment().newWriteId(), /* lowWatermarkMillis= */ 0, /* previous= */ null);
-                int bytes = writer.store.encode(key, sample.document()).length;
-                return new Task<>(key, update, () -> batches.create(key, created, bytes), bytes);
+                Optional<Document> created = change.apply(Optional.empty());
+                int bytes = Math.toIntExact(created.orElseThrow().pendingBytes());
+                var reusing = new SizedChange<Document>(bytes, old -> old.isEmpty() ? created : change.apply(old));
+                return new Task<>(
+                        key, update(writer, key, reusing), () -> batches.create(key, created.get(), bytes), bytes);
             } catch (RuntimeException e) {
-                return Task.unbatched(key, update); // The single update runs the change again, and fails.
+                // The single update runs the change again, and fails.
+                return Task.unbatched(key, update(writer, key, change));
             }
         });
+    }
+
+    private static Function<Option[], CompletionStage<Optional<Document>>> update(
+            StoreWriter<Document> writer, String key, UnaryOperator<Optional<Document>> change) {
+        return options -> writer.update(key, change, options)
+                .start()
+                .exceptionallyCompose(failure -> asFailureOfKey(writer.store, key, Failures.unwrap(failure)));
     }
 
     /**
