@@ -28,7 +28,7 @@ public final class Redacted extends RuntimeException {
 
     /** The classes of this library that decode values, and quote none in the exceptions that they create. */
     private static final Pattern SAFE_SOURCES = Pattern.compile("io\\.dynamo\\.(api\\.document\\.TreeDecoder"
-            + "|internal\\.operation\\.TypedReadResult|json\\.(Annotations|Declarations|ListEdit|Refusals)"
+            + "|internal\\.operation\\.TypedReadResult|json\\.internal\\.\\w+\\.(Annotations|Declarations|ListEdit|Refusals)"
             + "|spring\\.(AttributeCodec|BoundedObjectStream))(\\$.*)?");
 
     private Redacted(Throwable failure, @Nullable Throwable cause) {

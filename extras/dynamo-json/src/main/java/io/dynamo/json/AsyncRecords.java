@@ -1,5 +1,6 @@
 package io.dynamo.json;
 
+import io.dynamo.json.internal.mapping.RecordMapper;
 import io.dynamo.api.AsyncStore;
 import io.dynamo.api.Option;
 import io.dynamo.api.RequestOptions;

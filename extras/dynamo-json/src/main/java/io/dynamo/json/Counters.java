@@ -1,5 +1,6 @@
 package io.dynamo.json;
 
+import io.dynamo.json.internal.mapping.CounterRecord;
 import io.dynamo.api.Dynamo;
 import io.dynamo.api.Option;
 import io.dynamo.api.RequestOptions;
@@ -26,7 +27,7 @@ import java.util.stream.Stream;
  * exceptions. Reading or incrementing a key that holds another kind of record throws {@link IllegalStateException}.
  */
 public final class Counters {
-    record Counter(@Sum long count) {}
+    record Counter(@Sum long count) implements CounterRecord {}
 
     private static final int SAMPLE_KEYS = 16;
     // The stores that open() has found to hold no other records, so that each store is sampled only once.

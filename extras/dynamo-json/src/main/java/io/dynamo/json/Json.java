@@ -1,72 +1,14 @@
 package io.dynamo.json;
 
+import io.dynamo.json.internal.jackson.JsonCodec;
+import io.dynamo.json.internal.mapping.StoredForm;
 import io.dynamo.api.Codec;
 import io.dynamo.api.document.Document;
 import io.dynamo.internal.Dependency;
-import io.dynamo.internal.operation.MeasuringCodec;
-import java.nio.charset.StandardCharsets;
 import java.util.Objects;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.MissingNode;
 
 /** Converts values and documents to JSON. */
 public final class Json {
-    /** Caches a codec per class. It is nested, so that Jackson is initialized only after its version was checked. */
-    private static final class Codecs extends ClassValue<Codec<?>> {
-        static final Codecs ALL = new Codecs();
-        private static final JsonMapper ANNOTATED = Jackson.builder()
-                .annotationIntrospector(new Annotations())
-                .addModule(StrictNumbers.module(/* isCodec= */ true))
-                .build();
-
-        @Override
-        protected Codec<?> computeValue(Class<?> type) {
-            Declarations.check(ANNOTATED, type);
-            return new OfType(type);
-        }
-
-        private record OfType(Class<?> type) implements MeasuringCodec<Object> {
-            @Override
-            public boolean exceeds(Object value, int bytes) {
-                return LengthCounter.exceeds(ANNOTATED, value, bytes);
-            }
-
-            @Override
-            public byte[] encode(Object value) {
-                return Codecs.encode(type, Objects.requireNonNull(value, "value"));
-            }
-
-            @Override
-            public Object decode(byte[] bytes) {
-                try {
-                    return ANNOTATED.readValue(Objects.requireNonNull(bytes, "bytes"), type);
-                } catch (JacksonException e) {
-                    throw Refusals.unreadable(type.getSimpleName(), e);
-                }
-            }
-        }
-
-        /** Encodes a value, and throws if decoding the result would not give the same value back. */
-        private static byte[] encode(Class<?> type, Object value) {
-            try {
-                byte[] bytes = write(type, value);
-                Object read = ANNOTATED.readValue(bytes, type);
-                String text = new String(bytes, StandardCharsets.UTF_8);
-                String again = new String(write(type, read), StandardCharsets.UTF_8);
-                Inventory.check(ANNOTATED, type, value, read, field -> false);
-                Refusals.checkReadBack(text.equals(again), type.getSimpleName(), Refusals.NOT_SHOWN);
-                return bytes;
-            } catch (JacksonException e) {
-                throw Refusals.unstorable(type.getSimpleName(), e);
-            }
-        }
-
-        private static byte[] write(Class<?> type, Object value) {
-            return ANNOTATED.writeValueAsBytes(Jackson.tree(ANNOTATED, ANNOTATED.constructType(type), value));
-        }
-    }
-
     private Json() {}
 
     /**
@@ -89,7 +31,7 @@ public final class Json {
     @SuppressWarnings("unchecked") // it decodes this type
     public static <V> Codec<V> codec(Class<V> type) {
         Dependency.JACKSON.check(Json.class);
-        return (Codec<V>) Codecs.ALL.get(Objects.requireNonNull(type, "type"));
+        return (Codec<V>) JsonCodec.of(Objects.requireNonNull(type, "type"));
     }
 
     /**
@@ -100,6 +42,6 @@ public final class Json {
      */
     public static String of(Document document) {
         Dependency.JACKSON.check(Json.class);
-        return Jackson.text(StoredForm.read(document.node(""), MissingNode.getInstance()));
+        return StoredForm.json(document);
     }
 }

@@ -1,5 +1,6 @@
 package io.dynamo.json;
 
+import io.dynamo.json.internal.mapping.RecordMapper;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Dynamo;
 import io.dynamo.api.DynamoException;

@@ -1,5 +1,7 @@
 package io.dynamo.json;
 
+import io.dynamo.json.internal.jackson.Members;
+import java.net.URL;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
@@ -397,7 +399,7 @@ class ExistingClassesTest {
 
     static Stream<Arguments> refused() {
         return Stream.of(
-                arguments(new Order(), "Infinite recursion"),
+                arguments(new Order(), "contains itself"),
                 arguments(fill(new AnnotatedFilter()), "posts"),
                 arguments(fill(new AnnotatedFlag()), "active"),
                 arguments(fill(new AnnotatedDate()), "birthday"),
@@ -498,7 +500,7 @@ class ExistingClassesTest {
     }
 
     private static List<Field> stateOf(Object bean) {
-        return Shapes.allFields(bean.getClass())
+        return Members.allFields(bean.getClass())
                 .filter(field -> (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0)
                 .filter(Field::trySetAccessible)
                 .toList();

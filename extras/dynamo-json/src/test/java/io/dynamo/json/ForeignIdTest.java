@@ -3,6 +3,7 @@ package io.dynamo.json;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dynamo.json.internal.mapping.MappingAccess;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -60,13 +61,13 @@ class ForeignIdTest {
     @ParameterizedTest
     @ValueSource(classes = {OnComponent.class, OnField.class, OnAccessor.class, OnParameter.class})
     void foreignId_onListElements_isRefused(Class<? extends Record> type) {
-        assertThatThrownBy(() -> Shapes.of(type))
+        assertThatThrownBy(() -> MappingAccess.check(type))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContainingAll(type.getSimpleName() + ".lines", "ForeignIdTest", "@io.dynamo.json.Id");
     }
 
     @Test
     void foreignId_besideOurs_orWhereOursHasNoEffect_isAllowed() {
-        assertThatCode(() -> Shapes.of(Allowed.class)).doesNotThrowAnyException();
+        assertThatCode(() -> MappingAccess.check(Allowed.class)).doesNotThrowAnyException();
     }
 }

@@ -3,6 +3,7 @@ package io.dynamo.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dynamo.json.internal.mapping.MappingAccess;
 import io.dynamo.api.Dynamo;
 import io.dynamo.api.Option;
 import io.dynamo.testkit.internal.SimulationProfile;
@@ -52,7 +53,7 @@ class KotlinRecordsTest {
 
     @Test
     void sum_onAFieldOfAnOrdinaryClass_isRefused() {
-        assertThatThrownBy(() -> Shapes.of(Owner.class)).hasMessageContainingAll("Purse.coins has @Sum", "@JvmRecord");
+        assertThatThrownBy(() -> MappingAccess.check(Owner.class)).hasMessageContainingAll("Purse.coins has @Sum", "@JvmRecord");
     }
 
     @Test

@@ -1,9 +1,11 @@
 package io.dynamo.json;
 
+import io.dynamo.json.internal.jackson.Jackson;
 import static io.dynamo.json.Writers.merge;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import io.dynamo.json.internal.mapping.MappingAccess;
 import io.dynamo.api.document.Document;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -116,7 +118,7 @@ class ListClassChangeTest {
     /** An array is undeclared if it was a field of an element that has been converted to another form. */
     @Test
     void conversions_ofAnUndeclaredArray_keepEveryInsert_andDoubleNoSum() {
-        String array = StoredForm.undeclaredText(Jackson.MAPPER.valueToTree(List.of(plain("a"), plain("b"))));
+        String array = MappingAccess.undeclaredText(Jackson.MAPPER.valueToTree(List.of(plain("a"), plain("b"))));
         Document stored = writers.stamp(Document.EMPTY.set("/all", array));
         for (Record list : LISTS) {
             Document merged = merge(add(stored, WHOLE, "x"), merge(add(stored, list, "y"), add(stored, list, "z")));
@@ -203,11 +205,11 @@ class ListClassChangeTest {
     }
 
     private static Record owner(Document stored) {
-        if (!StoredList.isList(stored.node("/all"))) {
-            return StoredForm.isSet(stored.node("/all")) ? SET : WHOLE;
+        if (!MappingAccess.isList(stored, "/all")) {
+            return MappingAccess.isSet(stored, "/all") ? SET : WHOLE;
         }
         return LISTS.get(Arrays.asList(null, "id", "code")
-                .indexOf(StoredList.of(stored.node("/all")).id()));
+                .indexOf(MappingAccess.idOfList(stored, "/all")));
     }
 
     private void assertHas(Document stored, String... ids) {

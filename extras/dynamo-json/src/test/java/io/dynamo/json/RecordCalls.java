@@ -1,5 +1,6 @@
 package io.dynamo.json;
 
+import io.dynamo.json.internal.mapping.RecordMapper;
 import static io.dynamo.json.FieldType.MISSING;
 
 import io.dynamo.api.WriteId;

@@ -1,7 +1,9 @@
 package io.dynamo.json;
 
+import io.dynamo.json.internal.jackson.Jackson;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dynamo.json.internal.mapping.MappingAccess;
 import io.dynamo.json.FieldType.Counter;
 import io.dynamo.json.FieldType.ListOf;
 import io.dynamo.json.FieldType.ListWithIds;
@@ -210,7 +212,7 @@ final class RecordClasses {
 
     /** Goes through text, so that equal numbers have nodes of the same class. */
     static JsonNode toJson(Object value) {
-        return StoredForm.parse(Jackson.text(Jackson.MAPPER.valueToTree(value)));
+        return MappingAccess.parse(Jackson.text(Jackson.MAPPER.valueToTree(value)));
     }
 
     private static IntFunction<Object> oneOf(Object... values) {

@@ -1,9 +1,11 @@
 package io.dynamo.json;
 
+import io.dynamo.json.internal.mapping.RecordMapper;
 import static io.dynamo.json.Player.inPlace;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.dynamo.json.internal.mapping.MappingAccess;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.dynamo.api.DynamoConfig;
@@ -42,8 +44,8 @@ class RecordConversionTest {
     void storedText_thatIsNotOneValue_isReadAsAString(String text) {
         RecordMapper<User> mapper = Writers.mapperOf(new User(false, "", Set.of(), Map.of()));
         Document stored = Document.EMPTY
-                .set("/tags", StoredForm.SET)
-                .set(Document.path("/tags", text), StoredForm.ELEMENT)
+                .set("/tags", MappingAccess.SET)
+                .set(Document.path("/tags", text), MappingAccess.ELEMENT)
                 .set("/name", text)
                 .set(Document.path("/notes", text), text);
 

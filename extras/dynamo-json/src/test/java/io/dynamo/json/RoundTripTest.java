@@ -1,5 +1,6 @@
 package io.dynamo.json;
 
+import io.dynamo.json.internal.mapping.RecordMapper;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -234,7 +235,7 @@ class RoundTripTest {
                 Arguments.of(User.class, new Admin(), "Admin"),
                 Arguments.of(User.class, new Guest(), "Guest"),
                 Arguments.of(Team.class, new Team(List.of(new Admin())), "Team.users"),
-                Arguments.of(Escaped.class, new Escaped("&"), "Escaped = (not shown)"));
+                Arguments.of(Escaped.class, new Escaped("&"), "Escaped.text = (not shown)"));
     }
 
     @ParameterizedTest(name = "{1}")

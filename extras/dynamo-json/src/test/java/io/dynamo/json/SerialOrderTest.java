@@ -1,5 +1,6 @@
 package io.dynamo.json;
 
+import io.dynamo.json.internal.jackson.Jackson;
 import static io.dynamo.json.FieldType.MISSING;
 import static org.assertj.core.api.Assertions.assertThat;
 

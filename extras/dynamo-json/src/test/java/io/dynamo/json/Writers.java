@@ -1,5 +1,6 @@
 package io.dynamo.json;
 
+import io.dynamo.json.internal.mapping.RecordMapper;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.document.Document;
 import java.util.Optional;

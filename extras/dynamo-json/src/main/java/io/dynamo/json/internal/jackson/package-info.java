@@ -1,0 +1,8 @@
+/**
+ * Converts between objects and JSON with Jackson, and checks that nothing is lost on the way. It knows no documents. Of the
+ * public package, it uses only the annotations.
+ */
+@NullMarked
+package io.dynamo.json.internal.jackson;
+
+import org.jspecify.annotations.NullMarked;
