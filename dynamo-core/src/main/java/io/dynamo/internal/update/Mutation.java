@@ -86,7 +86,7 @@ final class Mutation<V> {
         Optional<Document> cleared = current.history().map(Document::clear);
         Optional<V> value = DecodedRead.withDocument(
                 returned, document -> stamp(cleared.map(document::after).orElse(document), id));
-        byte[] bytes = value.map(present -> writer.store.encode(key, present)).orElse(null);
+        byte[] bytes = value.map(present -> encode(present, current)).orElse(null);
         // A document without a root reads as a missing key, so it is stored as a delete, unless its codec wraps it.
         boolean isRootless = bytes != null
                 && Document.isEncoded(bytes)
@@ -111,6 +111,13 @@ final class Mutation<V> {
                 /* isByKey= */ encoded == null && writer.isLastWriteWins(),
                 isRemoval);
         return new Result<>(value, encoded, new Changes(before.read(), write, dot), /* isNoOp= */ false);
+    }
+
+    private byte[] encode(V value, DecodedRead<V> current) {
+        byte[] bytes = writer.store.encode(key, value);
+        return writer.store.codec() instanceof PreservingCodec<V> codec
+                ? codec.preserve(current.siblings().values().stream().map(sibling -> sibling.bytes()).toList(), bytes)
+                : bytes;
     }
 
     private Document stamp(Document document, WriteId id) {

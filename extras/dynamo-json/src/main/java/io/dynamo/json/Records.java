@@ -56,7 +56,7 @@ import java.util.stream.Stream;
  * <p>This class is thread-safe, and has the same limits and exceptions as {@link Store}. In addition, a read throws
  * {@link ValueException} if the stored value cannot be mapped to the record class, or if a record's constructor rejects
  * it. {@link ValueException#values()} then holds the stored fields as JSON. A {@link #put} repairs a record that a
- * constructor rejects. To replace any other unreadable record, delete it first.
+ * constructor rejects. Any other unreadable record is intact: read it with the class that has stored it.
  *
  * <p>An update or put throws {@link IllegalStateException} if it changes a list that was stored under another
  * declaration, that is, before an {@link Id} or {@link Whole} annotation was added, moved or removed.
@@ -169,7 +169,7 @@ public final class Records<R extends Record> {
      * concurrent changes.
      *
      * @throws ValueException if the stored record has an unknown enum constant or subtype, or a field of another type.
-     *     Another release may have written it; to replace it, delete it first
+     *     Another release may have written it. Only a delete discards it
      * @throws QuorumException if too few replicas respond in time, or no primary replica responds; see
      *     {@link Store#delete(String, Option...)}
      * @throws io.dynamo.api.LimitExceededException if the write would exceed the store's limit on siblings or bytes per

@@ -7,9 +7,9 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Sets the name under which a record component is stored. Use it when you rename a component, so that the old and the
- * new class read and write the same data. It is refused on an enum constant, and on a field of an ordinary class,
- * which can use {@code JsonProperty} instead.
+ * Sets the name under which a record component or an enum constant is stored. Use it when you rename one, so that the old
+ * and the new class read and write the same data. It is refused on a field of an ordinary class, which can use
+ * {@code JsonProperty} instead.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -1,5 +1,7 @@
 package io.dynamo.json;
 
+import java.util.Locale;
+import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
@@ -93,7 +95,23 @@ class ChangedTypeTest {
 
     record AsUuid(UUID value) {}
 
-    static Stream<Arguments> lossyNumbers() {
+    record AsInts(int[] value) {}
+
+    record AsFloats(float[] value) {}
+
+    record AsDoubles(double[] value) {}
+
+    record AsState(Thread.State value) {}
+
+    record AsDuration(Duration value) {}
+
+    record AsLocaleKeys(Map<Locale, Integer> value) {}
+
+    record AsUuidKeys(Map<UUID, Integer> value) {}
+
+    record AsSet(Set<Integer> value) {}
+
+    static Stream<Arguments> lossy() {
         return Stream.of(
                 arguments(new AsByte((byte) 0), "200"),
                 arguments(new AsShort((short) 0), "40000"),
@@ -125,32 +143,51 @@ class ChangedTypeTest {
                 arguments(new AsKeys(null), "{'007':1,'7':2}"),
                 arguments(new AsDoubleKeys(null), "{'007':1,'7':2}"),
                 arguments(new AsDoubleKeys(null), "{'1.10':1,'1.1':2}"),
-                arguments(new AsByteKeys(null), "{'200':1}"));
-    }
-
-    static Stream<Arguments> lossyTexts() {
-        return Stream.of(
-                arguments(new AsFlag(null), "'TRUE'"),
+                arguments(new AsByteKeys(null), "{'200':1}"),
+                arguments(new AsInt(0), "null"),
+                arguments(new AsDouble(0), "null"),
+                arguments(new AsInts(null), "[1,null]"),
+                arguments(new AsInts(null), "['007']"),
+                arguments(new AsFloats(null), "[0.123456789012]"),
+                arguments(new AsDoubles(null), "[9007199254740993]"),
+                arguments(new AsFlag(null), "5"),
+                arguments(new AsState(null), "1"),
+                arguments(new AsState(null), "'1'"),
+                arguments(new AsInstant(null), "1767225600000"),
+                arguments(new AsInstant(null), "1.7672256E12"),
+                arguments(new AsDuration(null), "30000"),
+                arguments(new AsDay(null), "20454"),
                 arguments(new AsDay(null), "'2026-01-01T10:30:00'"),
                 arguments(new AsDay(null), "''"),
                 arguments(new AsLocal(null), "'2026-01-01T10:30:00Z'"),
                 arguments(new AsInstant(null), "'2026-01-01T10:30:00+02:00'"),
                 arguments(new AsZoned(null), "1790000000"),
                 arguments(new AsDate(null), "'2026-01-01T10:30:00.000000001Z'"),
+                arguments(new AsLocaleKeys(null), "{'sr@latin':1}"),
+                arguments(new AsLocaleKeys(null), "{'en_GB':1,'en-GB':2}"),
+                arguments(new AsUuidKeys(null), "{'1-1-1-1-1':1}"),
+                arguments(new AsUuidKeys(null), "{'0000000a-0000-0000-0000-000000000000':1,'0000000A-0000-0000-0000-000000000000':2}"));
+    }
+
+    static Stream<Arguments> lossyInRecords() {
+        return Stream.of(
+                arguments(new AsFlag(null), "'TRUE'"),
+                arguments(new AsDate(null), "1790000000"),
                 arguments(new AsUuid(null), "'AAAAAAAAAAAAAAAAAAAAAA=='"));
     }
 
     @ParameterizedTest
-    @MethodSource({"lossyNumbers", "lossyTexts"})
+    @MethodSource({"lossy", "lossyInRecords"})
     void records_valueThatWouldChange_isUnreadable(Record newer, String stored) {
         assertThatThrownBy(() -> read(newer, stored))
                 .isInstanceOf(ValueException.class)
-                .hasMessageContaining("/value does not match its type");
+                .hasMessageContainingAll("/value does not match its type", "undo")
+                .hasMessageNotContaining("delete");
     }
 
     @ParameterizedTest
-    @MethodSource("lossyNumbers")
-    void codec_numberThatWouldChange_isUnreadable(Record newer, String stored) {
+    @MethodSource("lossy")
+    void codec_valueThatWouldChange_isUnreadable(Record newer, String stored) {
         assertThatThrownBy(() -> decode(newer, stored)).isInstanceOf(JacksonException.class);
     }
 
@@ -198,6 +235,21 @@ class ChangedTypeTest {
     @Test
     void codec_timeInTheFormOfAnotherLanguage_isRead() {
         assertThat(decode(new AsInstant(null), "'1970-01-01T00:00:00+00:00'")).isEqualTo(new AsInstant(Instant.EPOCH));
+        assertThat(decode(new AsInstant(null), "1.000000000")).isEqualTo(new AsInstant(Instant.ofEpochSecond(1)));
+        assertThat(decode(new AsDay(null), "[1970,1,1]")).isEqualTo(new AsDay(LocalDate.EPOCH));
+        assertThat(decode(new AsDate(null), "5")).isEqualTo(new AsDate(new Date(5)));
+        assertThat(decode(new AsDuration(null), "'PT90M'")).isEqualTo(new AsDuration(Duration.ofMinutes(90)));
+        assertThat(decode(new AsFlag(null), "1")).isEqualTo(new AsFlag(true));
+    }
+
+    @Test
+    void codec_listWithDuplicates_isNotReadAsASet() {
+        assertThatThrownBy(() -> decode(new AsSet(null), "[1,1]")).isInstanceOf(JacksonException.class);
+    }
+
+    @Test
+    void codec_missingNumber_isZero() {
+        assertThat(Json.codec(AsInt.class).decode("{}".getBytes(StandardCharsets.UTF_8))).isEqualTo(new AsInt(0));
     }
 
     @Test

@@ -173,7 +173,7 @@ class RejectedRecordTest {
 
             assertThatThrownBy(() -> writers.put(stored, NEW, VALID))
                     .isInstanceOf(ValueException.class)
-                    .hasMessageContainingAll("another release", "delete it first")
+                    .hasMessageContainingAll("undo", "the release that has stored it")
                     .hasMessageNotContainingAny("secret", "@Whole");
         }
     }

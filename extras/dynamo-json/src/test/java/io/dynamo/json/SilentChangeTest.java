@@ -55,7 +55,7 @@ class SilentChangeTest {
     }
 
     enum Level {
-        @StoredAs("LOW")
+        @Whole
         BASIC
     }
 
@@ -110,8 +110,8 @@ class SilentChangeTest {
         record Declared(@Whole Listed value) {}
         return Stream.of(
                 arguments(new Nested(null), "email has @StoredAs"),
-                arguments(new Constant(null), "BASIC has @StoredAs"),
-                arguments(new Key(null), "BASIC has @StoredAs"),
+                arguments(new Constant(null), "BASIC has @Whole"),
+                arguments(new Key(null), "BASIC has @Whole"),
                 arguments(new Box(null), "part has @Whole"),
                 arguments(new Conversion(null), "text has @StoredAs"),
                 arguments(new Sealed(null), "both stored as 'Completed'"),

@@ -34,10 +34,10 @@ final class ListBugs {
                     .in(
                             "ListEdit",
                             "item.position().compareTo(positions[i]) != 0",
-                            "item.position().compareTo(positions[i]) != 0 || id != null && !reader.apply(node).equals(after.get(i))")
+                            "item.position().compareTo(positions[i]) != 0 || id != null && after.get(i).isObject()")
                     .failsTest("ConcurrentListsTest", "laterEdit_doesNotUndoAMove"),
             named("concurrent inserts into one gap of a list get the same positions")
-                    .in("json/Position", "name.hashCode()", "0")
-                    .in("json/Position", "names.subList(start, end).hashCode()", "0")
+                    .in("mapping/Position", "name.hashCode()", "0")
+                    .in("mapping/Position", "names.subList(start, end).hashCode()", "0")
                     .failsTest("ConcurrentListsTest", "insertsIntoOneGap_doNotInterleave"));
 }

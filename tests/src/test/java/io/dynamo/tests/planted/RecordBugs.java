@@ -13,7 +13,7 @@ final class RecordBugs {
 
     static final List<PlantedBug> ALL = List.of(
             named("an edit of a record survives its delete")
-                    .in("RecordMapper", "type == Counters.Counter.class || !edit.changed.exists()", "true")
+                    .in("mapping/Edit", "CounterRecord.class.isAssignableFrom(type) || !changed.exists()", "true")
                     .failsTest("RecordRulesTest", "editBesideADelete_leavesNoRecord"),
             named("a delete of a record does not wait for other regions")
                     .in("WriteRequest", "if (plan.awaitsAll()) {", "if (false) {")
@@ -24,24 +24,26 @@ final class RecordBugs {
                     .breaks("I1")
                     .inProfile("healing"),
             named("an add to a counter loses to a delete")
-                    .in("RecordMapper", "type == Counters.Counter.class || ", "")
+                    .in("mapping/Edit", "CounterRecord.class.isAssignableFrom(type) || ", "")
                     .breaks("I1", "I6")
                     .failsTest("RecordRulesTest", "addBesideADelete_staysInACounter"),
             named("an addition to a collection of a record loses to its removal")
-                    .in("json/Edit", "hasAdded && collection.value() != null", "false")
+                    .in("mapping/Edit", "hasAdded && collection.hasValue()", "false")
                     .failsTest("RecordRulesTest", "additionBesideTheRemovalOfItsSet_stays"),
             named("equal inserts into a list of a record count once")
                     .in("ListEdit", "edit.tag()", "\"\"")
                     .failsTest("RecordRulesTest", "equalAppends_allCount"),
             named("a put of a record increments a sum")
-                    .in("json/Shape", "if (edit.isPut) {", "if (false) {")
+                    .in("mapping/Shape", "if (edit.isPut) {", "if (false) {")
                     .breaks("I3")
                     .failsTest("RecordRulesTest", "equalPuts_setASumOnce"),
             named("a put of a record clears it first")
                     .in(
-                            "RecordMapper",
-                            "return Optional.of(write(",
-                            "edit.root().children().forEach(edit::remove); before = MissingNode.getInstance(); return Optional.of(write(")
+                            "RecordWriter",
+                            "        JsonNode before;\n",
+                            "JsonNode before; edit.root().children().forEach(edit::remove);"
+                                    + " if (edit.isPut) return corrections.write(key, edit, tools.jackson.databind.node.MissingNode.getInstance(),"
+                                    + " fullJson(exact, after)).document().markPut(undeclared(edit));")
                     .breaks("I1", "RECORD")
                     .failsTest("RecordPutTest", "put_ofAnOlderClass_keepsNewerFields"));
 }

@@ -85,7 +85,7 @@ class RecordPutTest {
 
         assertThatThrownBy(() -> players("a").put("k", ALICE))
                 .isInstanceOf(ValueException.class)
-                .hasMessageContaining("delete it first");
+                .hasMessageContaining("the data is intact");
         var result = catchThrowableOfType(
                 BulkWriteException.class,
                 () -> players("a").putAll(Stream.of("j", "k", "l").map(key -> Map.entry(key, ALICE))));
@@ -94,7 +94,7 @@ class RecordPutTest {
         assertThat(result.failures()).containsOnlyKeys("k");
         assertThat(result.failures().get("k"))
                 .isInstanceOf(ValueException.class)
-                .hasMessageContaining("delete it first");
+                .hasMessageContaining("the data is intact");
         assertThat(bytes().get("k").siblings()).containsExactly(newer);
 
         players("a").delete("k");

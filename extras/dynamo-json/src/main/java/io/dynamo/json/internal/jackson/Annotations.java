@@ -1,5 +1,6 @@
 package io.dynamo.json.internal.jackson;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.dynamo.json.StoredAs;
 import com.fasterxml.jackson.annotation.JacksonAnnotation;
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
@@ -136,6 +137,25 @@ class Annotations extends JacksonAnnotationIntrospector {
                 .anyMatch(kind -> field.hasAnnotation(kind) && _findAnnotation(field, kind) != null);
     }
 
+    /** Reports unknown fields to {@link UnknownFields} even if a class declares that it ignores them, as Jackson does anyway. */
+    @Override
+    public JsonIgnoreProperties.Value findPropertyIgnoralByName(MapperConfig<?> config, Annotated element) {
+        return super.findPropertyIgnoralByName(config, element).withoutIgnoreUnknown();
+    }
+
+    @Override
+    public String[] findEnumValues(MapperConfig<?> config, AnnotatedClass type, Enum<?>[] values, String[] names) {
+        return withStoredNames(values, super.findEnumValues(config, type, values, names));
+    }
+
+    private static String[] withStoredNames(Enum<?>[] values, String[] names) {
+        for (int i = 0; i < values.length; i++) {
+            StoredAs renamed = Members.fieldOf(values[i]).getAnnotation(StoredAs.class);
+            names[i] = renamed == null ? names[i] : renamed.value();
+        }
+        return names;
+    }
+
     /** Only carries the annotation that is applied to sealed types. */
     @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)
     private interface Named {}
@@ -158,7 +178,7 @@ class Annotations extends JacksonAnnotationIntrospector {
 
         @Override
         public String[] findEnumValues(MapperConfig<?> config, AnnotatedClass type, Enum<?>[] values, String[] names) {
-            return names;
+            return withStoredNames(values, names);
         }
     }
 }

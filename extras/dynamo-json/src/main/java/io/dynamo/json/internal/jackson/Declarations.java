@@ -1,5 +1,7 @@
 package io.dynamo.json.internal.jackson;
 
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 import io.dynamo.json.Id;
 import io.dynamo.json.StoredAs;
 import io.dynamo.json.Sum;
@@ -37,7 +39,8 @@ public record Declarations(SerializationContext context, Set<String> visited) {
             for (var kind : isCodec
                     ? List.of(StoredAs.class, Whole.class)
                     : List.of(StoredAs.class, Whole.class, Sum.class, Id.class)) {
-                refuseIf(field.isAnnotationPresent(kind), field, kind, "(in Kotlin, a @JvmRecord class)");
+                boolean applies = kind == StoredAs.class && field.isEnumConstant();
+                refuseIf(field.isAnnotationPresent(kind) && !applies, field, kind, "(in Kotlin, a @JvmRecord class)");
             }
         }
     }
@@ -73,11 +76,34 @@ public record Declarations(SerializationContext context, Set<String> visited) {
         boolean isCodec = !(annotations instanceof Annotations.OfRecords);
         Members.allFields(type.getRawClass()).forEach(field -> {
             checkField(field, isCodec);
-            StoredAs name = field.getAnnotation(StoredAs.class);
+            StoredAs name = field.isEnumConstant() ? null : field.getAnnotation(StoredAs.class);
             refuseIf(name != null && !names.contains(name.value()), field, StoredAs.class, "that stores it by name");
             refuseIf(!isCodec && !mayMerge && field.isAnnotationPresent(Sum.class), field, Sum.class, "outside @Whole");
         });
+        if (type.getRawClass().isEnum()) {
+            checkConstants(type.getRawClass());
+        }
         visitSubtypes(type);
+    }
+
+    /** Refuses a {@link StoredAs} that is ambiguous, or that a conversion such as {@code JsonValue} overrides. */
+    private void checkConstants(Class<?> type) {
+        List<Field> constants = Stream.of(type.getEnumConstants()).map(each -> Members.fieldOf((Enum<?>) each)).toList();
+        for (int i = 0; i < constants.size(); i++) {
+            Field constant = constants.get(i);
+            if (constant.isAnnotationPresent(StoredAs.class)) {
+                String name = Members.storedName(constant);
+                boolean isAmbiguous = name.isBlank()
+                        || constants.stream().filter(each -> Members.storedName(each).equals(name)).count() > 1;
+                if (isAmbiguous) {
+                    throw new IllegalArgumentException(type.getSimpleName() + "." + constant.getName() + " is stored as '"
+                            + name + "'; allowed: a name that no other constant uses");
+                }
+                JsonMapper mapper = context.getAnnotationIntrospector() instanceof Annotations.OfRecords ? Jackson.MAPPER : JsonCodec.MAPPER;
+                JsonNode written = mapper.valueToTree(type.getEnumConstants()[i]);
+                refuseIf(!written.isString() || !written.asString().equals(name), constant, StoredAs.class, "or a constant, without a conversion");
+            }
+        }
     }
 
     private void visitSubtypes(JavaType type) {

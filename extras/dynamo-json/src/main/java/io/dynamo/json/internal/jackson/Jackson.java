@@ -1,5 +1,6 @@
 package io.dynamo.json.internal.jackson;
 
+import java.util.IllformedLocaleException;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -58,7 +59,7 @@ public final class Jackson {
     public static final JsonMapper MAPPER = builder()
             .annotationIntrospector(new Annotations.OfRecords())
             .addModule(new SimpleModule("added fields").setDeserializerModifier(new AddedFields()))
-            .addModule(StrictNumbers.module(/* isCodec= */ false))
+            .addModule(StrictReaders.module(/* isCodec= */ false))
             // Sets are stored sorted. Reading them into a LinkedHashSet keeps that order, so the next sort is fast.
             .addModule(new SimpleModule("ordered sets").addAbstractTypeMapping(Set.class, LinkedHashSet.class))
             .build();
@@ -92,6 +93,7 @@ public final class Jackson {
                         .setDeserializerModifier(new Singletons())
                         .addKeySerializer(Locale.class, new LocaleKeyWriter())
                         .addKeyDeserializer(Locale.class, new LocaleKeyReader()))
+                .addHandler(UnknownFields.HANDLER)
                 // By default, Jackson neither writes a field without a getter nor reads a final one.
                 .changeDefaultVisibility(visible -> visible.withFieldVisibility(Visibility.ANY))
                 .enable(MapperFeature.ALLOW_FINAL_FIELDS_AS_MUTATORS)
@@ -157,7 +159,7 @@ public final class Jackson {
         if (key instanceof String text) {
             return text.length() <= LOSSLESS_NAME_MAX ? text : null;
         } else if (key instanceof Enum<?> constant) {
-            return isLossless(constant.getDeclaringClass(), key) ? constant.name() : null;
+            return isLossless(constant.getDeclaringClass(), key) ? Layout.of(constant).constantName(constant) : null;
         }
         boolean isPrinted = key instanceof Integer || key instanceof Long || key instanceof UUID || key instanceof LocalDate;
         return key != null && isPrinted && isLossless(key.getClass(), key) ? key.toString() : null;
@@ -223,8 +225,13 @@ public final class Jackson {
 
     private static final class LocaleKeyReader extends KeyDeserializer {
         @Override
-        public Locale deserializeKey(String key, DeserializationContext context) {
-            return Locale.forLanguageTag(key.replace('_', '-'));
+        public Object deserializeKey(String key, DeserializationContext context) {
+            try {
+                // Unlike forLanguageTag, the builder does not drop what it cannot parse.
+                return new Locale.Builder().setLanguageTag(key.replace('_', '-')).build();
+            } catch (IllformedLocaleException e) {
+                return context.reportInputMismatch(Locale.class, "a stored key is not a language tag");
+            }
         }
     }
 

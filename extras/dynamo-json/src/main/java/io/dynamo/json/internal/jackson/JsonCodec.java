@@ -1,5 +1,8 @@
 package io.dynamo.json.internal.jackson;
 
+import java.nio.ByteBuffer;
+import java.util.List;
+import io.dynamo.internal.update.PreservingCodec;
 import io.dynamo.internal.operation.MeasuringCodec;
 import java.util.Arrays;
 import java.util.Objects;
@@ -10,10 +13,10 @@ import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Encodes the values of one class as JSON, and refuses a value that would be read back differently. */
-public final class JsonCodec implements MeasuringCodec<Object> {
-    private static final JsonMapper MAPPER = Jackson.builder()
+public final class JsonCodec implements MeasuringCodec<Object>, PreservingCodec<Object> {
+    static final JsonMapper MAPPER = Jackson.builder()
             .annotationIntrospector(new Annotations())
-            .addModule(StrictNumbers.module(/* isCodec= */ true))
+            .addModule(StrictReaders.module(/* isCodec= */ true))
             .build();
 
     private static final ClassValue<JsonCodec> ALL = new ClassValue<>() {
@@ -56,6 +59,26 @@ public final class JsonCodec implements MeasuringCodec<Object> {
         } catch (JacksonException e) {
             throw Refusals.unstorable(name, e);
         }
+    }
+
+    /** Siblings must agree on their unknown fields, because the reconciler has not seen those. */
+    @Override
+    public byte[] preserve(List<ByteBuffer> siblings, byte[] updated) {
+        byte[] preserved = null;
+        for (ByteBuffer sibling : siblings) {
+            byte[] stored = new byte[sibling.remaining()];
+            sibling.duplicate().get(stored);
+            try {
+                byte[] kept = UnknownFields.keep(MAPPER, type, name, stored, updated);
+                if (kept != null && preserved != null && !Arrays.equals(kept, preserved)) {
+                    throw Refusals.erasesUnknown(name, "in which concurrent values differ");
+                }
+                preserved = kept == null ? preserved : kept;
+            } catch (JacksonException e) {
+                throw Refusals.unstorable(name, e);
+            }
+        }
+        return preserved == null ? updated : preserved;
     }
 
     private byte[] write(@Nullable Object value) {

@@ -117,12 +117,18 @@ public final class Layout {
     final List<Part> parts;
 
     private final Class<?> type;
+    private final List<String> constantNames;
     private volatile @Nullable Constructor<?> constructor;
 
     private Layout(Class<?> type) {
         this.type = type;
         this.kind = kindOf(type);
-        this.isWhole = Members.isWhole(type);
+        // A constant with a body has a class of its own.
+        Class<?> declared = Enum.class.isAssignableFrom(type) && !type.isEnum() ? type.getSuperclass() : type;
+        this.isWhole = Members.isWhole(declared);
+        this.constantNames = declared.isEnum()
+                ? Stream.of(declared.getEnumConstants()).map(each -> Members.storedName(Members.fieldOf((Enum<?>) each))).toList()
+                : List.of();
         Class<?> base = type;
         while (!Members.isPlatform(base)) {
             base = base.getSuperclass();
@@ -152,6 +158,11 @@ public final class Layout {
             values[i] = Members.read(parts.get(i).field, owner);
         }
         return values;
+    }
+
+    /** Returns the name under which {@code Records} stores a constant of this class. */
+    String constantName(Enum<?> constant) {
+        return constantNames.get(constant.ordinal());
     }
 
     public String fieldName(int index) {

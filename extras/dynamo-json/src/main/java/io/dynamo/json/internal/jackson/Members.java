@@ -22,10 +22,18 @@ public final class Members {
 
     /** Returns the field that holds a component. Java and Kotlin both put annotations there. */
     public static Field fieldOf(RecordComponent component) {
+        return field(component.getDeclaringRecord(), component.getName());
+    }
+
+    static Field fieldOf(Enum<?> constant) {
+        return field(constant.getDeclaringClass(), constant.name());
+    }
+
+    private static Field field(Class<?> owner, String name) {
         try {
-            return component.getDeclaringRecord().getDeclaredField(component.getName());
+            return owner.getDeclaredField(name);
         } catch (NoSuchFieldException e) {
-            throw new IllegalStateException("the record component " + component + " has no field", e);
+            throw new IllegalStateException(owner.getName() + " has no field " + name, e);
         }
     }
 

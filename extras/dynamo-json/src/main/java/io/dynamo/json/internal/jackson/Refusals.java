@@ -81,6 +81,16 @@ public final class Refusals {
                         + " levels of JSON in all. Store the parts under separate keys, and mark a back reference with @JsonBackReference");
     }
 
+    static IllegalStateException erasesUnknown(String field, String names) {
+        return new IllegalStateException(String.format(
+                Locale.ROOT,
+                "nothing is stored, because the update of %.200s could erase fields that this class does not declare: %.200s."
+                        + " Make the change with the release that declares them. If you have removed them for good, list them"
+                        + " in @JsonIgnoreProperties on their class",
+                field,
+                names));
+    }
+
     private static IllegalArgumentException refusal(String field, String problem) {
         return new IllegalArgumentException(String.format(Locale.ROOT, "%.200s", field) + problem);
     }

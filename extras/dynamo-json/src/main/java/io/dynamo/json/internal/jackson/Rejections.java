@@ -1,5 +1,6 @@
 package io.dynamo.json.internal.jackson;
 
+import tools.jackson.databind.cfg.ContextAttributes;
 import com.fasterxml.jackson.annotation.Nulls;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.DeserializationContext;
@@ -14,6 +15,7 @@ public final class Rejections extends DeserializationProblemHandler {
     public static final JsonMapper SKIPPING = Jackson.MAPPER
             .rebuild()
             .addHandler(new Rejections())
+            .defaultAttributes(ContextAttributes.getEmpty().withSharedAttribute(Rejections.class, true))
             // Some collections, such as a TreeSet, cannot hold null.
             .changeDefaultNullHandling(nulls -> nulls.withContentNulls(Nulls.SKIP))
             .build();

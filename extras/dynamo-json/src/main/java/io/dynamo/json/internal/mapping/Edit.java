@@ -1,5 +1,9 @@
 package io.dynamo.json.internal.mapping;
 
+import io.dynamo.json.internal.jackson.UnknownFields;
+import java.nio.charset.StandardCharsets;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.node.NullNode;
 import io.dynamo.json.internal.jackson.Jackson;
 import io.dynamo.json.internal.jackson.Refusals;
 import java.util.IdentityHashMap;
@@ -78,11 +82,14 @@ final class Edit {
     private final Map<String, String> defaults = new LinkedHashMap<>();
     /** Whether this is a put, whose record does not depend on the stored one, rather than an update. */
     final boolean isPut;
+    /** Whether the call is an update, which must not erase unknown fields. Its corrections act as puts. */
+    private boolean isOfUpdate;
 
     private Edit(Document stored, boolean isPut, long millis, LongSupplier random, Limit limit) {
         this.limit = limit;
         this.random = random;
         this.isPut = isPut;
+        this.isOfUpdate = !isPut;
         this.millis = millis;
         this.original = stored;
         this.changed = stored;
@@ -93,6 +100,7 @@ final class Edit {
         Edit correction = new Edit(original, /* isPut= */ true, millis, random, limit);
         correction.isRepair = true;
         correction.isCorrection = true;
+        correction.isOfUpdate = isOfUpdate;
         return correction;
     }
 
@@ -204,6 +212,29 @@ final class Edit {
 
     void remove(StoredNode stored) {
         changed = changed.remove(stored.path());
+    }
+
+    /**
+     * Returns a new value with the fields of the stored one that its class does not declare. A {@link Differ} runs only if
+     * there are none.
+     *
+     * @throws IllegalStateException if they cannot be kept
+     */
+    String withUnknownFields(JavaType type, StoredNode stored, String text) {
+        if (!isOfUpdate || isChecked || !stored.hasValue() || !(text.startsWith("{") || text.startsWith("["))) {
+            return text;
+        }
+        byte[] old = StoredForm.text(stored, NullNode.getInstance()).getBytes(StandardCharsets.UTF_8);
+        byte[] kept = UnknownFields.keep(Jackson.MAPPER, type, Refusals.field(stored.path()), old, text.getBytes(StandardCharsets.UTF_8));
+        return kept == null ? text : new String(kept, StandardCharsets.UTF_8);
+    }
+
+    /** Refuses an update that may have edited an element with unknown fields. The other elements stay as they are stored. */
+    void checkUnknownFields(JavaType element, StoredNode stored, JsonNode after) {
+        if (isOfUpdate && !isChecked && !Shapes.isLossless(element.getRawClass())) {
+            JavaType list = Jackson.MAPPER.getTypeFactory().constructCollectionType(List.class, element);
+            var unused = withUnknownFields(list, stored, Jackson.text(after));
+        }
     }
 
     /** If {@code hasAdded}, rewrites the collection so that it survives a concurrent removal. Returns that flag. */

@@ -111,7 +111,8 @@ final class RecordReader<R extends Record> {
         String problem = cause instanceof JacksonException e
                 ? "/" + (e.getPath().isEmpty() ? "" : e.getPath().get(0).getPropertyName()) + " does not match its type"
                 : cause.getMessage();
-        String advice = "; another release may have stored it: to replace the record, delete it first";
+        String advice = "; the data is intact. If you have changed the class, undo that;"
+ + " otherwise, read the record with the release that has stored it";
         return unreadableException(key, root, problem + advice, cause);
     }
 

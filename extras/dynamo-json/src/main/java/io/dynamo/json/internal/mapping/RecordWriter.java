@@ -75,6 +75,12 @@ final class RecordWriter<R extends Record> {
         edit.objects.remember(old.state().actual(), before);
         edit.objects.remember(wanted, after);
         Written<R> written = corrections.write(key, edit, before, after);
+        if (!old.state().isPlain() || old.state().hasBean()) {
+            // After the write, so that a default from a clock has changed by now if it has changed during the write.
+            JsonNode first = isComparable ? json.toTree(reader.read(key, edit.root())) : before;
+            JsonNode second = json.toTree(reader.read(key, edit.root()));
+            GeneratedDefaults.check(shape, json.type().getSimpleName(), first, second, after);
+        }
         json.checkUpdate(key, next, written.record(), before, after);
         return written;
     }

@@ -75,11 +75,12 @@ sealed interface Shape {
             if (replacesParts && !text.equals(Jackson.text(before))) {
                 ListEdit.checkReplaceable(StoredNode.of(edit.changed, stored.path()));
             }
-            boolean isChanged = edit.replace(stored, before, text);
-            if (isChanged) {
-                checkReadBack(edit, stored, text);
+            if (!before.isMissingNode() && text.equals(Jackson.text(before))) {
+                return edit.replace(stored, before, text);
             }
-            return isChanged;
+            checkReadBack(edit, stored, text);
+            edit.set(stored, edit.withUnknownFields(type, stored, text));
+            return true;
         }
 
         /** Refuses a value that would be read back differently, such as a subclass with more fields. */
@@ -330,6 +331,9 @@ throw Refusals.changed(Refusals.field(path));
                 edit.keepAsDefault(stored, StoredForm.SET);
                 return false;
             }
+            if (before.isArray()) {
+                edit.checkUnknownFields(element.type, stored, after);
+            }
             if (before.isArray() && StoredList.isList(stored)) {
                 // Another class has stored a list here. Write the set as a list, and keep the stored order.
                 Sequence list = new Sequence(element, element, /* id= */ null);
@@ -398,6 +402,9 @@ throw Refusals.changed(Refusals.field(path));
             boolean keepsElements = before.isArray() && !after.isEmpty();
             if (keepsElements) {
                 ListEdit.checkConvertible(stored, id);
+                if (id == null) {
+                    edit.checkUnknownFields(whole.type, stored, after);
+                }
             }
             ListEdit list = keepsElements ? ListEdit.open(edit, stored, id) : ListEdit.clear(edit, stored, id);
             IntPredicate isMoved = i -> edit.objects.isMoved(before, after, i, whole.type);

@@ -1,6 +1,15 @@
 package io.dynamo.json.internal.jackson;
 
-import tools.jackson.core.TokenStreamContext;
+import java.lang.reflect.Array;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TimeZone;
+import tools.jackson.core.io.NumberOutput;
+import tools.jackson.databind.type.MapType;
+import java.time.ZoneId;
+import java.time.temporal.TemporalAmount;
+import java.time.temporal.TemporalAccessor;
+import tools.jackson.databind.deser.jdk.EnumDeserializer;
 import tools.jackson.databind.type.CollectionType;
 import java.math.BigDecimal;
 import java.time.Instant;
@@ -35,20 +44,18 @@ import tools.jackson.databind.type.ArrayType;
 import tools.jackson.databind.util.ClassUtil;
 
 /**
- * Reads a number, time, boolean or enum constant only if it would be written as it is stored. Otherwise, the field has
- * changed its type, and Jackson would guess: it reads 200 as the byte -56, "007" as 7, and milliseconds as seconds.
+ * Reads a number, time, boolean, enum constant, primitive array or map key only if it would be written as it is stored.
+ * Otherwise, the field has changed its type, and Jackson would guess: it reads 200 as the byte -56, "007" as 7, null as 0,
+ * and milliseconds as seconds.
  *
- * <p>A codec checks only numbers and characters, because other languages write the remaining types in other forms.
+ * <p>A codec also accepts the unambiguous forms in which Jackson 2 and other languages write these types.
  */
 @SuppressWarnings("serial") // never serialized
-final class StrictNumbers extends ValueDeserializerModifier {
-    private static final String MISMATCH = "the stored value would be read as another value of this type";
-    private static final Set<Class<?>> CHECKED_IN_RECORDS =
-            Set.of(boolean.class, Boolean.class, Date.class, Calendar.class, UUID.class);
+final class StrictReaders extends ValueDeserializerModifier {
+    static final String MISMATCH = "the stored value would be read as another value of this type";
+    private static final Set<Class<?>> CHECKED =
+            Set.of(boolean.class, Boolean.class, Date.class, Calendar.class, TimeZone.class, UUID.class);
     private static final Set<Class<?>> WHOLE_NUMBERS = Set.of(int.class, Integer.class, long.class, Long.class);
-    /** Arrays of the wider numbers, such as embeddings, are too large to check element by element. */
-    private static final Set<Class<?>> CHECKED_ARRAYS =
-            Set.of(boolean[].class, byte[].class, short[].class, char[].class);
 
     /** A number as Java prints it. Other spellings of a map key, such as 007 and 1.10, could collide with it. */
     private static final Pattern NUMBER_KEY =
@@ -57,18 +64,23 @@ final class StrictNumbers extends ValueDeserializerModifier {
     /** The zeros after a fraction of a second, in which Date, Instant and OffsetDateTime differ. */
     private static final Pattern PADDING = Pattern.compile("(?<=:\\d\\d)(?:\\.0+|(\\.\\d*[1-9])0+)(?!\\d)");
 
+    private static final Pattern ZERO_OFFSET = Pattern.compile("[+-]00:?00$");
+
+    /** Seconds as Jackson 2 writes them. */
+    private static final Pattern SECONDS = Pattern.compile("-?\\d+\\.\\d{9}|0\\.0");
+
     private final boolean isCodec;
 
-    private StrictNumbers(boolean isCodec) {
+    private StrictReaders(boolean isCodec) {
         this.isCodec = isCodec;
     }
 
     @SuppressWarnings({"unchecked", "rawtypes"}) // a reader returns what the one that it wraps returns
     static SimpleModule module(boolean isCodec) {
-        SimpleModule module = new SimpleModule("strict numbers").setDeserializerModifier(new StrictNumbers(isCodec));
+        SimpleModule module = new SimpleModule("strict numbers").setDeserializerModifier(new StrictReaders(isCodec));
         // Jackson applies no modifier to these.
         Stream.of(new OptionalIntDeserializer(), new OptionalLongDeserializer(), new OptionalDoubleDeserializer())
-                .forEach(reader -> module.addDeserializer((Class) reader.handledType(), new Reader(reader)));
+                .forEach(reader -> module.addDeserializer((Class) reader.handledType(), new Reader(reader, isCodec)));
         return module;
     }
 
@@ -76,23 +88,31 @@ final class StrictNumbers extends ValueDeserializerModifier {
     public ValueDeserializer<?> modifyDeserializer(
             DeserializationConfig config, Supplier bean, ValueDeserializer<?> reader) {
         Class<?> type = bean.getBeanClass();
-        boolean isTimeOrFlag =
-                CHECKED_IN_RECORDS.contains(type) || type.getPackageName().equals("java.time");
         boolean isNumber = Number.class.isAssignableFrom(type) && ClassUtil.isJDKClass(type);
-        boolean isChecked = isTimeOrFlag ? !isCodec : (isNumber || ClassUtil.primitiveType(type) != null);
-        return isChecked ? new Reader(reader) : reader;
+        boolean isChecked = isNumber
+                || CHECKED.contains(type)
+                || type.getPackageName().equals("java.time")
+                || ClassUtil.primitiveType(type) != null;
+        return isChecked ? new Reader(reader, isCodec) : reader;
     }
 
     @Override
     public ValueDeserializer<?> modifyArrayDeserializer(
             DeserializationConfig config, ArrayType type, Supplier bean, ValueDeserializer<?> reader) {
-        return CHECKED_ARRAYS.contains(type.getRawClass()) ? new Reader(reader) : reader;
+        return type.getContentType().isPrimitive() ? new Reader(reader, isCodec) : reader;
     }
 
     @Override
     public ValueDeserializer<?> modifyCollectionDeserializer(
             DeserializationConfig config, CollectionType type, Supplier bean, ValueDeserializer<?> reader) {
-        return type.isTypeOrSubTypeOf(Set.class) ? new DistinctElements(reader) : reader;
+        // Two classes may each have stored the same element of a record's set, in their own forms.
+        return type.isTypeOrSubTypeOf(Set.class) ? new DistinctMembers(reader, /* refuses= */ isCodec) : reader;
+    }
+
+    @Override
+    public ValueDeserializer<?> modifyMapDeserializer(
+            DeserializationConfig config, MapType type, Supplier bean, ValueDeserializer<?> reader) {
+        return type.getKeyType().isTypeOrSuperTypeOf(String.class) ? reader : new DistinctMembers(reader, /* refuses= */ true);
     }
 
     @Override
@@ -109,9 +129,9 @@ final class StrictNumbers extends ValueDeserializerModifier {
                     return key;
                 }
                 Reading.noteAltered(context);
-                boolean isSame = !isNumber
-                        || isPrintedAs(key, text)
-                        || isWrittenAs(key, text, NUMBER_KEY.matcher(text).matches());
+                boolean isSame = isNumber
+                        ? isPrintedAs(key, text) || isWrittenAs(Jackson.MAPPER, key, text, NUMBER_KEY.matcher(text).matches())
+                        : !(key instanceof UUID) || key.toString().equalsIgnoreCase(text);
                 return isSame ? key : context.reportInputMismatch(type, MISMATCH);
             }
         };
@@ -120,7 +140,8 @@ final class StrictNumbers extends ValueDeserializerModifier {
     @Override
     public ValueDeserializer<?> modifyEnumDeserializer(
             DeserializationConfig config, JavaType type, Supplier bean, ValueDeserializer<?> reader) {
-        return isCodec || Members.isWhole(type.getRawClass()) ? reader : new Reader(reader); // @Whole may convert
+        boolean mayConvert = isCodec ? !(reader instanceof EnumDeserializer) : Members.isWhole(type.getRawClass());
+        return mayConvert ? reader : new Reader(reader, isCodec);
     }
 
     /** Accepts most values without the cost of writing them. */
@@ -128,13 +149,16 @@ final class StrictNumbers extends ValueDeserializerModifier {
         if (value instanceof Instant) {
             return text.endsWith("Z"); // It can lose only an offset, and is slow to print.
         }
-        String printed = value.toString();
+        // Java 17 is slow to print these, and rarely needs other digits.
+        String printed = value instanceof Double number
+                ? NumberOutput.toString(number, /* useFastWriter= */ true)
+                : value instanceof Float number ? NumberOutput.toString(number, /* useFastWriter= */ true) : value.toString();
         return text.equals(printed) || text.equals(printed + ":00"); // A time does not print zero seconds.
     }
 
     /** Returns whether a value would be written as the stored text or, if that is a number, as the same number. */
-    private static boolean isWrittenAs(Object value, String text, boolean isNumber) {
-        JsonNode written = Jackson.MAPPER.valueToTree(value);
+    private static boolean isWrittenAs(JsonMapper mapper, Object value, String text, boolean isNumber) {
+        JsonNode written = mapper.valueToTree(value);
         if (isNumber && written instanceof NumericNode number && !number.isNaN()) {
             // Versions of Java print a double with different digits, so it must only agree as far as digits are stored.
             BigDecimal read = number.isFloat() || number.isDouble()
@@ -152,39 +176,46 @@ final class StrictNumbers extends ValueDeserializerModifier {
     }
 
     private static String unpadded(String time) {
-        return PADDING.matcher(time).replaceFirst("$1");
+        return ZERO_OFFSET.matcher(PADDING.matcher(time).replaceFirst("$1")).replaceFirst("Z");
     }
 
-    /** Notices two stored elements that are read as one. */
-    private static final class DistinctElements extends DelegatingDeserializer {
-        DistinctElements(ValueDeserializer<?> reader) {
-            super(reader);
+    /** Returns whether another program may have written a value in this form, which has no other meaning. */
+    private static boolean isForeignForm(Object value, JsonToken token, String text) {
+        if (value instanceof Boolean) {
+            return token != JsonToken.VALUE_NUMBER_INT || text.equals("0") || text.equals("1");
+        } else if (value instanceof Enum) {
+            return !text.isEmpty() && !Character.isDigit(text.charAt(0)); // an alias, but not an ordinal
+        } else if (value instanceof Date || value instanceof Calendar) {
+            return token == JsonToken.VALUE_NUMBER_INT; // These have always counted milliseconds.
+        } else if (value instanceof TemporalAccessor || value instanceof TemporalAmount) {
+            return token == JsonToken.START_ARRAY
+                    || (token == JsonToken.VALUE_NUMBER_FLOAT && SECONDS.matcher(text).matches())
+                    || (value instanceof TemporalAmount && text.contains("P"));
         }
-
-        @Override
-        protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> reader) {
-            return new DistinctElements(reader);
-        }
-
-        @Override
-        public Object deserialize(JsonParser in, DeserializationContext context) {
-            TokenStreamContext stored = in.hasToken(JsonToken.START_ARRAY) ? in.streamReadContext() : null;
-            Object value = super.deserialize(in, context);
-            if (stored != null && value instanceof Set<?> set && set.size() < stored.getEntryCount()) {
-                Reading.noteAltered(context);
-            }
-            return value;
-        }
+        return value instanceof UUID || value instanceof ZoneId;
     }
 
     private static final class Reader extends DelegatingDeserializer {
-        Reader(ValueDeserializer<?> reader) {
+        private final boolean isCodec;
+
+        Reader(ValueDeserializer<?> reader, boolean isCodec) {
             super(reader);
+            this.isCodec = isCodec;
         }
 
         @Override
         protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> reader) {
-            return new Reader(reader);
+            return new Reader(reader, isCodec);
+        }
+
+        @Override
+        public @Nullable Object getNullValue(DeserializationContext context) {
+            return handledType().isPrimitive() ? context.reportInputMismatch(this, MISMATCH) : super.getNullValue(context);
+        }
+
+        @Override
+        public @Nullable Object getAbsentValue(DeserializationContext context) {
+            return getDelegatee().getAbsentValue(context);
         }
 
         @Override
@@ -208,14 +239,37 @@ final class StrictNumbers extends ValueDeserializerModifier {
             }
             String text = in.getString();
             Object value = super.deserialize(in, context);
-            boolean isSame = value != null && (isPrintedAs(value, text) || isWrittenAs(value, text, token.isNumeric()));
+            boolean isSame = value != null
+                    && (isPrintedAs(value, text)
+                            || (isCodec && isForeignForm(value, token, text))
+                            || isWrittenAs(isCodec ? JsonCodec.MAPPER : Jackson.MAPPER, value, text, token.isNumeric()));
             return isSame ? value : context.reportInputMismatch(this, MISMATCH);
         }
 
-        /** Reads boxed elements first, because Jackson's readers of primitive arrays bypass the check of each one. */
+        /** Reads each element on its own, because Jackson's readers of primitive arrays bypass the check. */
         private Object readArray(JsonParser in, DeserializationContext context) {
-            Class<?> boxed = ClassUtil.wrapperType(handledType().getComponentType());
-            return JsonMapper.shared().convertValue(context.readValue(in, boxed.arrayType()), handledType());
+            Class<?> component = handledType().getComponentType();
+            ValueDeserializer<Object> element = context.findRootValueDeserializer(context.constructType(component));
+            List<Object> elements = new ArrayList<>();
+            while (in.nextToken() != JsonToken.END_ARRAY) {
+                elements.add(in.hasToken(JsonToken.VALUE_NULL) ? element.getNullValue(context) : element.deserialize(in, context));
+            }
+            Object array = Array.newInstance(component, elements.size());
+            for (int i = 0; i < elements.size(); i++) {
+                // Array.set is slow, and arrays of these types can be long.
+                if (array instanceof float[] floats) {
+                    floats[i] = (Float) elements.get(i);
+                } else if (array instanceof double[] doubles) {
+                    doubles[i] = (Double) elements.get(i);
+                } else if (array instanceof long[] longs) {
+                    longs[i] = (Long) elements.get(i);
+                } else if (array instanceof int[] ints) {
+                    ints[i] = (Integer) elements.get(i);
+                } else {
+                    Array.set(array, i, elements.get(i));
+                }
+            }
+            return array;
         }
     }
 }
