@@ -9,7 +9,7 @@ final class QuorumBugs {
 
     static final List<PlantedBug> ALL = List.of(
             PlantedBug.named("a corrupt record is read as \"not found\"")
-                    .in("RecordReader", "return isOwn ?", """
+                    .in("replica/RecordReader", "return isOwn ?", """
                         if (isOwn) {
                             try {
                                 return RecordCodec.decode(key, bytes);

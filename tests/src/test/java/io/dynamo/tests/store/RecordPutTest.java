@@ -85,7 +85,7 @@ class RecordPutTest {
 
         assertThatThrownBy(() -> players("a").put("k", ALICE))
                 .isInstanceOf(ValueException.class)
-                .hasMessageContaining("the data is intact");
+                .hasMessageContaining("undo that");
         var result = catchThrowableOfType(
                 BulkWriteException.class,
                 () -> players("a").putAll(Stream.of("j", "k", "l").map(key -> Map.entry(key, ALICE))));
@@ -94,7 +94,7 @@ class RecordPutTest {
         assertThat(result.failures()).containsOnlyKeys("k");
         assertThat(result.failures().get("k"))
                 .isInstanceOf(ValueException.class)
-                .hasMessageContaining("the data is intact");
+                .hasMessageContaining("undo that");
         assertThat(bytes().get("k").siblings()).containsExactly(newer);
 
         players("a").delete("k");
