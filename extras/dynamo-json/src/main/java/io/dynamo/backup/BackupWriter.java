@@ -1,5 +1,6 @@
 package io.dynamo.backup;
 
+import java.util.List;
 import io.dynamo.api.admin.StoreMode;
 import io.dynamo.spi.Hashes;
 import java.io.IOException;
@@ -34,11 +35,14 @@ final class BackupWriter {
     private final MessageDigest digest = Hashes.sha256();
     private final GZIPOutputStream out;
 
-    BackupWriter(OutputStream file, Map<String, StoreMode> stores) throws IOException {
+    BackupWriter(OutputStream file, Map<String, StoreMode> stores, List<String> documentStores) throws IOException {
         out = new GZIPOutputStream(file, BUFFER_BYTES);
         ObjectNode header = JSON.createObjectNode().put("format", FORMAT).put("version", VERSION);
         ObjectNode modes = header.putObject("stores");
         stores.forEach((name, mode) -> modes.put(name, mode.name().toLowerCase(Locale.ROOT)));
+        if (!documentStores.isEmpty()) {
+            documentStores.forEach(header.putArray("documentStores")::add);
+        }
         write(header);
     }
 

@@ -15,6 +15,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.dynamo.json.Counters;
 import io.dynamo.api.AsyncStore;
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoException;
@@ -147,6 +148,19 @@ class RestoreTest {
                 .isEqualTo(Map.of(CREATED, 3L));
 
         assertNothingWasWritten();
+    }
+
+    @Test
+    void emptyStoreOfRecords_isOneInAnotherClusterToo() throws IOException {
+        Counters.open(node, "likes");
+        Backup.of(node).writeTo(file);
+
+        try (LocalCluster other = cluster(1)) {
+            Restore.from(file).into(other.node("a"));
+
+            assertThatThrownBy(() -> Restore.from(file).store("carts").as("likes").into(other.node("a")))
+                    .hasMessageContaining("holds records");
+        }
     }
 
     @Test
