@@ -1,5 +1,6 @@
 package io.dynamo.json;
 
+import io.dynamo.json.internal.jackson.Marker;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
@@ -14,6 +15,7 @@ import java.lang.annotation.Target;
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.RECORD_COMPONENT, ElementType.FIELD})
+@Marker.Means(Marker.STORED_AS)
 public @interface StoredAs {
     /** {@return the name in the stored record} */
     String value();

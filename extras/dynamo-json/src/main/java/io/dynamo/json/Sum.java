@@ -1,5 +1,6 @@
 package io.dynamo.json;
 
+import io.dynamo.json.internal.jackson.Marker;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
@@ -23,4 +24,5 @@ import java.lang.annotation.Target;
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.RECORD_COMPONENT, ElementType.FIELD})
+@Marker.Means(Marker.SUM)
 public @interface Sum {}

@@ -1,5 +1,6 @@
 package io.dynamo.json;
 
+import io.dynamo.json.internal.jackson.Marker;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Inherited;
@@ -22,4 +23,5 @@ import java.lang.annotation.Target;
 @Inherited
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.RECORD_COMPONENT, ElementType.FIELD, ElementType.TYPE})
+@Marker.Means(Marker.WHOLE)
 public @interface Whole {}

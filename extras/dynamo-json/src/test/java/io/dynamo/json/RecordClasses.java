@@ -120,7 +120,7 @@ final class RecordClasses {
      * Returns every way to nest up to three containers, around a plain type and around a sum. The plain types take
      * turns at depths two and three, since they are all stored alike.
      */
-    private static List<FieldType> allTypes() {
+    static List<FieldType> allTypes() {
         List<FieldType> all = new ArrayList<>(List.of(new Counter("int")));
         for (Plain plain : PLAIN) {
             all.add(plain);

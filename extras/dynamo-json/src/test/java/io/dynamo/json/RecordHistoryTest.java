@@ -2,6 +2,9 @@ package io.dynamo.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.IntStream;
+import java.util.zip.CRC32;
+import io.dynamo.testsupport.Golden;
 import io.dynamo.api.ValueException;
 import io.dynamo.api.document.Document;
 import io.dynamo.json.RecordClasses.Compiled;
@@ -49,6 +52,21 @@ class RecordHistoryTest {
                 .isEmpty();
     }
 
+    /** The golden file holds for every release that stores document format 5, however it finds and checks the changes. */
+    @Test
+    void randomHistories_storeTheSameBytesAsBefore(@TempDir Path directory) throws Exception {
+        List<FieldType> all = RecordClasses.allTypes();
+        List<FieldType> types = IntStream.range(0, all.size()).filter(index -> index % 20 == 0).mapToObj(all::get).toList();
+        List<String> lines = new ArrayList<>();
+        for (Compiled compiled : RecordClasses.compile(types, directory)) {
+            History history = new History(compiled, lines.size());
+            history.run();
+            lines.add(Long.toHexString(history.checksum.getValue()));
+        }
+
+        Golden.check("history-checksums", String.join("\n", lines));
+    }
+
     private static final class Writer {
         Document document = Document.EMPTY;
         Document.@Nullable Dot dot;
@@ -57,6 +75,7 @@ class RecordHistoryTest {
     private final class History {
         final List<String> log = new ArrayList<>();
 
+        final CRC32 checksum = new CRC32();
         private final FieldType type;
         private final RecordCalls calls;
         private final SplittableRandom random;
@@ -109,6 +128,8 @@ class RecordHistoryTest {
             calls.millis -= skewMillis;
             writer.document = Document.CODEC.decode(Document.CODEC.encode(stamped.document()));
             writer.dot = stamped.dot();
+            checksum.update(Document.CODEC.encode(writer.document));
+            checksum.update(Document.CODEC.encode(mergeAll()));
 
             JsonNode expected = call.model(old, Set.of());
             assertThat(calls.read(writer.document))

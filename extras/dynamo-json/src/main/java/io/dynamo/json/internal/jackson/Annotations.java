@@ -1,7 +1,6 @@
 package io.dynamo.json.internal.jackson;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
-import io.dynamo.json.StoredAs;
 import com.fasterxml.jackson.annotation.JacksonAnnotation;
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
@@ -30,7 +29,7 @@ import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import tools.jackson.databind.introspect.VisibilityChecker;
 import tools.jackson.databind.util.ClassUtil;
 
-/** Teaches Jackson to store fields, to name record components by {@link StoredAs}, and to name sealed subtypes. */
+/** Teaches Jackson to store fields, to name record components by {@code @StoredAs}, and to name sealed subtypes. */
 @SuppressWarnings("serial") // never serialized
 class Annotations extends JacksonAnnotationIntrospector {
     /** Refuses an annotation of Jackson 2's databind where its twin of Jackson 3 would apply, and is missing. */
@@ -100,7 +99,7 @@ class Annotations extends JacksonAnnotationIntrospector {
                 && element instanceof AnnotatedMember member
                 && member.getDeclaringClass().isRecord()) {
             for (Field field : member.getDeclaringClass().getDeclaredFields()) {
-                if (field.getName().equals(member.getName()) && field.isAnnotationPresent(StoredAs.class)) {
+                if (field.getName().equals(member.getName()) && Marker.STORED_AS.isOn(field)) {
                     return PropertyName.construct(Members.storedName(field));
                 }
             }
@@ -150,8 +149,8 @@ class Annotations extends JacksonAnnotationIntrospector {
 
     private static String[] withStoredNames(Enum<?>[] values, String[] names) {
         for (int i = 0; i < values.length; i++) {
-            StoredAs renamed = Members.fieldOf(values[i]).getAnnotation(StoredAs.class);
-            names[i] = renamed == null ? names[i] : renamed.value();
+            String renamed = Marker.STORED_AS.valueOn(Members.fieldOf(values[i]));
+            names[i] = renamed == null ? names[i] : renamed;
         }
         return names;
     }

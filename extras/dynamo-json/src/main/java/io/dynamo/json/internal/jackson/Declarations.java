@@ -2,10 +2,6 @@ package io.dynamo.json.internal.jackson;
 
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
-import io.dynamo.json.Id;
-import io.dynamo.json.StoredAs;
-import io.dynamo.json.Sum;
-import io.dynamo.json.Whole;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -37,18 +33,18 @@ public record Declarations(SerializationContext context, Set<String> visited) {
     static void checkField(Field field, boolean isCodec) {
         if (!field.getDeclaringClass().isRecord() || Modifier.isStatic(field.getModifiers())) {
             for (var kind : isCodec
-                    ? List.of(StoredAs.class, Whole.class)
-                    : List.of(StoredAs.class, Whole.class, Sum.class, Id.class)) {
-                boolean applies = kind == StoredAs.class && field.isEnumConstant();
-                refuseIf(field.isAnnotationPresent(kind) && !applies, field, kind, "(in Kotlin, a @JvmRecord class)");
+                    ? List.of(Marker.STORED_AS, Marker.WHOLE)
+                    : List.of(Marker.STORED_AS, Marker.WHOLE, Marker.SUM, Marker.ID)) {
+                boolean applies = kind == Marker.STORED_AS && field.isEnumConstant();
+                refuseIf(kind.isOn(field) && !applies, field, kind, "(in Kotlin, a @JvmRecord class)");
             }
         }
     }
 
-    private static void refuseIf(boolean isIgnored, Field field, Class<?> kind, String allowed) {
+    private static void refuseIf(boolean isIgnored, Field field, Marker kind, String allowed) {
         if (isIgnored) {
             throw new IllegalArgumentException(
-                    field.getDeclaringClass().getSimpleName() + "." + field.getName() + " has @" + kind.getSimpleName()
+                    field.getDeclaringClass().getSimpleName() + "." + field.getName() + " has @" + kind.label
                             + ", which has no effect there; allowed: on a component of a record " + allowed);
         }
     }
@@ -76,9 +72,9 @@ public record Declarations(SerializationContext context, Set<String> visited) {
         boolean isCodec = !(annotations instanceof Annotations.OfRecords);
         Members.allFields(type.getRawClass()).forEach(field -> {
             checkField(field, isCodec);
-            StoredAs name = field.isEnumConstant() ? null : field.getAnnotation(StoredAs.class);
-            refuseIf(name != null && !names.contains(name.value()), field, StoredAs.class, "that stores it by name");
-            refuseIf(!isCodec && !mayMerge && field.isAnnotationPresent(Sum.class), field, Sum.class, "outside @Whole");
+            String name = field.isEnumConstant() ? null : Marker.STORED_AS.valueOn(field);
+            refuseIf(name != null && !names.contains(name), field, Marker.STORED_AS, "that stores it by name");
+            refuseIf(!isCodec && !mayMerge && Marker.SUM.isOn(field), field, Marker.SUM, "outside @Whole");
         });
         if (type.getRawClass().isEnum()) {
             checkConstants(type.getRawClass());
@@ -86,12 +82,12 @@ public record Declarations(SerializationContext context, Set<String> visited) {
         visitSubtypes(type);
     }
 
-    /** Refuses a {@link StoredAs} that is ambiguous, or that a conversion such as {@code JsonValue} overrides. */
+    /** Refuses a {@code @StoredAs} that is ambiguous, or that a conversion such as {@code JsonValue} overrides. */
     private void checkConstants(Class<?> type) {
         List<Field> constants = Stream.of(type.getEnumConstants()).map(each -> Members.fieldOf((Enum<?>) each)).toList();
         for (int i = 0; i < constants.size(); i++) {
             Field constant = constants.get(i);
-            if (constant.isAnnotationPresent(StoredAs.class)) {
+            if (Marker.STORED_AS.isOn(constant)) {
                 String name = Members.storedName(constant);
                 boolean isAmbiguous = name.isBlank()
                         || constants.stream().filter(each -> Members.storedName(each).equals(name)).count() > 1;
@@ -101,7 +97,7 @@ public record Declarations(SerializationContext context, Set<String> visited) {
                 }
                 JsonMapper mapper = context.getAnnotationIntrospector() instanceof Annotations.OfRecords ? Jackson.MAPPER : JsonCodec.MAPPER;
                 JsonNode written = mapper.valueToTree(type.getEnumConstants()[i]);
-                refuseIf(!written.isString() || !written.asString().equals(name), constant, StoredAs.class, "or a constant, without a conversion");
+                refuseIf(!written.isString() || !written.asString().equals(name), constant, Marker.STORED_AS, "or a constant, without a conversion");
             }
         }
     }

@@ -1,7 +1,5 @@
 package io.dynamo.json.internal.jackson;
 
-import io.dynamo.json.StoredAs;
-import io.dynamo.json.Whole;
 import java.lang.reflect.Field;
 import java.lang.reflect.Member;
 import java.lang.reflect.Modifier;
@@ -16,7 +14,7 @@ public final class Members {
     private Members() {}
 
     public static boolean isWhole(Class<?> type) {
-        return type.isAnnotationPresent(Whole.class)
+        return Marker.WHOLE.isOn(type)
                 || Stream.of(type.getInterfaces()).anyMatch(Members::isWhole);
     }
 
@@ -38,8 +36,7 @@ public final class Members {
     }
 
     public static String storedName(Field field) {
-        StoredAs name = field.getAnnotation(StoredAs.class);
-        return name == null ? field.getName() : name.value();
+        return Objects.requireNonNullElse(Marker.STORED_AS.valueOn(field), field.getName());
     }
 
     /** Returns the fields of a class, including inherited ones. */

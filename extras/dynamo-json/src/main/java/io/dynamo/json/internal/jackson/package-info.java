@@ -1,6 +1,5 @@
 /**
- * Converts between objects and JSON with Jackson, and checks that nothing is lost on the way. It knows no documents. Of the
- * public package, it uses only the annotations.
+ * Converts between objects and JSON with Jackson, and checks that nothing is lost on the way. It knows no documents.
  */
 @NullMarked
 package io.dynamo.json.internal.jackson;

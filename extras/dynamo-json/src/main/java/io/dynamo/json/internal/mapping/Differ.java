@@ -61,8 +61,8 @@ final class Differ {
     /** The difference of a whole record, and the state of its copy. */
     record Result(Object copy, Object state, JsonNode before, @Nullable JsonNode after) {}
 
-    /** A new key of a map, or element of a set, with the name under which it is stored. */
-    private record Added(String name, @Nullable Object copy, @Nullable Object value) {}
+    /** A new key of a map, or element of a set, with the name under which it is stored. Only a key has a value. */
+    private record Added(String name, @Nullable Object copy, Difference value) {}
 
     private final @Nullable Edit edit;
     private final Comparison comparison = new Comparison();
@@ -227,12 +227,11 @@ final class Differ {
             Difference value = visitChild(type.getContentType(), values, stored, name, old, wanted.parts[i]);
             if (index == Matching.NONE) {
                 wholeValues.count(name.length());
-                NeedsFullCheck.unless(!after.has(name));
-                added.add(new Added(name, key, value.copy));
+                added.add(new Added(name, key, value));
             } else {
                 copies[index] = value.copy;
+                addMember(name, value, before, after);
             }
-            addMember(name, value, before, after);
         }
         Map<@Nullable Object, @Nullable Object> copy = type.hasRawClass(Map.class) && !type.getKeyType().isEnumType()
                 ? new LinkedHashMap<>(2 * wanted.keys.length)
@@ -244,7 +243,10 @@ final class Differ {
                 copy.put(key, value);
             }
         };
-        inStoredOrder(oldKeys.length, matching, oldName, added, index -> put.accept(oldKeys[index], copies[index]), entry -> put.accept(entry.copy, entry.value));
+        inStoredOrder(oldKeys.length, matching, oldName, added, index -> put.accept(oldKeys[index], copies[index]), entry -> {
+            put.accept(entry.copy, entry.value.copy);
+            addMember(entry.name, entry.value, before, after);
+        });
         return result(copy, before, after, removed(stored, oldKeys.length, matching, oldName));
     }
 
@@ -264,7 +266,7 @@ final class Differ {
         for (Object element : wanted.parts) {
             if (seen == null || matching.find(element, index -> comparison.isSame(old[index], element)) == Matching.NONE) {
                 WholeValues.Converted value = wholeValues.convert(type.getContentType(), element);
-                added.add(new Added(Jackson.text(value.json()), value.copy(), /* value= */ null));
+                added.add(new Added(Jackson.text(value.json()), value.copy(), Difference.none(null)));
             }
         }
         Collection<@Nullable Object> copy = type.hasRawClass(Set.class) ? new LinkedHashSet<>(2 * wanted.parts.length) : Jackson.MAPPER.readValue("[]", type);

@@ -1,5 +1,6 @@
 package io.dynamo.json.internal.mapping;
 
+import java.util.Set;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -20,15 +21,39 @@ final class ListDiff {
     /**
      * Returns the old index of each wanted element; -1 if it is new or has moved. Among equal elements, the last old
      * ones are matched with the first wanted ones, as if the list were a queue that drops its head.
+     *
+     * @param distinct the wanted elements as a set
      */
-    static int[] match(List<String> old, List<String> wanted) {
-        boolean isAppend = old.equals(wanted.subList(0, Math.min(old.size(), wanted.size())));
+    static int[] match(List<String> old, List<String> wanted, Set<String> distinct) {
         int[] sources = new int[wanted.size()];
-        Arrays.setAll(sources, to -> isAppend && to < old.size() ? to : -1);
-        for (Match match = isAppend ? null : longest(old, wanted); match != null; match = match.previous) {
-            sources[match.to] = match.from;
+        Arrays.fill(sources, -1);
+        if (old.equals(wanted.subList(0, Math.min(old.size(), wanted.size())))) {
+            Arrays.setAll(sources, to -> to < old.size() ? to : -1);
+        } else if (distinct.size() < wanted.size() || !matchInOrder(old, wanted, distinct, sources)) {
+            Arrays.fill(sources, -1);
+            for (Match match = longest(old, wanted); match != null; match = match.previous) {
+                sources[match.to] = match.from;
+            }
         }
         return sources;
+    }
+
+    /** Matches a list without duplicates in one pass. Returns false if an element has moved. */
+    private static boolean matchInOrder(List<String> old, List<String> wanted, Set<String> distinct, int[] sources) {
+        int to = 0;
+        for (int from = 0; from < old.size(); from++) {
+            String element = old.get(from);
+            if ((to < wanted.size() && element.equals(wanted.get(to))) || distinct.contains(element)) {
+                while (to < wanted.size() && !element.equals(wanted.get(to))) {
+                    to++;
+                }
+                if (to == wanted.size()) {
+                    return false;
+                }
+                sources[to++] = from;
+            }
+        }
+        return true;
     }
 
     /** Returns the last match of the longest common subsequence; null if the lists have nothing in common. */

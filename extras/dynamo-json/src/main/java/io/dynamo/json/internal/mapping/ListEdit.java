@@ -191,7 +191,7 @@ record ListEdit(Edit edit, StoredNode stored, @Nullable String id, List<Item> it
         Set<String> known = new HashSet<>(wanted);
         List<String> old =
                 items.stream().map(item -> identity(item, known, reader)).toList();
-        int[] oldIndexes = ListDiff.match(old, wanted); // by new index; -1 if inserted or moved
+        int[] oldIndexes = ListDiff.match(old, wanted, known); // by new index; -1 if inserted or moved
         Map<String, Queue<Item>> unmatched = unmatched(old, oldIndexes);
         if (id == null && !edit.isPut && hasMove(wanted, oldIndexes, unmatched)) {
             int[] capped = CappedList.match(old, wanted, i -> old.contains(wanted.get(i)) && isMoved.test(i));

@@ -1,7 +1,5 @@
 package io.dynamo.json.internal.mapping;
 
-import io.dynamo.json.Id;
-import io.dynamo.json.Sum;
 import io.dynamo.json.internal.jackson.Jackson;
 import io.dynamo.json.internal.jackson.Refusals;
 import java.nio.charset.StandardCharsets;
@@ -114,7 +112,7 @@ throw Refusals.changed(Refusals.field(path));
         }
     }
 
-    /** A number with {@link Sum}. It is read as the value that a put has set, plus the increments of updates. */
+    /** A number with {@code @Sum}. It is read as the value that a put has set, plus the increments of updates. */
     record Count(boolean isInt) implements Shape {
         long read(StoredNode stored) {
             BigInteger total = total(stored);
@@ -202,7 +200,8 @@ throw Refusals.changed(Refusals.field(path));
         /** Writes the fields, except for the id of a list element, which is stored in its name. */
         void writeFields(Edit edit, StoredNode stored, JsonNode before, JsonNode after, @Nullable String id) {
             boolean isPartial = edit.isPartial(after);
-            for (Field field : fields) {
+            // A document sorts its changes by path, which is fastest if they are in that order already.
+            for (Field field : byName) {
                 String name = field.name;
                 if (!name.equals(id) && (!isPartial || after.has(name))) {
                     field.shape.write(edit, stored.child(name), before.path(name), after.path(name));
@@ -242,12 +241,12 @@ throw Refusals.changed(Refusals.field(path));
         /** Returns the fields in which two states differ. */
         Fields differing(JsonNode a, JsonNode b) {
             List<Field> differing = new ArrayList<>(0);
-            for (Field field : fields) {
+            for (Field field : byName) {
                 if (!field.shape.isSame(a.path(field.name), b.path(field.name))) {
                     differing.add(field);
                 }
             }
-            return new Fields(differing, /* byName= */ List.of());
+            return new Fields(differing, differing);
         }
 
         @Override
@@ -379,7 +378,7 @@ throw Refusals.changed(Refusals.field(path));
      *
      * @param whole the shape of an element as a single value
      * @param element the record's fields if there is an {@code id}, and otherwise the same as {@code whole}
-     * @param id the name of the elements' {@link Id} field; null if they have none
+     * @param id the name of the elements' {@code @Id} field; null if they have none
      */
     record Sequence(Value whole, Shape element, @Nullable String id) implements Shape {
         JsonNode roundTrip(Item item) {

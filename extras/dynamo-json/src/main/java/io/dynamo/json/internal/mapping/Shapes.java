@@ -1,8 +1,6 @@
 package io.dynamo.json.internal.mapping;
 
-import io.dynamo.json.Id;
-import io.dynamo.json.Sum;
-import io.dynamo.json.Whole;
+import io.dynamo.json.internal.jackson.Marker;
 import io.dynamo.json.internal.jackson.Declarations;
 import io.dynamo.json.internal.jackson.Jackson;
 import io.dynamo.json.internal.jackson.Members;
@@ -145,7 +143,7 @@ final class Shapes {
         Shape.Value value = new Shape.Value(element);
         List<String> ids = Stream.ofNullable(element.getRawClass().getRecordComponents())
                 .flatMap(Stream::of)
-                .filter(component -> Members.fieldOf(component).isAnnotationPresent(Id.class))
+                .filter(component -> Marker.ID.isOn(Members.fieldOf(component)))
                 .map(component -> Members.storedName(Members.fieldOf(component)))
                 .toList();
         Shape parts = of(element, field, ids.isEmpty() ? Place.ELEMENT : Place.MERGED);
@@ -173,7 +171,7 @@ final class Shapes {
     }
 
     private static boolean hasId(Class<?> type) {
-        return Members.allFields(type).anyMatch(field -> field.isAnnotationPresent(Id.class))
+        return Members.allFields(type).anyMatch(field -> Marker.ID.isOn(field))
                 || (type.isSealed() && Stream.of(type.getPermittedSubclasses()).anyMatch(Shapes::hasId));
     }
 
@@ -204,14 +202,14 @@ final class Shapes {
             JavaType type = Jackson.MAPPER
                     .getTypeFactory()
                     .resolveMemberType(component.getGenericType(), use.type.getBindings());
-            boolean isSum = Members.fieldOf(component).isAnnotationPresent(Sum.class);
-            Place place = Members.fieldOf(component).isAnnotationPresent(Whole.class) ? Place.WHOLE : use.place;
+            boolean isSum = Marker.SUM.isOn(Members.fieldOf(component));
+            Place place = Marker.WHOLE.isOn(Members.fieldOf(component)) ? Place.WHOLE : use.place;
             if (isSum && place != Place.MERGED) {
                 throw new IllegalArgumentException(name
                         + " is a @Sum inside a list without @Id, a set or a @Whole, whose parts do not merge:"
                         + " use a list with @Id, a map or a record");
             }
-            if (Members.fieldOf(component).isAnnotationPresent(Id.class) && (isSum || type.isContainerType())) {
+            if (Marker.ID.isOn(Members.fieldOf(component)) && (isSum || type.isContainerType())) {
                 throw new IllegalArgumentException(
                         name + " is an @Id; allowed: a plain value or a record, without @Sum");
             }

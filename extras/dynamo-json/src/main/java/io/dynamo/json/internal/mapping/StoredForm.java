@@ -1,6 +1,5 @@
 package io.dynamo.json.internal.mapping;
 
-import io.dynamo.json.Whole;
 import io.dynamo.json.internal.jackson.Jackson;
 import io.dynamo.json.internal.jackson.Refusals;
 import io.dynamo.api.document.Document;
@@ -132,7 +131,7 @@ public final class StoredForm {
 
     /**
      * Returns the text to store for a field of a list element that is being split into fields without knowing their
-     * types. A non-empty array gets a trailing space: it may later become a list, which a {@link Whole} array may not.
+     * types. A non-empty array gets a trailing space: it may later become a list, which a {@code @Whole} array may not.
      */
     static String undeclaredText(JsonNode value) {
         return Jackson.text(value) + (value.isArray() && !value.isEmpty() ? " " : "");

@@ -1,7 +1,6 @@
 package io.dynamo.json.internal.mapping;
 
 import io.dynamo.api.document.SlotTable;
-import io.dynamo.json.Id;
 import io.dynamo.json.internal.jackson.Jackson;
 import io.dynamo.api.document.Document;
 import java.util.ArrayList;
@@ -16,7 +15,7 @@ import tools.jackson.databind.node.MissingNode;
 
 /**
  * Reads the elements of a list from a document, a CRDT tree of paths (ADR 0068). The list's node has a <em>marker</em>
- * child with an empty name, whose value names the {@link Id} field, if any. Each other child is an element, which
+ * child with an empty name, whose value names the {@code @Id} field, if any. Each other child is an element, which
  * stores its {@link Position} (sort key). An element is named by its value (left) or by its id (right):
  *
  * <pre>

@@ -1,8 +1,7 @@
 package io.dynamo.json.internal.mapping;
 
-import io.dynamo.json.Sum;
 
-/** Reports a stored {@link Sum} that exceeds its declared type. A merge cannot refuse concurrent additions. */
+/** Reports a stored {@code @Sum} that exceeds its declared type. A merge cannot refuse concurrent additions. */
 final class SumOverflow extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;
 

@@ -1,6 +1,5 @@
 /**
- * Maps records to documents, through the JSON of {@link io.dynamo.json.internal.jackson}. Of the public package, it uses only
- * the annotations.
+ * Maps records to documents, through the JSON of {@link io.dynamo.json.internal.jackson}.
  */
 @NullMarked
 package io.dynamo.json.internal.mapping;
