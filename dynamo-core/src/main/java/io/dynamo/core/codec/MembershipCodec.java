@@ -220,7 +220,8 @@ final class MembershipCodec {
                 .forEach((name, store) -> out.addStores(Wire.StoreDefinition.newBuilder()
                         .setName(name)
                         .setMode(MODES.indexOf(store.mode()))
-                        .setGeneration(store.generation()).setForDocuments(store.isForDocuments())
+                        .setGeneration(store.generation())
+                        .setForDocuments(store.isForDocuments())
                         .setN(store.n())));
         Address address = heartbeat.address();
         if (address != null) {
@@ -273,7 +274,8 @@ final class MembershipCodec {
             }
             stores.put(
                     store.getName(),
-                    new StoreDefinition(MODES.get(store.getMode()), store.getN(), store.getGeneration(), store.getForDocuments()));
+                    new StoreDefinition(
+                            MODES.get(store.getMode()), store.getN(), store.getGeneration(), store.getForDocuments()));
         }
         return stores;
     }

@@ -48,13 +48,19 @@ public record StoreDefinition(StoreMode mode, int n, long generation, boolean is
     /** Fills in the undecided parts from another definition. */
     public StoreDefinition orElse(StoreDefinition other) {
         return new StoreDefinition(
-                mode == StoreMode.UNDECIDED ? other.mode : mode, n == UNDECIDED_N ? other.n : n, generation, isForDocuments);
+                mode == StoreMode.UNDECIDED ? other.mode : mode,
+                n == UNDECIDED_N ? other.n : n,
+                generation,
+                isForDocuments);
     }
 
     /** Resets the values that always win a {@link #merge}, the siblings mode and the default N, to undecided. */
     public StoreDefinition withDefaultsUndecided() {
         return new StoreDefinition(
-                mode == StoreMode.LWW ? mode : StoreMode.UNDECIDED, hasOwnN() ? n : UNDECIDED_N, generation, isForDocuments);
+                mode == StoreMode.LWW ? mode : StoreMode.UNDECIDED,
+                hasOwnN() ? n : UNDECIDED_N,
+                generation,
+                isForDocuments);
     }
 
     /**
@@ -67,6 +73,9 @@ public record StoreDefinition(StoreMode mode, int n, long generation, boolean is
             return generation > other.generation ? this : other;
         }
         return new StoreDefinition(
-                mode.compareTo(other.mode) < 0 ? other.mode : mode, Math.max(n, other.n), generation, isForDocuments || other.isForDocuments);
+                mode.compareTo(other.mode) < 0 ? other.mode : mode,
+                Math.max(n, other.n),
+                generation,
+                isForDocuments || other.isForDocuments);
     }
 }

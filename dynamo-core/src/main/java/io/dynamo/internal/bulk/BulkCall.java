@@ -1,6 +1,5 @@
 package io.dynamo.internal.bulk;
 
-import io.dynamo.internal.update.SizedChange;
 import io.dynamo.api.AsyncStore;
 import io.dynamo.api.BulkReadResult;
 import io.dynamo.api.BulkWriteException;
@@ -20,6 +19,7 @@ import io.dynamo.internal.operation.Failures;
 import io.dynamo.internal.operation.StoreHandle;
 import io.dynamo.internal.operation.TypedReadResult;
 import io.dynamo.internal.update.BatchWriter;
+import io.dynamo.internal.update.SizedChange;
 import io.dynamo.internal.update.StoreWriter;
 import java.util.Collections;
 import java.util.Iterator;

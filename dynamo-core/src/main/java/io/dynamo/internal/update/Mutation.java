@@ -116,7 +116,11 @@ final class Mutation<V> {
     private byte[] encode(V value, DecodedRead<V> current) {
         byte[] bytes = writer.store.encode(key, value);
         return writer.store.codec() instanceof PreservingCodec<V> codec
-                ? codec.preserve(current.siblings().values().stream().map(sibling -> sibling.bytes()).toList(), bytes)
+                ? codec.preserve(
+                        current.siblings().values().stream()
+                                .map(sibling -> sibling.bytes())
+                                .toList(),
+                        bytes)
                 : bytes;
     }
 

@@ -178,7 +178,9 @@ public final class Backup {
             Map<String, StoreMode> stores = stores(status);
             List<DropCheck> checks = new ArrayList<>();
             stores.forEach((name, mode) -> checks.add(new DropCheck(name, SavedKey.open(dynamo, name, mode))));
-            List<String> documentStores = stores.keySet().stream().filter(name -> MembershipMapper.isDocumentStore(status, name)).toList();
+            List<String> documentStores = stores.keySet().stream()
+                    .filter(name -> MembershipMapper.isDocumentStore(status, name))
+                    .toList();
             BackupWriter writer = new BackupWriter(out, stores, documentStores);
             if (selectedStores.isEmpty()) {
                 long copies = status.getNodesList().stream()

@@ -1,6 +1,5 @@
 package io.dynamo.backup;
 
-import java.util.List;
 import io.dynamo.api.admin.StoreMode;
 import io.dynamo.spi.Hashes;
 import java.io.IOException;
@@ -10,6 +9,7 @@ import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.zip.GZIPOutputStream;

@@ -1,6 +1,5 @@
 package io.dynamo.json;
 
-import io.dynamo.json.internal.mapping.RecordMapper;
 import io.dynamo.api.AsyncStore;
 import io.dynamo.api.Option;
 import io.dynamo.api.RequestOptions;
@@ -9,6 +8,7 @@ import io.dynamo.api.document.Document;
 import io.dynamo.internal.bulk.BulkCall;
 import io.dynamo.internal.operation.Failures;
 import io.dynamo.internal.store.TypedStore;
+import io.dynamo.json.internal.mapping.RecordMapper;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

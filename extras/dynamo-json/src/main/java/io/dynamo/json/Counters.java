@@ -1,12 +1,12 @@
 package io.dynamo.json;
 
-import io.dynamo.json.internal.mapping.CounterRecord;
 import io.dynamo.api.Dynamo;
 import io.dynamo.api.Option;
 import io.dynamo.api.RequestOptions;
 import io.dynamo.api.Store;
 import io.dynamo.api.Watch;
 import io.dynamo.api.document.Document;
+import io.dynamo.json.internal.mapping.CounterRecord;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package io.dynamo.json;
 
-import io.dynamo.json.internal.jackson.JsonCodec;
-import io.dynamo.json.internal.mapping.StoredForm;
 import io.dynamo.api.Codec;
 import io.dynamo.api.document.Document;
 import io.dynamo.internal.Dependency;
+import io.dynamo.json.internal.jackson.JsonCodec;
+import io.dynamo.json.internal.mapping.StoredForm;
 import java.util.Objects;
 
 /** Converts values and documents to JSON. */

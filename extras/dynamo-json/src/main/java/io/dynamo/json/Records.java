@@ -1,6 +1,5 @@
 package io.dynamo.json;
 
-import io.dynamo.json.internal.mapping.RecordMapper;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Dynamo;
 import io.dynamo.api.DynamoException;
@@ -15,6 +14,7 @@ import io.dynamo.internal.Dependency;
 import io.dynamo.internal.store.TypedStore;
 import io.dynamo.internal.watch.GroupWatch;
 import io.dynamo.internal.watch.KeyWatch;
+import io.dynamo.json.internal.mapping.RecordMapper;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;

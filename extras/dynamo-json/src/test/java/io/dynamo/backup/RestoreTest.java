@@ -15,7 +15,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.dynamo.json.Counters;
 import io.dynamo.api.AsyncStore;
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoException;
@@ -35,6 +34,7 @@ import io.dynamo.internal.store.TypedStore;
 import io.dynamo.internal.update.BatchWriter;
 import io.dynamo.internal.update.FailedUpdates;
 import io.dynamo.internal.update.StoreWriter;
+import io.dynamo.json.Counters;
 import io.dynamo.spi.ByteStore;
 import io.dynamo.spi.ByteStore.Fate;
 import java.io.IOException;
@@ -158,7 +158,8 @@ class RestoreTest {
         try (LocalCluster other = cluster(1)) {
             Restore.from(file).into(other.node("a"));
 
-            assertThatThrownBy(() -> Restore.from(file).store("carts").as("likes").into(other.node("a")))
+            assertThatThrownBy(
+                            () -> Restore.from(file).store("carts").as("likes").into(other.node("a")))
                     .hasMessageContaining("holds records");
         }
     }

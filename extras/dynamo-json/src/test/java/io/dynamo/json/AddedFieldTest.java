@@ -1,6 +1,5 @@
 package io.dynamo.json;
 
-import io.dynamo.json.internal.mapping.RecordMapper;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,6 +7,7 @@ import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.dynamo.api.ValueException;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.document.Document;
+import io.dynamo.json.internal.mapping.RecordMapper;
 import java.time.DayOfWeek;
 import java.util.EnumMap;
 import java.util.EnumSet;

@@ -1,6 +1,5 @@
 package io.dynamo.json;
 
-import io.dynamo.json.internal.jackson.Jackson;
 import static io.dynamo.json.Corpus.with;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
@@ -10,6 +9,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.JsonValue;
+import io.dynamo.json.internal.jackson.Jackson;
 import java.io.IOException;
 import java.io.ObjectOutputStream;
 import java.io.Serializable;

@@ -1,14 +1,15 @@
 package io.dynamo.json;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
 import io.dynamo.api.document.Document;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 /** Covers renamed enum constants, and new fields whose default is generated. */
 class ChangedClassTest {
@@ -36,10 +37,14 @@ class ChangedClassTest {
         OldOrder oldInitial = new OldOrder(null, Set.of(), Map.of());
         Order initial = new Order(null, Set.of(), Map.of());
 
-        assertThat(writers.read(writers.put(Document.EMPTY, oldInitial, old), initial)).isEqualTo(renamed);
-        assertThat(writers.read(writers.put(Document.EMPTY, initial, renamed), oldInitial)).isEqualTo(old);
-        assertThat(Json.codec(Order.class).decode(Json.codec(OldOrder.class).encode(old))).isEqualTo(renamed);
-        assertThat(Json.codec(OldOrder.class).decode(Json.codec(Order.class).encode(renamed))).isEqualTo(old);
+        assertThat(writers.read(writers.put(Document.EMPTY, oldInitial, old), initial))
+                .isEqualTo(renamed);
+        assertThat(writers.read(writers.put(Document.EMPTY, initial, renamed), oldInitial))
+                .isEqualTo(old);
+        assertThat(Json.codec(Order.class).decode(Json.codec(OldOrder.class).encode(old)))
+                .isEqualTo(renamed);
+        assertThat(Json.codec(OldOrder.class).decode(Json.codec(Order.class).encode(renamed)))
+                .isEqualTo(old);
     }
 
     @Test
@@ -80,14 +85,17 @@ class ChangedClassTest {
 
     private Document oldPost() {
         OldComment comment = new OldComment("one");
-        return writers.put(Document.EMPTY, new OldPost(0, List.of(), Set.of()), new OldPost(0, List.of(comment), Set.of(comment)));
+        return writers.put(
+                Document.EMPTY, new OldPost(0, List.of(), Set.of()), new OldPost(0, List.of(comment), Set.of(comment)));
     }
 
     @Test
     void generatedDefaultInElements_isRead_butNotUpdated() {
         Document stored = oldPost();
 
-        assertThat(writers.read(stored, new InList(0, List.of())).comments).extracting(Comment::text).containsExactly("one");
+        assertThat(writers.read(stored, new InList(0, List.of())).comments)
+                .extracting(Comment::text)
+                .containsExactly("one");
         List<Runnable> likes = List.of(
                 () -> writers.update(stored, new InList(0, List.of()), old -> new InList(1, old.comments)),
                 () -> writers.update(stored, new InSet(0, Set.of()), old -> new InSet(1, old.pinned)),

@@ -1,7 +1,5 @@
 package io.dynamo.json;
 
-import java.util.Locale;
-import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
@@ -26,10 +24,12 @@ import java.util.ArrayList;
 import java.util.Date;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.Random;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -166,7 +166,9 @@ class ChangedTypeTest {
                 arguments(new AsLocaleKeys(null), "{'sr@latin':1}"),
                 arguments(new AsLocaleKeys(null), "{'en_GB':1,'en-GB':2}"),
                 arguments(new AsUuidKeys(null), "{'1-1-1-1-1':1}"),
-                arguments(new AsUuidKeys(null), "{'0000000a-0000-0000-0000-000000000000':1,'0000000A-0000-0000-0000-000000000000':2}"));
+                arguments(
+                        new AsUuidKeys(null),
+                        "{'0000000a-0000-0000-0000-000000000000':1,'0000000A-0000-0000-0000-000000000000':2}"));
     }
 
     static Stream<Arguments> lossyInRecords() {
@@ -249,7 +251,8 @@ class ChangedTypeTest {
 
     @Test
     void codec_missingNumber_isZero() {
-        assertThat(Json.codec(AsInt.class).decode("{}".getBytes(StandardCharsets.UTF_8))).isEqualTo(new AsInt(0));
+        assertThat(Json.codec(AsInt.class).decode("{}".getBytes(StandardCharsets.UTF_8)))
+                .isEqualTo(new AsInt(0));
     }
 
     @Test

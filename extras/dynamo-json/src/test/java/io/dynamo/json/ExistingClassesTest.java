@@ -1,7 +1,5 @@
 package io.dynamo.json;
 
-import io.dynamo.json.internal.jackson.Members;
-import java.net.URL;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
@@ -16,6 +14,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.dynamo.api.Codec;
 import io.dynamo.api.document.Document;
+import io.dynamo.json.internal.jackson.Members;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;

@@ -1,6 +1,5 @@
 package io.dynamo.json;
 
-import io.dynamo.json.internal.jackson.Jackson;
 import static io.dynamo.json.Anomaly.CREATIONS_MERGE;
 import static io.dynamo.json.Anomaly.EDIT_IS_AN_INSERT;
 import static io.dynamo.json.Anomaly.FUNCTION_SEES_OLD_RECORD;
@@ -9,6 +8,7 @@ import static io.dynamo.json.Anomaly.PUT_IS_A_DIFFERENCE;
 import static io.dynamo.json.Anomaly.SUM_IS_A_DIFFERENCE;
 import static io.dynamo.json.internal.jackson.Jackson.NODES;
 
+import io.dynamo.json.internal.jackson.Jackson;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

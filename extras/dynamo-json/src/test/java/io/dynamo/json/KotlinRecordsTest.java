@@ -3,9 +3,9 @@ package io.dynamo.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dynamo.json.internal.mapping.MappingAccess;
 import io.dynamo.api.Dynamo;
 import io.dynamo.api.Option;
+import io.dynamo.json.internal.mapping.MappingAccess;
 import io.dynamo.testkit.internal.SimulationProfile;
 import io.dynamo.testkit.internal.VirtualCluster;
 import java.io.PrintStream;
@@ -53,7 +53,8 @@ class KotlinRecordsTest {
 
     @Test
     void sum_onAFieldOfAnOrdinaryClass_isRefused() {
-        assertThatThrownBy(() -> MappingAccess.check(Owner.class)).hasMessageContainingAll("Purse.coins has @Sum", "@JvmRecord");
+        assertThatThrownBy(() -> MappingAccess.check(Owner.class))
+                .hasMessageContainingAll("Purse.coins has @Sum", "@JvmRecord");
     }
 
     @Test

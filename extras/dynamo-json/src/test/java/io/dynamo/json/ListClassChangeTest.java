@@ -1,12 +1,12 @@
 package io.dynamo.json;
 
-import io.dynamo.json.internal.jackson.Jackson;
 import static io.dynamo.json.Writers.merge;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import io.dynamo.json.internal.mapping.MappingAccess;
 import io.dynamo.api.document.Document;
+import io.dynamo.json.internal.jackson.Jackson;
+import io.dynamo.json.internal.mapping.MappingAccess;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -208,8 +208,7 @@ class ListClassChangeTest {
         if (!MappingAccess.isList(stored, "/all")) {
             return MappingAccess.isSet(stored, "/all") ? SET : WHOLE;
         }
-        return LISTS.get(Arrays.asList(null, "id", "code")
-                .indexOf(MappingAccess.idOfList(stored, "/all")));
+        return LISTS.get(Arrays.asList(null, "id", "code").indexOf(MappingAccess.idOfList(stored, "/all")));
     }
 
     private void assertHas(Document stored, String... ids) {

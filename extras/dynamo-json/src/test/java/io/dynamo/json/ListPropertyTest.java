@@ -1,6 +1,5 @@
 package io.dynamo.json;
 
-import io.dynamo.json.internal.mapping.RecordMapper;
 import static io.dynamo.json.ListMergeTest.NEW;
 import static io.dynamo.json.Writers.merge;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,6 +8,7 @@ import io.dynamo.api.ReconcilerLaws;
 import io.dynamo.api.document.Document;
 import io.dynamo.json.ListMergeTest.Board;
 import io.dynamo.json.ListMergeTest.Task;
+import io.dynamo.json.internal.mapping.RecordMapper;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,7 +1,11 @@
 package io.dynamo.json;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonIdentityInfo;
+import com.fasterxml.jackson.annotation.JsonIdentityReference;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonValue;
@@ -10,6 +14,7 @@ import io.dynamo.api.Codec;
 import io.dynamo.api.document.Document;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -17,8 +22,6 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 /** Each way of writing refuses a value whose copy would behave differently, and stores its harmless relatives. */
 class LostStateTest {
@@ -92,9 +95,19 @@ class LostStateTest {
         Account none = new Account(null, null);
 
         assertStored(none, new Account(new Login(), new Profile()));
-        assertRefused(none, new Account(Corpus.with(new Login(), login -> login.passwordHash = "x"), null), "Account.login.passwordHash", "To store it");
-        assertRefused(none, new Account(Corpus.with(new Login(), login -> login.notes.add("x")), null), "Account.login.notes");
-        assertRefused(none, new Account(null, Corpus.with(new Profile(), profile -> profile.login.name = "bob")), "Account.profile.login.name");
+        assertRefused(
+                none,
+                new Account(Corpus.with(new Login(), login -> login.passwordHash = "x"), null),
+                "Account.login.passwordHash",
+                "To store it");
+        assertRefused(
+                none,
+                new Account(Corpus.with(new Login(), login -> login.notes.add("x")), null),
+                "Account.login.notes");
+        assertRefused(
+                none,
+                new Account(null, Corpus.with(new Profile(), profile -> profile.login.name = "bob")),
+                "Account.profile.login.name");
     }
 
     @Test
@@ -115,7 +128,8 @@ class LostStateTest {
 
     record Price(long cents) {}
 
-    record Cart(List<Line> lines, Map<String, Line> bySku, Line selected, Line last, List<Price> asked, Set<Price> paid) {
+    record Cart(
+            List<Line> lines, Map<String, Line> bySku, Line selected, Line last, List<Price> asked, Set<Price> paid) {
         static final Cart EMPTY = new Cart(List.of(), Map.of(), null, null, List.of(), Set.of());
     }
 
@@ -123,7 +137,8 @@ class LostStateTest {
     void mutableElement_thatSomethingElseRefersTo_isRefused() {
         Line line = new Line();
 
-        assertRefused(Cart.EMPTY, new Cart(List.of(line), Map.of("a", line), null, null, List.of(), Set.of()), "two objects");
+        assertRefused(
+                Cart.EMPTY, new Cart(List.of(line), Map.of("a", line), null, null, List.of(), Set.of()), "two objects");
         assertRefused(Cart.EMPTY, new Cart(List.of(line), Map.of(), line, null, List.of(), Set.of()), "two objects");
     }
 
@@ -141,7 +156,55 @@ class LostStateTest {
         Line line = new Line();
         Price price = new Price(1);
 
-        assertStored(Cart.EMPTY, new Cart(List.of(Line.NONE), Map.of("a", Line.NONE), line, line, List.of(price), Set.of(price)));
+        assertStored(
+                Cart.EMPTY,
+                new Cart(List.of(Line.NONE), Map.of("a", Line.NONE), line, line, List.of(price), Set.of(price)));
+    }
+
+    static class Money {
+        private long cents;
+
+        long cents() {
+            return cents;
+        }
+    }
+
+    static class Book {
+        final List<String> notes = new ArrayList<>();
+    }
+
+    @Test
+    void element_isMutableByWhatItsUsersCanChange() {
+        record Prices(@Whole List<Money> asked, @Whole List<Money> paid) {}
+        record Shelves(@Whole List<Book> all, @Whole List<Book> read) {}
+        Money money = new Money();
+        Book book = new Book();
+
+        assertStored(new Prices(null, null), new Prices(List.of(money), List.of(money)));
+        assertRefused(new Shelves(null, null), new Shelves(List.of(book), List.of(book)), "two objects");
+    }
+
+    @JsonIdentityInfo(generator = ObjectIdGenerators.PropertyGenerator.class, property = "id")
+    static class Role {
+        String id = "admin";
+    }
+
+    static class Team {
+        @JsonIdentityReference(alwaysAsId = true)
+        Set<Role> active = new HashSet<>();
+
+        List<Role> roles = new ArrayList<>();
+    }
+
+    @Test
+    void setOfReferencesToLaterObjects_isStored() {
+        Team team = new Team();
+        team.roles.add(new Role());
+        team.active.addAll(team.roles);
+
+        Team read = Json.codec(Team.class).decode(Json.codec(Team.class).encode(team));
+
+        assertThat(read.active).containsExactly(read.roles.get(0));
     }
 
     @JsonIdentityInfo(generator = ObjectIdGenerators.IntSequenceGenerator.class)
@@ -191,8 +254,11 @@ class LostStateTest {
     @ValueSource(ints = {32, 220, 300, 5_000})
     void recordBeyondTheDepthLimit_getsOneMessage(int depth) {
         // A codec merges nothing, so only the limit of JSON applies to it.
-        for (Supplier<Comment> write : writes(Comment.thread(0), Comment.thread(depth)).subList(depth < 200 ? 1 : 0, 3)) {
-            assertThatIllegalArgumentException().isThrownBy(write::get).withMessageContainingAll("nested too deeply", "64 levels");
+        for (Supplier<Comment> write :
+                writes(Comment.thread(0), Comment.thread(depth)).subList(depth < 200 ? 1 : 0, 3)) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(write::get)
+                    .withMessageContainingAll("nested too deeply", "64 levels");
         }
     }
 }

@@ -1,11 +1,11 @@
 package io.dynamo.json;
 
-import io.dynamo.json.internal.mapping.RecordMapper;
 import static io.dynamo.json.FieldType.MISSING;
 
 import io.dynamo.api.WriteId;
 import io.dynamo.api.document.Document;
 import io.dynamo.json.RecordClasses.Compiled;
+import io.dynamo.json.internal.mapping.RecordMapper;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;

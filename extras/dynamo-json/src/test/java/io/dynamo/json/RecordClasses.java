@@ -1,9 +1,7 @@
 package io.dynamo.json;
 
-import io.dynamo.json.internal.jackson.Jackson;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dynamo.json.internal.mapping.MappingAccess;
 import io.dynamo.json.FieldType.Counter;
 import io.dynamo.json.FieldType.ListOf;
 import io.dynamo.json.FieldType.ListWithIds;
@@ -12,6 +10,8 @@ import io.dynamo.json.FieldType.Nested;
 import io.dynamo.json.FieldType.OptionalOf;
 import io.dynamo.json.FieldType.Plain;
 import io.dynamo.json.FieldType.SetOf;
+import io.dynamo.json.internal.jackson.Jackson;
+import io.dynamo.json.internal.mapping.MappingAccess;
 import io.dynamo.testsupport.Tier;
 import java.io.IOException;
 import java.math.BigDecimal;

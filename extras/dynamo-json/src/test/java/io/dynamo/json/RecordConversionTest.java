@@ -1,17 +1,17 @@
 package io.dynamo.json;
 
-import io.dynamo.json.internal.mapping.RecordMapper;
 import static io.dynamo.json.Player.inPlace;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.dynamo.json.internal.mapping.MappingAccess;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.document.Document;
 import io.dynamo.json.Player.Address;
+import io.dynamo.json.internal.mapping.MappingAccess;
+import io.dynamo.json.internal.mapping.RecordMapper;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;

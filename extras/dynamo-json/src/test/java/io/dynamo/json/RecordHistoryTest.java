@@ -2,12 +2,10 @@ package io.dynamo.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.stream.IntStream;
-import java.util.zip.CRC32;
-import io.dynamo.testsupport.Golden;
 import io.dynamo.api.ValueException;
 import io.dynamo.api.document.Document;
 import io.dynamo.json.RecordClasses.Compiled;
+import io.dynamo.testsupport.Golden;
 import io.dynamo.testsupport.Tier;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,7 +13,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -56,7 +56,10 @@ class RecordHistoryTest {
     @Test
     void randomHistories_storeTheSameBytesAsBefore(@TempDir Path directory) throws Exception {
         List<FieldType> all = RecordClasses.allTypes();
-        List<FieldType> types = IntStream.range(0, all.size()).filter(index -> index % 20 == 0).mapToObj(all::get).toList();
+        List<FieldType> types = IntStream.range(0, all.size())
+                .filter(index -> index % 20 == 0)
+                .mapToObj(all::get)
+                .toList();
         List<String> lines = new ArrayList<>();
         for (Compiled compiled : RecordClasses.compile(types, directory)) {
             History history = new History(compiled, lines.size());

@@ -1,12 +1,12 @@
 package io.dynamo.json;
 
-import io.dynamo.json.internal.mapping.RecordMapper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.document.Document;
 import io.dynamo.json.Normalized.Part;
 import io.dynamo.json.Normalized.Rule;
 import io.dynamo.json.Normalized.Span;
+import io.dynamo.json.internal.mapping.RecordMapper;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumSet;

@@ -1,6 +1,5 @@
 package io.dynamo.json;
 
-import io.dynamo.json.internal.mapping.RecordMapper;
 import static io.dynamo.json.Player.inPlace;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -13,6 +12,7 @@ import io.dynamo.api.ValueException;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.document.Document;
 import io.dynamo.json.Player.Address;
+import io.dynamo.json.internal.mapping.RecordMapper;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.URI;

@@ -1,6 +1,5 @@
 package io.dynamo.json;
 
-import io.dynamo.json.internal.jackson.Jackson;
 import static io.dynamo.json.FieldType.MISSING;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,6 +7,7 @@ import io.dynamo.api.ValueException;
 import io.dynamo.api.document.Document;
 import io.dynamo.json.RecordCalls.Kind;
 import io.dynamo.json.RecordClasses.Compiled;
+import io.dynamo.json.internal.jackson.Jackson;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -56,7 +56,8 @@ class SumOverflowTest {
                 List.<Runnable>of(() -> writers.read(merged, initial), () -> writers.update(merged, initial, r -> r))) {
             assertThatExceptionOfType(ValueException.class)
                     .isThrownBy(call::run)
-                    .withMessageContainingAll("overflows an int", initial instanceof Plain ? "/boxed" : "/used", "declare it long")
+                    .withMessageContainingAll(
+                            "overflows an int", initial instanceof Plain ? "/boxed" : "/used", "declare it long")
                     .withMessageNotContaining("secret");
         }
         for (Record put :

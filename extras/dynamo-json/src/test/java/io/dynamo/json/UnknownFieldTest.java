@@ -1,5 +1,8 @@
 package io.dynamo.json;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.dynamo.api.Codec;
@@ -9,6 +12,7 @@ import io.dynamo.api.DynamoNode;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.api.document.Document;
+import io.dynamo.testkit.SimulatedCluster;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -23,14 +27,11 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
-
-import io.dynamo.testkit.SimulatedCluster;
 
 /** An old release's update keeps the fields that a new release has added, or it throws. */
 class UnknownFieldTest {
-    private final SimulatedCluster cluster = SimulatedCluster.start(1, 2, DynamoConfig.empty().with("storage.engine", "memory"));
+    private final SimulatedCluster cluster =
+            SimulatedCluster.start(1, 2, DynamoConfig.empty().with("storage.engine", "memory"));
     private final DynamoNode newNode = cluster.open("a");
     private final DynamoNode oldNode = cluster.open("b");
     private final Writers writers = new Writers();
@@ -64,7 +65,8 @@ class UnknownFieldTest {
         if (way == Way.CODEC) {
             Store<Order> newer = newNode.store("orders", Json.codec(Order.class), Reconciler.lastWriteWins());
             newer.put("k", ORDER);
-            oldNode.store("orders", Json.codec(OldOrder.class), Reconciler.lastWriteWins()).update("k", old -> old.map(change));
+            oldNode.store("orders", Json.codec(OldOrder.class), Reconciler.lastWriteWins())
+                    .update("k", old -> old.map(change));
             return newer.get("k").value().orElseThrow();
         } else if (way == Way.WHOLE) {
             Document stored = writers.put(Document.EMPTY, new NewWhole(null), new NewWhole(ORDER));
@@ -118,6 +120,7 @@ class UnknownFieldTest {
     static Stream<Arguments> edits() {
         List<Consumer<OldOrder>> edits = List.of(
                 old -> old.lines.set(1, new OldLine("b", 2)),
+                old -> old.saved.add(old.lines.remove(2)),
                 old -> old.lines.add(new OldLine(old.lines.remove(0).sku, 2)),
                 old -> {
                     old.saved.remove(new OldLine("a", 1));
@@ -159,9 +162,49 @@ class UnknownFieldTest {
         Store<String> texts = newNode.store("payments", Codec.utf8(), Reconciler.lastWriteWins());
         texts.put("k", stored.replace('\'', '"'));
 
-        oldNode.store("payments", Json.codec(Payment.class), Reconciler.lastWriteWins()).update("k", old -> Optional.of(new Cash(5)));
+        oldNode.store("payments", Json.codec(Payment.class), Reconciler.lastWriteWins())
+                .update("k", old -> Optional.of(new Cash(5)));
 
         assertThat(texts.get("k").value()).hasValue("{\"@type\":\"Cash\",\"cents\":5}");
+    }
+
+    private <V> String update(Class<V> type, String stored, UnaryOperator<V> change) {
+        Store<String> texts = newNode.store("values", Codec.utf8(), Reconciler.lastWriteWins());
+        texts.put("k", stored.replace('\'', '"'));
+        oldNode.store("values", Json.codec(type), Reconciler.lastWriteWins()).update("k", old -> old.map(change));
+        return texts.get("k").value().orElseThrow().replace('"', '\'');
+    }
+
+    @Test
+    void replacedSubtype_leavesTheFieldsOfItsNeighbour() {
+        record Wallet(Payment a, Payment b, double z) {}
+        String card = "{'@type':'Card','isBlocked':true,'number':'1'}";
+
+        assertThat(update(
+                        Wallet.class,
+                        "{'a':" + card + ",'b':" + card + ",'z':-0.0}",
+                        old -> new Wallet(new Cash(5), old.b, old.z)))
+                .isEqualTo("{'a':{'@type':'Cash','cents':5},'b':" + card + ",'z':-0.0}");
+    }
+
+    @Test
+    void swapRenameOrRemovalOfATwin_isRefused() {
+        record Pair(Card a, Card b, Map<String, Card> byName, List<Card> all) {}
+        String one = "{'number':'1','owner':'ann'}";
+        String stored =
+                "{'a':" + one + ",'b':{'number':'2','owner':'bob'},'byName':{'x':{'number':'3','owner':'cy'}},'all':["
+                        + one + ",{'number':'1','owner':'di'}]}";
+        List<UnaryOperator<Pair>> changes = List.of(
+                old -> new Pair(old.b, old.a, old.byName, old.all),
+                old -> new Pair(old.a, old.b, Map.of("y", old.byName.get("x")), old.all),
+                old -> new Pair(old.a, old.b, old.byName, old.all.subList(1, 2)));
+
+        for (UnaryOperator<Pair> change : changes) {
+            assertThatIllegalStateException()
+                    .isThrownBy(
+                            () -> update(Pair.class, stored.replace("{'number'", "{'@type':'Card','number'"), change))
+                    .withMessageContaining("owner");
+        }
     }
 
     @Test

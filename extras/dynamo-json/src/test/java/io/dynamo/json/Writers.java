@@ -1,8 +1,8 @@
 package io.dynamo.json;
 
-import io.dynamo.json.internal.mapping.RecordMapper;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.document.Document;
+import io.dynamo.json.internal.mapping.RecordMapper;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;

@@ -74,8 +74,12 @@ public final class RecordCost {
         static <R> Way<R> of(Store<R> store, R initial) {
             return new Way<>(
                     key -> store.get(key).value().orElseThrow(),
-                    keys -> store.getAll(keys).reads().values().forEach(read -> use(read.value().orElseThrow())),
-                    prefix -> store.scan(prefix).forEach(entry -> use(entry.read().value().orElseThrow())),
+                    keys -> store.getAll(keys)
+                            .reads()
+                            .values()
+                            .forEach(read -> use(read.value().orElseThrow())),
+                    prefix -> store.scan(prefix)
+                            .forEach(entry -> use(entry.read().value().orElseThrow())),
                     (key, change) -> store.update(key, old -> Optional.of(change.apply(old.orElse(initial)))),
                     store::putAll);
         }
@@ -123,9 +127,14 @@ public final class RecordCost {
                 case GET -> keys.forEach(way.get);
                 case GET_ALL -> way.getAll.accept(keys);
                 case SCAN -> way.scan.accept("{old}");
-                case UPDATE -> keys.forEach(key -> way.update.accept(key, old -> shape.change().apply(old, round)));
-                case CREATE -> IntStream.range(0, keys.size()).forEach(i -> way.update.accept(fresh + i, old -> shape.value()));
-                case PUT_ALL -> way.putAll.accept(IntStream.range(0, keys.size()).mapToObj(i -> Map.entry(fresh + i, shape.value())));
+                case UPDATE ->
+                    keys.forEach(
+                            key -> way.update.accept(key, old -> shape.change().apply(old, round)));
+                case CREATE ->
+                    IntStream.range(0, keys.size()).forEach(i -> way.update.accept(fresh + i, old -> shape.value()));
+                case PUT_ALL ->
+                    way.putAll.accept(
+                            IntStream.range(0, keys.size()).mapToObj(i -> Map.entry(fresh + i, shape.value())));
             }
         }
 
@@ -159,7 +168,9 @@ public final class RecordCost {
         try (DynamoNode node = DynamoNode.open(config);
                 DynamoClient client = DynamoClient.connect("127.0.0.1:" + PORT)) {
             Dynamo dynamo = given.get(0).equals("client") ? client : node;
-            List<Trial<?>> trials = shapes.stream().<Trial<?>>map(shape -> new Trial<>(dynamo, shape)).toList();
+            List<Trial<?>> trials = shapes.stream()
+                    .<Trial<?>>map(shape -> new Trial<>(dynamo, shape))
+                    .toList();
             long end = System.nanoTime() + Long.parseLong(given.get(2)) * 1_000_000_000;
             do {
                 trials.forEach(Trial::runRound);
@@ -172,7 +183,8 @@ public final class RecordCost {
     }
 
     private static void print(String title, List<Trial<?>> trials, int way) {
-        System.out.printf(Locale.ROOT, "%n%-24s", title + ", " + trials.get(0).rounds.size() + " rounds");
+        System.out.printf(
+                Locale.ROOT, "%n%-24s", title + ", " + trials.get(0).rounds.size() + " rounds");
         Stream.of(Call.values()).forEach(call -> System.out.printf(Locale.ROOT, "%8s", call));
         for (Trial<?> trial : trials) {
             System.out.printf(Locale.ROOT, "%n%-17s%7d", trial.shape.name(), trial.shape.elements());
@@ -184,7 +196,9 @@ public final class RecordCost {
     }
 
     private static long cpuNanos() {
-        return Arrays.stream(THREADS.getAllThreadIds()).map(id -> Math.max(0, THREADS.getThreadCpuTime(id))).sum();
+        return Arrays.stream(THREADS.getAllThreadIds())
+                .map(id -> Math.max(0, THREADS.getThreadCpuTime(id)))
+                .sum();
     }
 
     private static void use(Object value) {

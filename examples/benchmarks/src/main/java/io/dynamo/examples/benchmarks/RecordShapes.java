@@ -33,7 +33,14 @@ final class RecordShapes {
 
     record Counter(@Sum long count) {}
 
-    record Profile(String name, String email, int age, long lastSeen, double rating, Instant joined, @Sum long logins) {}
+    record Profile(
+            String name,
+            String email,
+            int age,
+            long lastSeen,
+            double rating,
+            Instant joined,
+            @Sum long logins) {}
 
     record Price(BigDecimal amount, String currency) {}
 
@@ -83,11 +90,13 @@ final class RecordShapes {
     static List<Shape<?>> withCollections(int size) {
         Map<String, Line> lines = new HashMap<>();
         IntStream.range(0, size)
-                .forEach(i -> lines.put("sku-" + i, new Line("Item " + i, 1, new Price(BigDecimal.valueOf(i, 2), "EUR"))));
+                .forEach(i ->
+                        lines.put("sku-" + i, new Line("Item " + i, 1, new Price(BigDecimal.valueOf(i, 2), "EUR"))));
         IntFunction<Event> event = i -> new Event(START.plusSeconds(61L * i), i % 3 == 0 ? "view" : "purchase", i);
         return List.of(
                 new Shape<>("map of records", size, new Cart(Map.of()), new Cart(lines), (cart, n) -> {
-                    cart.lines.computeIfPresent("sku-" + n % size, (sku, l) -> new Line(l.title, l.quantity + 1, l.price));
+                    cart.lines.computeIfPresent(
+                            "sku-" + n % size, (sku, l) -> new Line(l.title, l.quantity + 1, l.price));
                     return cart;
                 }),
                 new Shape<>(
@@ -100,11 +109,16 @@ final class RecordShapes {
                             old.names.add("user-" + (size + n));
                             return old;
                         }),
-                new Shape<>("list of strings", size, new Log(List.of()), new Log(list(size, i -> "line " + i)), (log, n) -> {
-                    log.lines.remove(0);
-                    log.lines.add("line " + (size + n));
-                    return log;
-                }),
+                new Shape<>(
+                        "list of strings",
+                        size,
+                        new Log(List.of()),
+                        new Log(list(size, i -> "line " + i)),
+                        (log, n) -> {
+                            log.lines.remove(0);
+                            log.lines.add("line " + (size + n));
+                            return log;
+                        }),
                 new Shape<>("list of records", size, new Feed(List.of()), new Feed(list(size, event)), (feed, n) -> {
                     feed.events.remove(0);
                     feed.events.add(event.apply(size + n));

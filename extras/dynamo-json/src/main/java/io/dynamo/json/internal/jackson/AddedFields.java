@@ -45,7 +45,8 @@ public final class AddedFields extends ValueDeserializerModifier {
                         }
                         Layout layout = Layout.ofClass(bean.getBeanClass());
                         Object[] arguments = values.getParameters(context, fields);
-                        return reading.after(layout, reading.before(layout, arguments), createFromObjectWith(context, arguments));
+                        return reading.after(
+                                layout, reading.before(layout, arguments), createFromObjectWith(context, arguments));
                     } catch (ValueInstantiationException e) {
                         throw missing.isEmpty() ? e : new Rejected(e, missing);
                     }

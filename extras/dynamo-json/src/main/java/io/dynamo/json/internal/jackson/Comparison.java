@@ -1,8 +1,10 @@
 package io.dynamo.json.internal.jackson;
 
-import java.util.ArrayList;
+import io.dynamo.json.internal.jackson.Layout.Kind;
+import io.dynamo.json.internal.jackson.Layout.Role;
 import java.math.BigDecimal;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.HashSet;
@@ -19,8 +21,6 @@ import tools.jackson.databind.JavaType;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.type.TypeFactory;
-import io.dynamo.json.internal.jackson.Layout.Kind;
-import io.dynamo.json.internal.jackson.Layout.Role;
 
 /**
  * Compares the states of two objects, field by field. It tells what an update's function has changed, and whether a copy
@@ -65,12 +65,13 @@ public final class Comparison {
      * @param mayLack tests whether a loss is acceptable in the top-level field with the given name
      * @return whether the match is exact. Otherwise only their JSON can show that the two are equal
      */
-    public static boolean check(JsonMapper mapper, JavaType type, Object value, @Nullable Object copy, Predicate<String> mayLack) {
+    public static boolean check(
+            JsonMapper mapper, JavaType type, Object value, @Nullable Object copy, Predicate<String> mayLack) {
         Comparison comparison = new Comparison(/* isCodec= */ mapper != Jackson.MAPPER);
         comparison.mayLack = mayLack;
         comparison.isExact = true;
         Object first = new Snapshotter(comparison.isCodec).take(value);
-        if (!comparison.matches(type, first, new Snapshotter(comparison.isCodec).take(copy), /* depth= */ 0)) {
+        if (!comparison.rootsMatch(type, first, new Snapshotter(comparison.isCodec).take(copy))) {
             comparison.path.push(type.getRawClass().getSimpleName());
             throw comparison.refusal.apply(String.join(".", comparison.path));
         }
@@ -85,7 +86,15 @@ public final class Comparison {
     /** Also requires that the declared types promise no order that is not stored. */
     public boolean isSame(@Nullable JavaType type, @Nullable Object first, @Nullable Object second) {
         isExact = true;
-        return first == second || (matches(type, first, second, /* depth= */ 0) && isExact);
+        return first == second || (rootsMatch(type, first, second) && isExact);
+    }
+
+    private boolean rootsMatch(@Nullable JavaType type, @Nullable Object first, @Nullable Object second) {
+        try {
+            return matches(type, first, second, /* depth= */ 0);
+        } catch (StackOverflowError e) {
+            throw Refusals.tooDeep("the value");
+        }
     }
 
     private boolean matches(@Nullable JavaType type, @Nullable Object first, @Nullable Object second, int depth) {
@@ -119,8 +128,8 @@ public final class Comparison {
         // A change of such an element reaches all its holders, so the copy must share it too.
         boolean isSplit = matched.size() > 1
                 && first.isSharedElement
-                && first.layout.isMutable
-                && !Members.isConstant(first.source);
+                && first.layout.kind == Kind.OBJECT
+                && Members.isMutable(first.source);
         boolean isMatch = isSplit ? mismatch(Refusals::shared) : partsMatch(type, first, second, depth);
         if (!isMatch) {
             matched.remove(second);
@@ -132,8 +141,12 @@ public final class Comparison {
         Kind kind = first.layout.kind;
         isExact &= !first.isPartial && !second.isPartial;
         if (kind == Kind.MAP || kind.isCollection()) {
-            return containerMatches(type, first, second) && elementsMatch(type, first, second, depth) && ownFieldsMatch(type, first, second, depth);
-        } else if (first.layout != second.layout && !areBoth(JsonNode.class, first, second) && !(kind == Kind.HOLDER && areBoth(Map.Entry.class, first, second))) {
+            return containerMatches(type, first, second)
+                    && elementsMatch(type, first, second, depth)
+                    && ownFieldsMatch(type, first, second, depth);
+        } else if (first.layout != second.layout
+                && !areBoth(JsonNode.class, first, second)
+                && !(kind == Kind.HOLDER && areBoth(Map.Entry.class, first, second))) {
             return otherClass(first);
         } else if (kind == Kind.OBJECT) {
             return fieldsMatch(type, first.source, first.parts, second.parts, depth);
@@ -146,7 +159,8 @@ public final class Comparison {
         return type.isInstance(first.source) && type.isInstance(second.source);
     }
 
-    private boolean fieldsMatch(@Nullable JavaType type, Object owner, @Nullable Object[] first, @Nullable Object[] second, int depth) {
+    private boolean fieldsMatch(
+            @Nullable JavaType type, Object owner, @Nullable Object[] first, @Nullable Object[] second, int depth) {
         List<Layout.Part> parts = Layout.of(owner).parts;
         for (int i = 0; i < first.length; i++) {
             if (first[i] == second[i]) {
@@ -172,11 +186,15 @@ public final class Comparison {
     }
 
     private boolean isCutBackReference(@Nullable Object first, @Nullable Object second) {
-        return filters > 0 && second == null && owners.stream().anyMatch(owner -> owner == Snapshot.sourceOf(first)) && approximately();
+        return filters > 0
+                && second == null
+                && owners.stream().anyMatch(owner -> owner == Snapshot.sourceOf(first))
+                && approximately();
     }
 
     /** Compares a field that is not stored as it is. */
-    private boolean unstoredMatches(Role role, @Nullable JavaType type, @Nullable Object first, @Nullable Object second, int depth) {
+    private boolean unstoredMatches(
+            Role role, @Nullable JavaType type, @Nullable Object first, @Nullable Object second, int depth) {
         if (!isSkipped(first) && !isSkipped(second) && matches(type, first, second, depth)) {
             return true;
         }
@@ -188,8 +206,14 @@ public final class Comparison {
             boolean isContainer = value instanceof Collection || value instanceof Map;
             return second == null
                     ? mismatch(Refusals::changed)
-                    : !isContainer || (first instanceof Snapshot ours && second instanceof Snapshot theirs && containerMatches(type, ours, theirs));
-        } else if (second == null && (value instanceof Collection<?> all ? all.isEmpty() : value instanceof Map<?, ?> map && map.isEmpty())) {
+                    : !isContainer
+                            || (first instanceof Snapshot ours
+                                    && second instanceof Snapshot theirs
+                                    && containerMatches(type, ours, theirs));
+        } else if (second == null
+                && (value instanceof Collection<?> all
+                        ? all.isEmpty()
+                        : value instanceof Map<?, ?> map && map.isEmpty())) {
             return true;
         }
         if (second == null) {
@@ -215,7 +239,10 @@ public final class Comparison {
             return mismatch(field -> Refusals.unordered(field, type));
         }
         if (first.layout.kind != second.layout.kind) {
-            boolean mayConvert = type != null && !type.isJavaLangObject() && first.layout.kind.isCollection() && second.layout.kind.isCollection();
+            boolean mayConvert = type != null
+                    && !type.isJavaLangObject()
+                    && first.layout.kind.isCollection()
+                    && second.layout.kind.isCollection();
             if (!mayConvert) {
                 return otherClass(first);
             }
@@ -231,24 +258,30 @@ public final class Comparison {
     /** Fields count only if the class is the declared type, or extends a concrete JDK collection. In other implementations, such as Guava's or Kotlin's, they merely hold the elements. */
     private boolean ownFieldsMatch(@Nullable JavaType type, Snapshot first, Snapshot second, int depth) {
         Layout layout = first.layout;
-        if (layout.parts.isEmpty() || !(layout.extendsCollection || (type != null && type.hasRawClass(first.source.getClass())))) {
+        if (layout.parts.isEmpty()
+                || !(layout.extendsCollection || (type != null && type.hasRawClass(first.source.getClass())))) {
             return true;
         }
         layout.parts.forEach(part -> Members.opened(part.field()));
-        @Nullable Object[] fields = laterOfFirst().takeFields(first.source, layout, depth);
-        @Nullable Object[] copies = layout == second.layout ? laterOfSecond().takeFields(second.source, layout, depth) : new Object[fields.length];
+        @Nullable Object[] fields = laterOfFirst().takeFields(first.source, layout);
+        @Nullable
+        Object[] copies =
+                layout == second.layout ? laterOfSecond().takeFields(second.source, layout) : new Object[fields.length];
         return fieldsMatch(type, first.source, fields, copies, depth);
     }
 
     private boolean elementsMatch(@Nullable JavaType type, Snapshot first, Snapshot second, int depth) {
         boolean isMap = first.layout.kind == Kind.MAP;
         JavaType content = contentType(type);
-        if (first.parts.length != second.parts.length || !(isMap || first.layout.kind == Kind.SET || second.layout.kind == Kind.SET)) {
+        if (first.parts.length != second.parts.length
+                || !(isMap || first.layout.kind == Kind.SET || second.layout.kind == Kind.SET)) {
             return inOrderMatch(content, first.parts, second.parts, depth);
         }
         @Nullable Object[] ours = isMap ? first.keys : first.parts;
         @Nullable Object[] theirs = isMap ? second.keys : second.parts;
-        JavaType keyType = !isMap || type == null ? content : Objects.requireNonNullElse(type.getKeyType(), TypeFactory.unknownType());
+        JavaType keyType = !isMap || type == null
+                ? content
+                : Objects.requireNonNullElse(type.getKeyType(), TypeFactory.unknownType());
         Matching matching = null;
         for (int i = 0; i < ours.length; i++) {
             int index = i;
@@ -256,14 +289,16 @@ public final class Comparison {
                 matching = matching != null ? matching : new Matching(theirs, /* alreadyFound= */ i);
                 index = find(matching, keyType, ours[i], theirs, depth);
             }
-            if (index == Matching.NONE || (isMap && !matches(content, first.parts[i], second.parts[index], depth + 1))) {
+            if (index == Matching.NONE
+                    || (isMap && !matches(content, first.parts[i], second.parts[index], depth + 1))) {
                 return false;
             }
         }
         return true;
     }
 
-    private int find(Matching matching, @Nullable JavaType type, @Nullable Object state, @Nullable Object[] among, int depth) {
+    private int find(
+            Matching matching, @Nullable JavaType type, @Nullable Object state, @Nullable Object[] among, int depth) {
         IntPredicate isMatch = index -> {
             boolean wasExact = isExact;
             if ((state != null || among[index] == null) && matches(type, state, among[index], depth + 1)) {
@@ -277,7 +312,8 @@ public final class Comparison {
         return index != Matching.NONE ? index : matching.findAny(isMatch);
     }
 
-    private boolean inOrderMatch(@Nullable JavaType type, @Nullable Object[] first, @Nullable Object[] second, int depth) {
+    private boolean inOrderMatch(
+            @Nullable JavaType type, @Nullable Object[] first, @Nullable Object[] second, int depth) {
         for (int i = 0; i < Math.min(first.length, second.length); i++) {
             if (!matches(type, first[i], second[i], depth + 1)) {
                 return false;

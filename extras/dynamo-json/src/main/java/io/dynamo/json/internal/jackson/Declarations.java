@@ -1,7 +1,5 @@
 package io.dynamo.json.internal.jackson;
 
-import java.util.stream.Stream;
-import tools.jackson.databind.JsonNode;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -10,9 +8,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JavaType;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.jsontype.NamedType;
@@ -84,20 +84,31 @@ public record Declarations(SerializationContext context, Set<String> visited) {
 
     /** Refuses a {@code @StoredAs} that is ambiguous, or that a conversion such as {@code JsonValue} overrides. */
     private void checkConstants(Class<?> type) {
-        List<Field> constants = Stream.of(type.getEnumConstants()).map(each -> Members.fieldOf((Enum<?>) each)).toList();
+        List<Field> constants = Stream.of(type.getEnumConstants())
+                .map(each -> Members.fieldOf((Enum<?>) each))
+                .toList();
         for (int i = 0; i < constants.size(); i++) {
             Field constant = constants.get(i);
             if (Marker.STORED_AS.isOn(constant)) {
                 String name = Members.storedName(constant);
                 boolean isAmbiguous = name.isBlank()
-                        || constants.stream().filter(each -> Members.storedName(each).equals(name)).count() > 1;
+                        || constants.stream()
+                                        .filter(each -> Members.storedName(each).equals(name))
+                                        .count()
+                                > 1;
                 if (isAmbiguous) {
-                    throw new IllegalArgumentException(type.getSimpleName() + "." + constant.getName() + " is stored as '"
-                            + name + "'; allowed: a name that no other constant uses");
+                    throw new IllegalArgumentException(type.getSimpleName() + "." + constant.getName()
+                            + " is stored as '" + name + "'; allowed: a name that no other constant uses");
                 }
-                JsonMapper mapper = context.getAnnotationIntrospector() instanceof Annotations.OfRecords ? Jackson.MAPPER : JsonCodec.MAPPER;
+                JsonMapper mapper = context.getAnnotationIntrospector() instanceof Annotations.OfRecords
+                        ? Jackson.MAPPER
+                        : JsonCodec.MAPPER;
                 JsonNode written = mapper.valueToTree(type.getEnumConstants()[i]);
-                refuseIf(!written.isString() || !written.asString().equals(name), constant, Marker.STORED_AS, "or a constant, without a conversion");
+                refuseIf(
+                        !written.isString() || !written.asString().equals(name),
+                        constant,
+                        Marker.STORED_AS,
+                        "or a constant, without a conversion");
             }
         }
     }

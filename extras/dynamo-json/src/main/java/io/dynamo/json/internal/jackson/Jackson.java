@@ -1,15 +1,12 @@
 package io.dynamo.json.internal.jackson;
 
-import java.util.IllformedLocaleException;
+import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.LocalDate;
-import java.util.UUID;
-import tools.jackson.databind.node.POJONode;
-import tools.jackson.databind.util.RawValue;
-import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.IllformedLocaleException;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,6 +16,7 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.StreamReadConstraints;
@@ -49,10 +47,12 @@ import tools.jackson.databind.jsontype.TypeSerializer;
 import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.POJONode;
 import tools.jackson.databind.node.TreeBuildingGenerator;
 import tools.jackson.databind.ser.SerializationContextExt;
 import tools.jackson.databind.ser.ValueSerializerModifier;
 import tools.jackson.databind.type.CollectionType;
+import tools.jackson.databind.util.RawValue;
 
 /** Configures Jackson so that values survive a round trip, and equal values have equal text. */
 public final class Jackson {
@@ -67,7 +67,7 @@ public final class Jackson {
     public static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
     /** Stays below Jackson's write limit of 500 levels, to leave room for the path under which a value is stored. */
-    static final int DEPTH_MAX = 400;
+    public static final int DEPTH_MAX = 400;
 
     // Well below Jackson's limits for reading a string, a name and a number.
     private static final int LOSSLESS_STRING_MAX = 1_000_000;
@@ -129,7 +129,8 @@ public final class Jackson {
         } else if (declared == boolean.class && value instanceof Boolean flag) {
             return NODES.booleanNode(flag);
         }
-        boolean needsType = value == null || type.hasGenericTypes() || !(declared.isPrimitive() || declared == value.getClass());
+        boolean needsType =
+                value == null || type.hasGenericTypes() || !(declared.isPrimitive() || declared == value.getClass());
         return needsType ? tree(MAPPER, type, value) : MAPPER.valueToTree(value);
     }
 
@@ -142,7 +143,9 @@ public final class Jackson {
         } else if (value instanceof String text) {
             return text.length() <= LOSSLESS_STRING_MAX;
         } else if (value instanceof BigDecimal decimal) {
-            return decimal.precision() <= LOSSLESS_DIGITS_MAX && decimal.scale() >= 0 && decimal.scale() <= LOSSLESS_DIGITS_MAX;
+            return decimal.precision() <= LOSSLESS_DIGITS_MAX
+                    && decimal.scale() >= 0
+                    && decimal.scale() <= LOSSLESS_DIGITS_MAX;
         } else if (value instanceof Instant time) {
             return time.getEpochSecond() >= 0 && time.isBefore(YEAR_10000);
         }
@@ -159,9 +162,12 @@ public final class Jackson {
         if (key instanceof String text) {
             return text.length() <= LOSSLESS_NAME_MAX ? text : null;
         } else if (key instanceof Enum<?> constant) {
-            return isLossless(constant.getDeclaringClass(), key) ? Layout.of(constant).constantName(constant) : null;
+            return isLossless(constant.getDeclaringClass(), key)
+                    ? Layout.of(constant).constantName(constant)
+                    : null;
         }
-        boolean isPrinted = key instanceof Integer || key instanceof Long || key instanceof UUID || key instanceof LocalDate;
+        boolean isPrinted =
+                key instanceof Integer || key instanceof Long || key instanceof UUID || key instanceof LocalDate;
         return key != null && isPrinted && isLossless(key.getClass(), key) ? key.toString() : null;
     }
 
@@ -228,7 +234,9 @@ public final class Jackson {
         public Object deserializeKey(String key, DeserializationContext context) {
             try {
                 // Unlike forLanguageTag, the builder does not drop what it cannot parse.
-                return new Locale.Builder().setLanguageTag(key.replace('_', '-')).build();
+                return new Locale.Builder()
+                        .setLanguageTag(key.replace('_', '-'))
+                        .build();
             } catch (IllformedLocaleException e) {
                 return context.reportInputMismatch(Locale.class, "a stored key is not a language tag");
             }

@@ -1,10 +1,10 @@
 package io.dynamo.json.internal.jackson;
 
-import java.nio.ByteBuffer;
-import java.util.List;
-import io.dynamo.internal.update.PreservingCodec;
 import io.dynamo.internal.operation.MeasuringCodec;
+import io.dynamo.internal.update.PreservingCodec;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;

@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JacksonSerializable;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.type.TypeFactory;
@@ -95,7 +96,8 @@ public final class Layout {
      *
      * @param type its type, unless that depends on the type arguments of its owner
      */
-    record Part(Field field, String name, Role role, @Nullable JavaType type) {
+    record Part(
+            Field field, String name, Role role, @Nullable JavaType type) {
 
         /** Returns the declared type, with the type arguments of its owner. */
         JavaType typeIn(JavaType declared, Object owner) {
@@ -103,14 +105,15 @@ public final class Layout {
                 return type;
             }
             TypeFactory types = Jackson.MAPPER.getTypeFactory();
-            return resolve(field, declared.hasRawClass(owner.getClass()) ? declared : types.constructType(owner.getClass()));
+            return resolve(
+                    field, declared.hasRawClass(owner.getClass()) ? declared : types.constructType(owner.getClass()));
         }
     }
 
     public final Kind kind;
     public final boolean isWhole;
-    /** Whether the class has a field that can be assigned, apart from transient ones. */
-    final boolean isMutable;
+    /** Whether Jackson may store more than the fields of an {@link Kind#OBJECT} show, or store it in another way. */
+    final boolean hasHiddenState;
     /** Whether the class is a collection or map that adds fields to one of the JDK. */
     final boolean extendsCollection;
 
@@ -127,7 +130,9 @@ public final class Layout {
         Class<?> declared = Enum.class.isAssignableFrom(type) && !type.isEnum() ? type.getSuperclass() : type;
         this.isWhole = Members.isWhole(declared);
         this.constantNames = declared.isEnum()
-                ? Stream.of(declared.getEnumConstants()).map(each -> Members.storedName(Members.fieldOf((Enum<?>) each))).toList()
+                ? Stream.of(declared.getEnumConstants())
+                        .map(each -> Members.storedName(Members.fieldOf((Enum<?>) each)))
+                        .toList()
                 : List.of();
         Class<?> base = type;
         while (!Members.isPlatform(base)) {
@@ -135,9 +140,9 @@ public final class Layout {
         }
         this.parts = kind == Kind.SCALAR || kind == Kind.OPAQUE || base == type ? List.of() : partsOf(type);
         this.extendsCollection = !parts.isEmpty() && base != Object.class && ClassUtil.isConcrete(base);
-        this.isMutable = kind == Kind.OBJECT
-                && parts.stream()
-                        .anyMatch(part -> part.role != Role.SKIPPED && !Modifier.isFinal(part.field.getModifiers()));
+        this.hasHiddenState = hasOwnForm(type)
+                || (kind == Kind.OBJECT
+                        && Members.allFields(base).anyMatch(field -> !Modifier.isStatic(field.getModifiers())));
         if (kind == Kind.FLAT || kind == Kind.OBJECT) {
             parts.forEach(part -> Members.opened(part.field));
         }
@@ -208,11 +213,19 @@ public final class Layout {
         return type.isPrimitive()
                 || SCALARS.contains(type)
                 || Enum.class.isAssignableFrom(type)
-                || (!type.isArray() && type.getPackageName().equals("java.time") && Serializable.class.isAssignableFrom(type));
+                || (!type.isArray()
+                        && type.getPackageName().equals("java.time")
+                        && Serializable.class.isAssignableFrom(type));
+    }
+
+    /** Jackson writes even a record of these types in another way than by its fields. */
+    private static boolean hasOwnForm(Class<?> type) {
+        return Map.Entry.class.isAssignableFrom(type) || JacksonSerializable.class.isAssignableFrom(type);
     }
 
     private static boolean isFlat(Class<?> type, int depth) {
         return type.isRecord()
+                && !hasOwnForm(type)
                 && depth > 0
                 && Stream.of(type.getRecordComponents())
                         .allMatch(each -> isScalar(each.getType()) || isFlat(each.getType(), depth - 1));

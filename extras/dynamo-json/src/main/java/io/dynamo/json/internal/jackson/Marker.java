@@ -41,7 +41,9 @@ public enum Marker {
     String valueOn(AnnotatedElement element) {
         Annotation found = find(element);
         try {
-            return found == null ? null : (String) found.annotationType().getMethod("value").invoke(found);
+            return found == null
+                    ? null
+                    : (String) found.annotationType().getMethod("value").invoke(found);
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("@" + label + " has no value", e);
         }

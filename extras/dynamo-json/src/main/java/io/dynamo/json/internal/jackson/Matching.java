@@ -1,13 +1,14 @@
 package io.dynamo.json.internal.jackson;
 
+import io.dynamo.json.internal.jackson.Layout.Kind;
+import io.dynamo.json.internal.jackson.Layout.Role;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
-import io.dynamo.json.internal.jackson.Layout.Kind;
-import io.dynamo.json.internal.jackson.Layout.Role;
 
 /**
  * Finds states among the elements of a set, or among the keys of a map. Each is found at most once. It calls no
@@ -20,6 +21,10 @@ public final class Matching {
 
     private final @Nullable Object[] states;
     private final boolean[] isFound;
+    /** By index: the latest search that has tested it. A second test of nested sets would take exponential time. */
+    private final int[] testedIn;
+
+    private int searches;
     private int next;
     // Both are null while the states are asked for in their own order, as they usually are.
     private @Nullable Map<Object, Integer> firstByKey;
@@ -29,6 +34,7 @@ public final class Matching {
     public Matching(@Nullable Object[] states, int alreadyFound) {
         this.states = states;
         this.isFound = new boolean[states.length];
+        this.testedIn = new int[states.length];
         this.next = alreadyFound;
         Arrays.fill(isFound, 0, alreadyFound, true);
     }
@@ -39,7 +45,8 @@ public final class Matching {
 
     /** Returns the index of a state with the same hash that passes a test; {@link #NONE} if there is none. */
     public int find(@Nullable Object state, IntPredicate isMatch) {
-        if (next < states.length && !isFound[next] && (firstByKey == null || states[next] == state) && isMatch.test(next)) {
+        searches++;
+        if (next < states.length && (firstByKey == null || states[next] == state) && passes(next, isMatch)) {
             return found(next);
         }
         if (firstByKey == null || nextWithKey == null) {
@@ -50,21 +57,27 @@ public final class Matching {
             }
         }
         for (int i = firstByKey.getOrDefault(keyOf(state), NONE); i != NONE; i = nextWithKey[i]) {
-            if (!isFound[i] && isMatch.test(i)) {
+            if (passes(i, isMatch)) {
                 return found(i);
             }
         }
         return NONE;
     }
 
-    /** Like {@link #find}, but tests every state that is left. */
+    /** Continues a search that {@link #find} has ended in vain, among all the states that are left. */
     int findAny(IntPredicate isMatch) {
         for (int i = 0; i < states.length; i++) {
-            if (!isFound[i] && isMatch.test(i)) {
+            if (passes(i, isMatch)) {
                 return found(i);
             }
         }
         return NONE;
+    }
+
+    private boolean passes(int index, IntPredicate isMatch) {
+        boolean isNew = !isFound[index] && testedIn[index] != searches;
+        testedIn[index] = searches;
+        return isNew && isMatch.test(index);
     }
 
     private int found(int index) {
@@ -81,6 +94,9 @@ public final class Matching {
     /** Hashes what is stored of a state. It has 64 bits, because equal hash codes are easy to construct. */
     private static long hash(@Nullable Object state) {
         if (state instanceof Snapshot snapshot) {
+            if (snapshot.source instanceof Optional && !snapshot.isSkipped) {
+                return hash(snapshot.parts[0]); // A null is read as an empty one.
+            }
             if (snapshot.hash == 0 && !snapshot.isSkipped) {
                 snapshot.hash = 1; // ends a cycle
                 snapshot.hash = hashOfParts(snapshot) | 1;

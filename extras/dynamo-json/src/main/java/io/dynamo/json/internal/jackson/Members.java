@@ -4,6 +4,9 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Member;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -14,8 +17,7 @@ public final class Members {
     private Members() {}
 
     public static boolean isWhole(Class<?> type) {
-        return Marker.WHOLE.isOn(type)
-                || Stream.of(type.getInterfaces()).anyMatch(Members::isWhole);
+        return Marker.WHOLE.isOn(type) || Stream.of(type.getInterfaces()).anyMatch(Members::isWhole);
     }
 
     /** Returns the field that holds a component. Java and Kotlin both put annotations there. */
@@ -68,11 +70,39 @@ public final class Members {
         }
     }
 
-    /** Returns whether a static final field of its own class holds an object. */
-    static boolean isConstant(Object value) {
+    /**
+     * Returns whether an object of an application's class looks as if it can be changed. A constant of that class does not,
+     * nor does an object with only private fields and getters.
+     */
+    @SuppressWarnings("ReferenceEquality")
+    static boolean isMutable(Object value) {
+        List<Field> fields = allFields(value.getClass())
+                .filter(field -> !isPlatform(field.getDeclaringClass()))
+                .toList();
         int constant = Modifier.STATIC | Modifier.FINAL;
-        return allFields(value.getClass())
-                .filter(field -> (field.getModifiers() & constant) == constant && !isPlatform(field.getDeclaringClass()))
-                .anyMatch(field -> read(opened(field), /* owner= */ null) == value);
+        if (fields.stream()
+                .anyMatch(field -> (field.getModifiers() & constant) == constant
+                        && read(opened(field), /* owner= */ null) == value)) {
+            return false;
+        }
+        boolean hasOnlyGetters = Stream.<Class<?>>iterate(
+                        value.getClass(), each -> !isPlatform(each), Class::getSuperclass)
+                .flatMap(each -> Stream.of(each.getDeclaredMethods()))
+                .filter(method -> !Modifier.isStatic(method.getModifiers())
+                        && !method.getName().matches("equals|canEqual|compareTo"))
+                .allMatch(method -> method.getParameterCount() == 0 && method.getReturnType() != void.class);
+        return fields.stream().filter(Members::isState).anyMatch(field -> {
+            boolean isPrivate = Modifier.isPrivate(field.getModifiers());
+            return Modifier.isFinal(field.getModifiers())
+                    ? !isPrivate && isMutableContainer(read(opened(field), value))
+                    : !isPrivate || !hasOnlyGetters;
+        });
+    }
+
+    /** The JDK's unmodifiable collections have no public class. */
+    private static boolean isMutableContainer(@Nullable Object value) {
+        return (value instanceof Collection || value instanceof Map)
+                && isPlatform(value.getClass())
+                && Modifier.isPublic(value.getClass().getModifiers());
     }
 }

@@ -1,9 +1,9 @@
 package io.dynamo.json.internal.jackson;
 
+import io.dynamo.json.internal.jackson.Layout.Kind;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.DeserializationContext;
-import io.dynamo.json.internal.jackson.Layout.Kind;
 
 /**
  * Observes how a record is built, by Jackson or by {@link #construct}. It tells whether the record is exactly what was
@@ -13,6 +13,7 @@ public final class Reading {
     private final Snapshotter arguments = new Snapshotter(/* isCodec= */ false);
     private final Comparison comparison = new Comparison();
     private boolean isAltered;
+    private boolean hasUnknownFields;
 
     /**
      * The state of a record that was built.
@@ -21,8 +22,9 @@ public final class Reading {
      * @param actual what the record has
      * @param isPlain whether these are the same, and any later change would show in a snapshot
      * @param hasBean whether it contains an object of an application's class that is not a record
+     * @param hasUnknownFields whether Jackson has skipped a stored field
      */
-    public record Result(Object given, Object actual, boolean isPlain, boolean hasBean) {}
+    public record Result(Object given, Object actual, boolean isPlain, boolean hasBean, boolean hasUnknownFields) {}
 
     static @Nullable Reading of(DeserializationContext context) {
         return (Reading) context.getAttribute(Reading.class);
@@ -34,6 +36,11 @@ public final class Reading {
         if (reading != null) {
             reading.isAltered = true;
         }
+    }
+
+    void noteUnknownField() {
+        hasUnknownFields = true;
+        isAltered = true;
     }
 
     /** Calls the canonical constructor of a record class. Returns null if it throws. */
@@ -66,7 +73,8 @@ public final class Reading {
             arguments.assume(record, states);
         } else if (!isAltered) {
             for (int i = 0; i < states.length; i++) {
-                isAltered |= !comparison.isSame(states[i], Members.read(layout.parts.get(i).field(), record));
+                isAltered |= !comparison.isSame(
+                        states[i], Members.read(layout.parts.get(i).field(), record));
             }
         }
         return record;
@@ -78,6 +86,6 @@ public final class Reading {
         Object actual = Objects.requireNonNull(afterwards.take(record));
         Object given = isAltered ? actual : Objects.requireNonNull(arguments.take(record));
         boolean isPlain = !isAltered && afterwards.isExact() && comparison.isSame(given, actual);
-        return new Result(given, actual, isPlain, afterwards.hasBean());
+        return new Result(given, actual, isPlain, afterwards.hasBean(), hasUnknownFields);
     }
 }

@@ -1,7 +1,6 @@
 package io.dynamo.json.internal.jackson;
 
 import io.dynamo.api.document.Document;
-import tools.jackson.databind.JavaType;
 import io.dynamo.internal.Redacted;
 import java.util.Locale;
 import java.util.Map;
@@ -10,6 +9,7 @@ import java.util.stream.Collectors;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.databind.DatabindException;
+import tools.jackson.databind.JavaType;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.exc.InvalidDefinitionException;
 import tools.jackson.databind.exc.ValueInstantiationException;
@@ -98,7 +98,8 @@ public final class Refusals {
     /** Returns the error for a value that Jackson cannot write or read back. */
     public static IllegalArgumentException unstorable(String root, JacksonException e) {
         if (e.getCause() instanceof StackOverflowError
-                || (e instanceof StreamConstraintsException && e.getOriginalMessage().contains("nesting depth"))) {
+                || (e instanceof StreamConstraintsException
+                        && e.getOriginalMessage().contains("nesting depth"))) {
             return tooDeep(root);
         }
         String message = path(root, e) + " cannot be stored: " + reason(e);

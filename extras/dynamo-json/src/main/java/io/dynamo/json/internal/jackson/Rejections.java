@@ -1,9 +1,9 @@
 package io.dynamo.json.internal.jackson;
 
-import tools.jackson.databind.cfg.ContextAttributes;
 import com.fasterxml.jackson.annotation.Nulls;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.cfg.ContextAttributes;
 import tools.jackson.databind.deser.DeserializationProblemHandler;
 import tools.jackson.databind.json.JsonMapper;
 

@@ -47,6 +47,8 @@ public final class Snapshot {
 
     /** Returns the states of the fields of a record, given its state. */
     public static @Nullable Object[] fieldsOf(Object state) {
-        return state instanceof Snapshot snapshot ? snapshot.parts : Layout.of(state).fields(state);
+        return state instanceof Snapshot snapshot
+                ? snapshot.parts
+                : Layout.of(state).fields(state);
     }
 }

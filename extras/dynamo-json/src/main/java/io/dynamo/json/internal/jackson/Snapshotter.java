@@ -1,5 +1,7 @@
 package io.dynamo.json.internal.jackson;
 
+import io.dynamo.json.internal.jackson.Layout.Kind;
+import io.dynamo.json.internal.jackson.Layout.Role;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.ObjectOutputStream;
@@ -29,17 +31,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
-import io.dynamo.json.internal.jackson.Layout.Kind;
-import io.dynamo.json.internal.jackson.Layout.Role;
 
 /**
  * Takes the {@link Snapshot}s of one value. An application's object that is referenced several times has one snapshot, so
  * time and memory grow with the size of a graph, not with its number of paths.
  */
 public final class Snapshotter {
-    /** More than any JSON that can be stored, and few enough for the stack. */
-    private static final int DEPTH_MAX = 2 * Jackson.DEPTH_MAX;
-
     private static final int LARGE_PARTS = 100_000;
 
     /** The opaque classes whose {@link #contentOf} is their whole state, besides arrays. */
@@ -80,7 +77,12 @@ public final class Snapshotter {
 
     /** Returns the state of a value. */
     public @Nullable Object take(@Nullable Object value) {
-        return take(value, /* holder= */ null, /* depth= */ 0);
+        try {
+            return take(value, /* holder= */ null);
+        } catch (StackOverflowError e) {
+            // References by id can make a graph much deeper than its JSON, so no limit on that applies here.
+            throw Refusals.tooDeep("the value");
+        }
     }
 
     /** Makes the given states those of a record's fields, wherever the record is met later. */
@@ -97,7 +99,7 @@ public final class Snapshotter {
         return known;
     }
 
-    private @Nullable Object take(@Nullable Object value, @Nullable Object holder, int depth) {
+    private @Nullable Object take(@Nullable Object value, @Nullable Object holder) {
         // Tested first for speed: most parts are strings.
         if (value == null || value instanceof String) {
             return value;
@@ -105,9 +107,6 @@ public final class Snapshotter {
         Layout layout = Layout.of(value);
         if (layout.kind == Kind.SCALAR || layout.kind == Kind.FLAT) {
             return value;
-        }
-        if (depth > DEPTH_MAX) {
-            throw Refusals.tooDeep("the value");
         }
         boolean hasIdentity = !(value instanceof Record) && (layout.kind == Kind.OBJECT || !layout.parts.isEmpty());
         Snapshot snapshot = known == null || layout.parts.isEmpty() ? null : known.get(value);
@@ -123,33 +122,36 @@ public final class Snapshotter {
             hasBean = true;
             known().put(value, snapshot);
         }
-        fill(snapshot, depth + 1);
+        fill(snapshot);
         isExact &= !snapshot.isPartial;
         return snapshot;
     }
 
-    private void fill(Snapshot snapshot, int depth) {
+    private void fill(Snapshot snapshot) {
         Object value = snapshot.source;
         switch (snapshot.layout.kind) {
-            case OBJECT -> snapshot.parts = takeFields(value, snapshot.layout, depth);
+            case OBJECT -> {
+                snapshot.parts = takeFields(value, snapshot.layout);
+                snapshot.isPartial = snapshot.layout.hasHiddenState;
+            }
             case LIST, SET, COLLECTION -> {
                 Collection<?> elements = (Collection<?>) value;
                 count(elements.size());
-                snapshot.parts = takeAll(elements.toArray(new Object[0]), value, depth);
+                snapshot.parts = takeAll(elements.toArray(new Object[0]), value);
                 snapshot.isPartial = !snapshot.layout.parts.isEmpty() || orderOf(value) != null;
             }
             case MAP -> {
                 Map<?, ?> map = (Map<?, ?>) value;
                 count(map.size());
-                snapshot.keys = takeAll(map.keySet().toArray(new Object[0]), value, depth);
-                snapshot.parts = takeAll(map.values().toArray(new Object[0]), value, depth);
+                snapshot.keys = takeAll(map.keySet().toArray(new Object[0]), value);
+                snapshot.parts = takeAll(map.values().toArray(new Object[0]), value);
                 snapshot.content = value instanceof Properties withDefaults ? withDefaults.stringPropertyNames() : null;
                 snapshot.isPartial =
                         !snapshot.layout.parts.isEmpty() || orderOf(value) != null || snapshot.content != null;
             }
-            case HOLDER -> snapshot.parts = value instanceof Object[] array
-                    ? takeArray(array, depth)
-                    : takeAll(held(value), snapshot.holder, depth);
+            case HOLDER ->
+                snapshot.parts =
+                        value instanceof Object[] array ? takeArray(array) : takeAll(held(value), snapshot.holder);
             default -> {
                 snapshot.content = contentOf(value);
                 snapshot.isPartial = !value.getClass().isArray() && !TRANSPARENT.contains(value.getClass());
@@ -159,14 +161,14 @@ public final class Snapshotter {
 
     /** Returns the states of the fields of an object. */
     @Nullable
-    Object[] takeFields(Object owner, Layout layout, int depth) {
+    Object[] takeFields(Object owner, Layout layout) {
         count(layout.parts.size());
         @Nullable Object[] fields = layout.fields(owner);
         for (int i = 0; i < fields.length; i++) {
             Object field = fields[i];
             if (field != null) {
                 boolean isSkipped = roleOf(layout.parts.get(i), owner, isCodec) != Role.STORED && !isSmall(field);
-                fields[i] = isSkipped ? skip(field) : take(field, /* holder= */ null, depth);
+                fields[i] = isSkipped ? skip(field) : take(field, /* holder= */ null);
             }
         }
         return fields;
@@ -188,16 +190,16 @@ public final class Snapshotter {
         return snapshot;
     }
 
-    private @Nullable Object[] takeArray(Object[] array, int depth) {
+    private @Nullable Object[] takeArray(Object[] array) {
         count(array.length);
-        return takeAll(Arrays.copyOf(array, array.length, Object[].class), array, depth);
+        return takeAll(Arrays.copyOf(array, array.length, Object[].class), array);
     }
 
     /** Replaces values by their states. */
-    private @Nullable Object[] takeAll(@Nullable Object[] values, @Nullable Object holder, int depth) {
+    private @Nullable Object[] takeAll(@Nullable Object[] values, @Nullable Object holder) {
         for (int i = 0; i < values.length; i++) {
             if (!(values[i] instanceof String)) {
-                values[i] = take(values[i], holder, depth);
+                values[i] = take(values[i], holder);
             }
         }
         return values;
@@ -242,8 +244,9 @@ public final class Snapshotter {
         } else if (value instanceof Pattern) {
             return serialized(value); // Pattern.flags() would mix inline flags with the given ones.
         }
-        boolean hasEquals = (value instanceof Comparable && !(value instanceof CharSequence || value instanceof Temporal))
-                || (value instanceof TimeZone || value instanceof Locale || value instanceof InetAddress);
+        boolean hasEquals =
+                (value instanceof Comparable && !(value instanceof CharSequence || value instanceof Temporal))
+                        || (value instanceof TimeZone || value instanceof Locale || value instanceof InetAddress);
         return hasEquals
                 ? value
                 : value.toString().replace("@" + Integer.toHexString(System.identityHashCode(value)), "");

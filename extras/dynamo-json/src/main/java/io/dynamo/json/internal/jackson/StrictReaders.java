@@ -1,28 +1,25 @@
 package io.dynamo.json.internal.jackson;
 
 import java.lang.reflect.Array;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.TimeZone;
-import tools.jackson.core.io.NumberOutput;
-import tools.jackson.databind.type.MapType;
-import java.time.ZoneId;
-import java.time.temporal.TemporalAmount;
-import java.time.temporal.TemporalAccessor;
-import tools.jackson.databind.deser.jdk.EnumDeserializer;
-import tools.jackson.databind.type.CollectionType;
 import java.math.BigDecimal;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.time.ZonedDateTime;
+import java.time.temporal.TemporalAccessor;
+import java.time.temporal.TemporalAmount;
+import java.util.ArrayList;
 import java.util.Calendar;
 import java.util.Date;
+import java.util.List;
 import java.util.Set;
+import java.util.TimeZone;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
+import tools.jackson.core.io.NumberOutput;
 import tools.jackson.databind.BeanDescription.Supplier;
 import tools.jackson.databind.BeanProperty;
 import tools.jackson.databind.DeserializationConfig;
@@ -32,6 +29,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.KeyDeserializer;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
+import tools.jackson.databind.deser.jdk.EnumDeserializer;
 import tools.jackson.databind.deser.jdk.JDKKeyDeserializer;
 import tools.jackson.databind.deser.std.DelegatingDeserializer;
 import tools.jackson.databind.ext.jdk8.OptionalDoubleDeserializer;
@@ -41,6 +39,8 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.node.NumericNode;
 import tools.jackson.databind.type.ArrayType;
+import tools.jackson.databind.type.CollectionType;
+import tools.jackson.databind.type.MapType;
 import tools.jackson.databind.util.ClassUtil;
 
 /**
@@ -112,12 +112,15 @@ final class StrictReaders extends ValueDeserializerModifier {
     @Override
     public ValueDeserializer<?> modifyMapDeserializer(
             DeserializationConfig config, MapType type, Supplier bean, ValueDeserializer<?> reader) {
-        return type.getKeyType().isTypeOrSuperTypeOf(String.class) ? reader : new DistinctMembers(reader, /* refuses= */ true);
+        return type.getKeyType().isTypeOrSuperTypeOf(String.class)
+                ? reader
+                : new DistinctMembers(reader, /* refuses= */ true);
     }
 
     @Override
     public KeyDeserializer modifyKeyDeserializer(DeserializationConfig config, JavaType type, KeyDeserializer reader) {
-        if (type.isTypeOrSuperTypeOf(String.class) || !(type.isEnumType() || ClassUtil.isJDKClass(type.getRawClass()))) {
+        if (type.isTypeOrSuperTypeOf(String.class)
+                || !(type.isEnumType() || ClassUtil.isJDKClass(type.getRawClass()))) {
             return reader;
         }
         boolean isNumber = reader instanceof JDKKeyDeserializer && type.isTypeOrSubTypeOf(Number.class);
@@ -130,7 +133,12 @@ final class StrictReaders extends ValueDeserializerModifier {
                 }
                 Reading.noteAltered(context);
                 boolean isSame = isNumber
-                        ? isPrintedAs(key, text) || isWrittenAs(Jackson.MAPPER, key, text, NUMBER_KEY.matcher(text).matches())
+                        ? isPrintedAs(key, text)
+                                || isWrittenAs(
+                                        Jackson.MAPPER,
+                                        key,
+                                        text,
+                                        NUMBER_KEY.matcher(text).matches())
                         : !(key instanceof UUID) || key.toString().equalsIgnoreCase(text);
                 return isSame ? key : context.reportInputMismatch(type, MISMATCH);
             }
@@ -152,7 +160,9 @@ final class StrictReaders extends ValueDeserializerModifier {
         // Java 17 is slow to print these, and rarely needs other digits.
         String printed = value instanceof Double number
                 ? NumberOutput.toString(number, /* useFastWriter= */ true)
-                : value instanceof Float number ? NumberOutput.toString(number, /* useFastWriter= */ true) : value.toString();
+                : value instanceof Float number
+                        ? NumberOutput.toString(number, /* useFastWriter= */ true)
+                        : value.toString();
         return text.equals(printed) || text.equals(printed + ":00"); // A time does not print zero seconds.
     }
 
@@ -189,7 +199,8 @@ final class StrictReaders extends ValueDeserializerModifier {
             return token == JsonToken.VALUE_NUMBER_INT; // These have always counted milliseconds.
         } else if (value instanceof TemporalAccessor || value instanceof TemporalAmount) {
             return token == JsonToken.START_ARRAY
-                    || (token == JsonToken.VALUE_NUMBER_FLOAT && SECONDS.matcher(text).matches())
+                    || (token == JsonToken.VALUE_NUMBER_FLOAT
+                            && SECONDS.matcher(text).matches())
                     || (value instanceof TemporalAmount && text.contains("P"));
         }
         return value instanceof UUID || value instanceof ZoneId;
@@ -210,7 +221,9 @@ final class StrictReaders extends ValueDeserializerModifier {
 
         @Override
         public @Nullable Object getNullValue(DeserializationContext context) {
-            return handledType().isPrimitive() ? context.reportInputMismatch(this, MISMATCH) : super.getNullValue(context);
+            return handledType().isPrimitive()
+                    ? context.reportInputMismatch(this, MISMATCH)
+                    : super.getNullValue(context);
         }
 
         @Override
@@ -242,7 +255,8 @@ final class StrictReaders extends ValueDeserializerModifier {
             boolean isSame = value != null
                     && (isPrintedAs(value, text)
                             || (isCodec && isForeignForm(value, token, text))
-                            || isWrittenAs(isCodec ? JsonCodec.MAPPER : Jackson.MAPPER, value, text, token.isNumeric()));
+                            || isWrittenAs(
+                                    isCodec ? JsonCodec.MAPPER : Jackson.MAPPER, value, text, token.isNumeric()));
             return isSame ? value : context.reportInputMismatch(this, MISMATCH);
         }
 
@@ -252,7 +266,10 @@ final class StrictReaders extends ValueDeserializerModifier {
             ValueDeserializer<Object> element = context.findRootValueDeserializer(context.constructType(component));
             List<Object> elements = new ArrayList<>();
             while (in.nextToken() != JsonToken.END_ARRAY) {
-                elements.add(in.hasToken(JsonToken.VALUE_NULL) ? element.getNullValue(context) : element.deserialize(in, context));
+                elements.add(
+                        in.hasToken(JsonToken.VALUE_NULL)
+                                ? element.getNullValue(context)
+                                : element.deserialize(in, context));
             }
             Object array = Array.newInstance(component, elements.size());
             for (int i = 0; i < elements.size(); i++) {

@@ -7,12 +7,14 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.JsonNode;
@@ -21,13 +23,15 @@ import tools.jackson.databind.deser.DeserializationProblemHandler;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.util.RawValue;
 
 /**
  * Carries the fields that a class does not declare from a stored value into the value that replaces it, so that an old
  * release does not erase what a new one has added.
  *
  * <p>The members of objects correspond by name, and the elements of arrays by their known content. An edited element has
- * no counterpart, and is never guessed: it would pass its fields to another one.
+ * no counterpart, and is never guessed: it would pass its fields to another one. So that update is refused, as is one that
+ * moves an object away from its fields.
  */
 public final class UnknownFields {
     /** Reports the fields that Jackson skips. */
@@ -39,7 +43,7 @@ public final class UnknownFields {
             // Records ignores the other annotations of a record.
             JsonIgnoreProperties removed = type.getAnnotation(JsonIgnoreProperties.class);
             if (removed == null || !List.of(removed.value()).contains(name)) {
-                Reading.noteAltered(context);
+                Optional.ofNullable(Reading.of(context)).ifPresent(Reading::noteUnknownField);
                 if (context.getAttribute(Found.class) instanceof Found found) {
                     found.fields.add(Map.entry(type, name));
                 }
@@ -53,6 +57,8 @@ public final class UnknownFields {
 
     private final String field;
     private final Set<String> names = new TreeSet<>();
+    /** The names that an object has passed on to one of another class. */
+    private final Set<String> misplaced = new HashSet<>();
 
     private UnknownFields(String field, Found found) {
         this.field = field;
@@ -65,28 +71,114 @@ public final class UnknownFields {
      * @param field names the value in an error
      * @throws IllegalStateException if the update may have edited an element that has such a field
      */
-    public static byte @Nullable [] keep(JsonMapper mapper, JavaType type, String field, byte[] stored, byte[] updated) {
+    public static byte @Nullable [] keep(
+            JsonMapper mapper, JavaType type, String field, byte[] stored, byte[] updated) {
         Found inStored = new Found(new HashSet<>(0));
         Object value = read(mapper, type, stored, inStored);
         if (inStored.fields.isEmpty()) {
             return null;
         }
         UnknownFields unknown = new UnknownFields(field, inStored);
-        JsonNode known = mapper.readTree(mapper.writeValueAsBytes(Jackson.tree(mapper, type, value)));
-        JsonNode wanted = Jackson.tree(mapper, type, mapper.readValue(updated, type));
+        JsonNode known = written(mapper, type, value);
+        JsonNode wanted = written(mapper, type, mapper.readValue(updated, type));
         while (true) {
-            JsonNode merged = unknown.merge(mapper.readTree(stored), known, mapper.readTree(updated));
+            JsonNode merged = unknown.merge(parse(mapper, stored), known, parse(mapper, updated));
             byte[] kept = mapper.writeValueAsBytes(merged);
             Found inKept = new Found(new HashSet<>());
-            if (!Jackson.hasSameText(wanted, Jackson.tree(mapper, type, read(mapper, type, kept, inKept)))) {
+            if (!wanted.equals(written(mapper, type, read(mapper, type, kept, inKept)))) {
                 throw unknown.refusal();
             }
-            // An object that was replaced by one of another class does not inherit its fields.
             inKept.fields.removeAll(inStored.fields);
-            if (!unknown.names.removeAll(inKept.fields.stream().map(Map.Entry::getValue).toList())) {
+            if (inKept.fields.isEmpty()) {
+                unknown.checkMoves(parse(mapper, stored), known, merged, wanted);
                 return kept;
             }
+            if (!unknown.misplaced.addAll(
+                    inKept.fields.stream().map(Map.Entry::getValue).toList())) {
+                throw unknown.refusal();
+            }
         }
+    }
+
+    /**
+     * Checks a value that was written in parts.
+     *
+     * @throws IllegalStateException if an object has moved to another part, and left its unknown fields behind
+     */
+    public static void checkMoves(JsonMapper mapper, JavaType type, String field, byte[] stored, byte[] written) {
+        Found found = new Found(new HashSet<>(0));
+        Object value = read(mapper, type, stored, found);
+        if (!found.fields.isEmpty()) {
+            JsonNode knownAfter = written(mapper, type, mapper.readValue(written, type));
+            new UnknownFields(field, found)
+                    .checkMoves(
+                            parse(mapper, stored), written(mapper, type, value), parse(mapper, written), knownAfter);
+        }
+    }
+
+    /** Refuses a change after which the known content of an object occurs with other unknown fields instead. */
+    private void checkMoves(JsonNode stored, JsonNode known, JsonNode kept, JsonNode knownAfter) {
+        Map<String, Map<String, Integer>> gains = new HashMap<>();
+        countForms(stored, known, -1, gains);
+        countForms(kept, knownAfter, 1, gains);
+        for (Map<String, Integer> byForm : gains.values()) {
+            boolean isLost = byForm.entrySet().stream()
+                    .anyMatch(form -> form.getValue() < 0 && !form.getKey().isEmpty());
+            if (isLost && byForm.values().stream().anyMatch(gain -> gain > 0)) {
+                throw refusal();
+            }
+        }
+    }
+
+    /** Counts the objects by their known content, and by their own unknown fields. */
+    private void countForms(JsonNode stored, JsonNode known, int sign, Map<String, Map<String, Integer>> counts) {
+        if (stored.isArray()) {
+            IntStream.range(0, stored.size()).forEach(i -> countForms(stored.get(i), known.path(i), sign, counts));
+        } else if (stored.isObject() && known.isObject()) {
+            ObjectNode unknown = Jackson.NODES.objectNode();
+            stored.forEachEntry((name, member) -> {
+                countForms(member, known.path(name), sign, counts);
+                if (isUnknown(name, member, known)) {
+                    unknown.set(name, member);
+                }
+            });
+            counts.computeIfAbsent(Jackson.text(known), text -> new HashMap<>(2))
+                    .merge(unknown.isEmpty() ? "" : Jackson.text(unknown), sign, Integer::sum);
+        }
+    }
+
+    private static JsonNode written(JsonMapper mapper, JavaType type, @Nullable Object value) {
+        return parse(mapper, mapper.writeValueAsBytes(Jackson.tree(mapper, type, value)));
+    }
+
+    private static JsonNode parse(JsonMapper mapper, byte[] json) {
+        try (JsonParser in = mapper.createParser(json)) {
+            in.nextToken();
+            return parse(in);
+        }
+    }
+
+    /** Keeps the text of each number. Jackson's own tree would lose the sign of -0.0, or the digits of a decimal. */
+    private static JsonNode parse(JsonParser in) {
+        if (in.hasToken(JsonToken.START_OBJECT)) {
+            ObjectNode object = Jackson.NODES.objectNode();
+            for (String name = in.nextName(); name != null; name = in.nextName()) {
+                in.nextToken();
+                object.set(name, parse(in));
+            }
+            return object;
+        } else if (in.hasToken(JsonToken.START_ARRAY)) {
+            ArrayNode array = Jackson.NODES.arrayNode();
+            while (in.nextToken() != JsonToken.END_ARRAY) {
+                array.add(parse(in));
+            }
+            return array;
+        } else if (in.hasToken(JsonToken.VALUE_STRING)) {
+            return Jackson.NODES.stringNode(in.getString());
+        }
+        return in.hasToken(JsonToken.VALUE_NULL)
+                ? Jackson.NODES.nullNode()
+                : Jackson.NODES.rawValueNode(new RawValue(in.getString()));
     }
 
     private static @Nullable Object read(JsonMapper mapper, JavaType type, byte[] json, Found found) {
@@ -96,10 +188,12 @@ public final class UnknownFields {
     /** Adds to {@code updated}, in place, what {@code stored} has and its round trip {@code known} lacks. */
     private JsonNode merge(JsonNode stored, JsonNode known, JsonNode updated) {
         if (updated instanceof ObjectNode object && stored.isObject() && known.isObject()) {
+            boolean mayBeOtherClass = !Set.copyOf(known.propertyNames()).equals(Set.copyOf(object.propertyNames()))
+                    || !known.path("@type").equals(object.path("@type"));
             stored.forEachEntry((name, member) -> {
                 if (known.has(name) && object.has(name)) {
                     object.set(name, merge(member, known.get(name), object.get(name)));
-                } else if (!known.has(name) && names.contains(name)) {
+                } else if (!known.has(name) && names.contains(name) && !(mayBeOtherClass && misplaced.contains(name))) {
                     object.putIfAbsent(name, member);
                 }
             });
@@ -115,18 +209,33 @@ public final class UnknownFields {
     private void mergeElements(JsonNode stored, JsonNode known, ArrayNode updated) {
         Map<String, Queue<Integer>> unmatched = new HashMap<>();
         for (int i = 0; i < known.size(); i++) {
-            unmatched.computeIfAbsent(Jackson.text(known.get(i)), text -> new ArrayDeque<>(1)).add(i);
+            unmatched
+                    .computeIfAbsent(Jackson.text(known.get(i)), text -> new ArrayDeque<>(1))
+                    .add(i);
         }
         BitSet dropped = new BitSet();
         dropped.set(0, known.size());
         BitSet added = new BitSet();
         for (int i = 0; i < updated.size(); i++) {
-            Integer index = unmatched.getOrDefault(Jackson.text(updated.get(i)), new ArrayDeque<>(0)).poll();
+            Integer index = unmatched
+                    .getOrDefault(Jackson.text(updated.get(i)), new ArrayDeque<>(0))
+                    .poll();
             if (index == null) {
                 added.set(i);
             } else {
                 dropped.clear(index);
                 updated.set(i, stored.get(index));
+            }
+        }
+        // If only some of several equal elements are left, nobody knows which.
+        Map<String, JsonNode> droppedForms = new HashMap<>();
+        dropped.stream().forEach(i -> droppedForms.put(Jackson.text(known.get(i)), stored.get(i)));
+        for (int i = dropped.nextClearBit(0); i < known.size(); i = dropped.nextClearBit(i + 1)) {
+            JsonNode twin = droppedForms.get(Jackson.text(known.get(i)));
+            if (twin != null
+                    && !twin.equals(stored.get(i))
+                    && (hasUnknown(twin, known.get(i)) || hasUnknown(stored.get(i), known.get(i)))) {
+                throw refusal();
             }
         }
         boolean dropsUnknown = dropped.stream().anyMatch(i -> hasUnknown(stored.get(i), known.get(i)));
@@ -148,17 +257,23 @@ public final class UnknownFields {
         }
         Set<Map.Entry<String, JsonNode>> distinctive = new HashSet<>();
         dropped.stream().forEach(i -> distinctive.addAll(known.get(i).properties()));
-        IntStream.range(0, known.size()).filter(i -> !dropped.get(i)).forEach(i -> known.get(i).properties().forEach(distinctive::remove));
+        IntStream.range(0, known.size())
+                .filter(i -> !dropped.get(i))
+                .forEach(i -> known.get(i).properties().forEach(distinctive::remove));
         return added.stream().allMatch(i -> updated.get(i).propertyStream().noneMatch(distinctive::contains));
     }
 
     /** A null says no more than a missing field. */
+    private boolean isUnknown(String name, JsonNode member, JsonNode knownOwner) {
+        return names.contains(name) && !knownOwner.has(name) && !member.isNull();
+    }
+
     private boolean hasUnknown(JsonNode stored, JsonNode known) {
         if (stored.isArray()) {
             return IntStream.range(0, stored.size()).anyMatch(i -> hasUnknown(stored.get(i), known.path(i)));
         }
         return stored.propertyStream()
-                .anyMatch(member -> (names.contains(member.getKey()) && !known.has(member.getKey()) && !member.getValue().isNull())
+                .anyMatch(member -> isUnknown(member.getKey(), member.getValue(), known)
                         || hasUnknown(member.getValue(), known.path(member.getKey())));
     }
 

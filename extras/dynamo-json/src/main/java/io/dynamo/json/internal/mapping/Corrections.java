@@ -56,7 +56,8 @@ record Corrections<R extends Record>(RecordJson<R> json, Shape.Fields shape, Rec
             return exact;
         }
         throw new IllegalArgumentException("nothing is stored, because the field '"
-                + wrong.fields().get(0).name() + "' of " + json.store() + "/" + key + " would be read with another value."
+                + wrong.fields().get(0).name() + "' of " + json.store() + "/" + key
+                + " would be read with another value."
                 + " If it is a map of sums, its constructor must treat a missing entry as 0");
     }
 
@@ -81,8 +82,10 @@ record Corrections<R extends Record>(RecordJson<R> json, Shape.Fields shape, Rec
     }
 
     private Written<R> writeDifference(String key, Edit edit, JsonNode before, JsonNode after) {
-        boolean replacesAll = Members.isWhole(json.type()) && !Jackson.text(before).equals(Jackson.text(after));
-        Document changed = edit.writeRecord(json.type(), shape, replacesAll ? MissingNode.getInstance() : before, after);
+        boolean replacesAll =
+                Members.isWhole(json.type()) && !Jackson.text(before).equals(Jackson.text(after));
+        Document changed =
+                edit.writeRecord(json.type(), shape, replacesAll ? MissingNode.getInstance() : before, after);
         return new Written<>(changed, json.construct(key, reader.render(StoredNode.of(changed, ""))));
     }
 

@@ -8,6 +8,7 @@ import io.dynamo.json.internal.jackson.Matching;
 import io.dynamo.json.internal.jackson.Reading;
 import io.dynamo.json.internal.jackson.Snapshot;
 import io.dynamo.json.internal.jackson.Snapshotter;
+import io.dynamo.json.internal.mapping.StoredList.Item;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -30,7 +31,6 @@ import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.NullNode;
 import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.databind.util.RawValue;
-import io.dynamo.json.internal.mapping.StoredList.Item;
 
 /**
  * Compares the record that was read with the one to write, as objects, so that only what has changed is converted to JSON
@@ -52,14 +52,21 @@ final class Differ {
      * @param before its old JSON, as far as {@link Shape#write} needs it
      * @param after its new JSON, which may be {@linkplain Edit#markPartial partial}; null if it has not changed
      */
-    record Difference(@Nullable Object copy, JsonNode before, @Nullable JsonNode after) {
+    record Difference(
+            @Nullable Object copy,
+            JsonNode before,
+            @Nullable JsonNode after) {
         static Difference none(@Nullable Object copy) {
             return new Difference(copy, MissingNode.getInstance(), /* after= */ null);
         }
     }
 
     /** The difference of a whole record, and the state of its copy. */
-    record Result(Object copy, Object state, JsonNode before, @Nullable JsonNode after) {}
+    record Result(
+            Object copy,
+            Object state,
+            JsonNode before,
+            @Nullable JsonNode after) {}
 
     /** A new key of a map, or element of a set, with the name under which it is stored. Only a key has a value. */
     private record Added(String name, @Nullable Object copy, Difference value) {}
@@ -94,7 +101,8 @@ final class Differ {
     @Nullable
     Result compare(JavaType type, Shape.Fields shape, @Nullable Object seen, Object wanted) {
         try {
-            Difference root = visit(type, shape, seen == null ? null : edit().root(), seen == null ? ABSENT : seen, wanted);
+            Difference root =
+                    visit(type, shape, seen == null ? null : edit().root(), seen == null ? ABSENT : seen, wanted);
             Object copy = Objects.requireNonNull(root.copy);
             Reading.Result built = constructions.finish(copy);
             return built.isPlain() ? new Result(copy, built.given(), root.before, root.after) : null;
@@ -118,19 +126,28 @@ final class Differ {
         return isIntact;
     }
 
-    private Difference visitChild(JavaType type, Shape shape, @Nullable StoredNode parent, String name, @Nullable Object seen, @Nullable Object wanted) {
+    private Difference visitChild(
+            JavaType type,
+            Shape shape,
+            @Nullable StoredNode parent,
+            String name,
+            @Nullable Object seen,
+            @Nullable Object wanted) {
         if (isIntact(seen, wanted)) {
             return Difference.none(Snapshot.sourceOf(wanted));
         }
-        boolean needsNode = parent != null && seen != ABSENT && !(shape instanceof Shape.Value || shape instanceof Shape.Count);
+        boolean needsNode =
+                parent != null && seen != ABSENT && !(shape instanceof Shape.Value || shape instanceof Shape.Count);
         return visit(type, shape, needsNode && parent != null ? parent.child(name) : null, seen, wanted);
     }
 
     /** Compares a part. {@code stored} is null if the part is new, or is not merged from smaller ones. */
-    private Difference visit(JavaType type, Shape shape, @Nullable StoredNode stored, @Nullable Object seen, @Nullable Object wanted) {
+    private Difference visit(
+            JavaType type, Shape shape, @Nullable StoredNode stored, @Nullable Object seen, @Nullable Object wanted) {
         if (type.hasRawClass(Optional.class)) {
             NeedsFullCheck.unless(!type.getContentType().isReferenceType());
-            Difference content = visit(type.getContentType(), shape, stored, seen == ABSENT ? seen : content(seen), content(wanted));
+            Difference content =
+                    visit(type.getContentType(), shape, stored, seen == ABSENT ? seen : content(seen), content(wanted));
             return new Difference(Optional.ofNullable(content.copy), content.before, content.after);
         }
         if (wanted == null || shape instanceof Shape.Value || shape instanceof Shape.Count) {
@@ -150,8 +167,11 @@ final class Differ {
         if (shape instanceof Shape.Entries map) {
             return visitMap(type, map.values(), stored, old, now);
         }
-        NeedsFullCheck.unless(shape instanceof Shape.Elements || now.layout.kind != Layout.Kind.SET); // Jackson sorts a set
-        return shape instanceof Shape.Sequence list ? visitList(type, list, stored, old, now) : visitSet(type, stored, old, now);
+        NeedsFullCheck.unless(
+                shape instanceof Shape.Elements || now.layout.kind != Layout.Kind.SET); // Jackson sorts a set
+        return shape instanceof Shape.Sequence list
+                ? visitList(type, list, stored, old, now)
+                : visitSet(type, stored, old, now);
     }
 
     private static @Nullable Object content(@Nullable Object optional) {
@@ -181,7 +201,8 @@ final class Differ {
         ObjectNode after = Jackson.NODES.objectNode();
         for (int i = 0; i < now.length; i++) {
             Shape.Field field = record.fields().get(i);
-            Difference part = visitChild(field.type(), field.shape(), stored, field.name(), old == null ? ABSENT : old[i], now[i]);
+            Difference part = visitChild(
+                    field.type(), field.shape(), stored, field.name(), old == null ? ABSENT : old[i], now[i]);
             copies[i] = part.copy;
             addMember(field.name(), part, before, after);
         }
@@ -200,7 +221,8 @@ final class Differ {
     }
 
     /** Returns the difference of a new part, if {@code before} is null; and otherwise a partial one. */
-    private Difference result(@Nullable Object copy, @Nullable JsonNode before, JsonNode after, List<StoredNode> removed) {
+    private Difference result(
+            @Nullable Object copy, @Nullable JsonNode before, JsonNode after, List<StoredNode> removed) {
         if (before == null) {
             return new Difference(copy, MissingNode.getInstance(), after);
         }
@@ -211,7 +233,8 @@ final class Differ {
         return new Difference(copy, before, after);
     }
 
-    private Difference visitMap(JavaType type, Shape values, @Nullable StoredNode stored, @Nullable Snapshot seen, Snapshot wanted) {
+    private Difference visitMap(
+            JavaType type, Shape values, @Nullable StoredNode stored, @Nullable Snapshot seen, Snapshot wanted) {
         @Nullable Object[] oldKeys = seen == null ? NO_STATES : seen.keys;
         Matching matching = new Matching(oldKeys, /* alreadyFound= */ 0);
         @Nullable Object[] copies = new Object[oldKeys.length];
@@ -233,9 +256,10 @@ final class Differ {
                 addMember(name, value, before, after);
             }
         }
-        Map<@Nullable Object, @Nullable Object> copy = type.hasRawClass(Map.class) && !type.getKeyType().isEnumType()
-                ? new LinkedHashMap<>(2 * wanted.keys.length)
-                : Jackson.MAPPER.readValue("{}", type);
+        Map<@Nullable Object, @Nullable Object> copy =
+                type.hasRawClass(Map.class) && !type.getKeyType().isEnumType()
+                        ? new LinkedHashMap<>(2 * wanted.keys.length)
+                        : Jackson.MAPPER.readValue("{}", type);
         IntFunction<String> oldName = index -> nameOf(oldKeys[index]);
         BiConsumer<@Nullable Object, @Nullable Object> put = (key, value) -> {
             // A map omits the sums of 0.
@@ -243,10 +267,11 @@ final class Differ {
                 copy.put(key, value);
             }
         };
-        inStoredOrder(oldKeys.length, matching, oldName, added, index -> put.accept(oldKeys[index], copies[index]), entry -> {
-            put.accept(entry.copy, entry.value.copy);
-            addMember(entry.name, entry.value, before, after);
-        });
+        inStoredOrder(
+                oldKeys.length, matching, oldName, added, index -> put.accept(oldKeys[index], copies[index]), entry -> {
+                    put.accept(entry.copy, entry.value.copy);
+                    addMember(entry.name, entry.value, before, after);
+                });
         return result(copy, before, after, removed(stored, oldKeys.length, matching, oldName));
     }
 
@@ -264,19 +289,26 @@ final class Differ {
         List<Added> added = new ArrayList<>();
         ArrayNode after = Jackson.NODES.arrayNode();
         for (Object element : wanted.parts) {
-            if (seen == null || matching.find(element, index -> comparison.isSame(old[index], element)) == Matching.NONE) {
+            if (seen == null
+                    || matching.find(element, index -> comparison.isSame(old[index], element)) == Matching.NONE) {
                 WholeValues.Converted value = wholeValues.convert(type.getContentType(), element);
                 added.add(new Added(Jackson.text(value.json()), value.copy(), Difference.none(null)));
             }
         }
-        Collection<@Nullable Object> copy = type.hasRawClass(Set.class) ? new LinkedHashSet<>(2 * wanted.parts.length) : Jackson.MAPPER.readValue("[]", type);
-        IntFunction<String> oldName = index -> Jackson.text(wholeValues.convert(type.getContentType(), old[index]).json());
+        Collection<@Nullable Object> copy = type.hasRawClass(Set.class)
+                ? new LinkedHashSet<>(2 * wanted.parts.length)
+                : Jackson.MAPPER.readValue("[]", type);
+        IntFunction<String> oldName = index -> Jackson.text(Jackson.tree(type.getContentType(), reuse(old[index])));
         inStoredOrder(old.length, matching, oldName, added, index -> copy.add(reuse(old[index])), element -> {
             copy.add(element.copy);
             after.addRawValue(new RawValue(element.name));
         });
         NeedsFullCheck.unless(copy.size() == wanted.parts.length);
-        return result(copy, seen == null ? null : Jackson.NODES.arrayNode(), after, removed(stored, old.length, matching, oldName));
+        return result(
+                copy,
+                seen == null ? null : Jackson.NODES.arrayNode(),
+                after,
+                removed(stored, old.length, matching, oldName));
     }
 
     /** Returns the object of an element that was read, provided that it has not changed since. */
@@ -288,7 +320,13 @@ final class Differ {
     }
 
     /** Visits the kept and the added members of a map or set by name, as a read would. The kept ones are in that order already. */
-    private static void inStoredOrder(int oldSize, Matching kept, IntFunction<String> oldName, List<Added> added, IntConsumer onKept, Consumer<Added> onAdded) {
+    private static void inStoredOrder(
+            int oldSize,
+            Matching kept,
+            IntFunction<String> oldName,
+            List<Added> added,
+            IntConsumer onKept,
+            Consumer<Added> onAdded) {
         added.sort((a, b) -> a.name.compareTo(b.name));
         int next = 0;
         String previous = null;
@@ -304,6 +342,7 @@ final class Differ {
                     low = isBefore ? middle + 1 : low;
                     end = isBefore ? end : middle;
                 }
+                NeedsFullCheck.unless(end == oldSize || !oldName.apply(end).equals(name));
             }
             for (; next < end; next++) {
                 if (kept.isFound(next)) {
@@ -316,7 +355,8 @@ final class Differ {
         }
     }
 
-    private static List<StoredNode> removed(@Nullable StoredNode stored, int oldSize, Matching kept, IntFunction<String> oldName) {
+    private static List<StoredNode> removed(
+            @Nullable StoredNode stored, int oldSize, Matching kept, IntFunction<String> oldName) {
         List<StoredNode> removed = new ArrayList<>(0);
         for (int i = 0; stored != null && i < oldSize; i++) {
             if (!kept.isFound(i)) {
@@ -329,11 +369,14 @@ final class Differ {
     }
 
     /** The order of all elements matters, so the new JSON has an entry for each. For an unchanged one, that is its stored item. */
-    private Difference visitList(JavaType type, Shape.Sequence list, @Nullable StoredNode stored, @Nullable Snapshot seen, Snapshot wanted) {
+    private Difference visitList(
+            JavaType type, Shape.Sequence list, @Nullable StoredNode stored, @Nullable Snapshot seen, Snapshot wanted) {
         @Nullable Object[] old = seen == null ? NO_STATES : seen.parts;
         List<Item> items = stored == null ? List.of() : stored.list().items();
         NeedsFullCheck.unless(items.size() == old.length);
-        Collection<@Nullable Object> copy = type.hasRawClass(List.class) ? new ArrayList<>(wanted.parts.length) : Jackson.MAPPER.readValue("[]", type);
+        Collection<@Nullable Object> copy = type.hasRawClass(List.class)
+                ? new ArrayList<>(wanted.parts.length)
+                : Jackson.MAPPER.readValue("[]", type);
         ArrayNode before = Jackson.NODES.arrayNode();
         ArrayNode after = Jackson.NODES.arrayNode(wanted.parts.length);
         Origins origins = new Origins(list, old, comparison);
@@ -344,7 +387,12 @@ final class Differ {
                     ? visit(type.getContentType(), list.element(), /* stored= */ null, ABSENT, element)
                     : isIntact(old[index], element)
                             ? Difference.none(Snapshot.sourceOf(element))
-                            : visit(type.getContentType(), list.element(), items.get(index).content(), old[index], element);
+                            : visit(
+                                    type.getContentType(),
+                                    list.element(),
+                                    items.get(index).content(),
+                                    old[index],
+                                    element);
             isChanged |= part.after != null || index != after.size();
             copy.add(part.copy);
             if (part.after == null) {
@@ -352,7 +400,8 @@ final class Differ {
             } else {
                 after.add(part.after);
                 if (index != Matching.NONE) {
-                    JsonNode id = Jackson.NODES.rawValueNode(new RawValue(items.get(index).idText()));
+                    JsonNode id = Jackson.NODES.rawValueNode(
+                            new RawValue(items.get(index).idText()));
                     before.add(((ObjectNode) part.before).set(list.id(), id));
                     ((ObjectNode) part.after).set(list.id(), id);
                 }

@@ -1,25 +1,25 @@
 package io.dynamo.json.internal.mapping;
 
-import io.dynamo.json.internal.jackson.UnknownFields;
-import java.nio.charset.StandardCharsets;
-import tools.jackson.databind.JavaType;
-import tools.jackson.databind.node.NullNode;
-import io.dynamo.json.internal.jackson.Jackson;
-import io.dynamo.json.internal.jackson.Refusals;
-import java.util.IdentityHashMap;
-import java.util.List;
-import java.util.function.IntSupplier;
 import io.dynamo.api.LimitExceededException;
 import io.dynamo.api.document.Document;
 import io.dynamo.internal.operation.StoreHandle;
+import io.dynamo.json.internal.jackson.Jackson;
+import io.dynamo.json.internal.jackson.Refusals;
+import io.dynamo.json.internal.jackson.UnknownFields;
+import java.nio.charset.StandardCharsets;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JavaType;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.NullNode;
 
 /**
  * Collects the changes that one put or update makes to the {@link Document} that stores a record. In its methods,
@@ -225,7 +225,8 @@ final class Edit {
             return text;
         }
         byte[] old = StoredForm.text(stored, NullNode.getInstance()).getBytes(StandardCharsets.UTF_8);
-        byte[] kept = UnknownFields.keep(Jackson.MAPPER, type, Refusals.field(stored.path()), old, text.getBytes(StandardCharsets.UTF_8));
+        byte[] kept = UnknownFields.keep(
+                Jackson.MAPPER, type, Refusals.field(stored.path()), old, text.getBytes(StandardCharsets.UTF_8));
         return kept == null ? text : new String(kept, StandardCharsets.UTF_8);
     }
 

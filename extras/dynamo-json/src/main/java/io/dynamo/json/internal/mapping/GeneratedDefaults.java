@@ -28,7 +28,8 @@ final class GeneratedDefaults {
             for (int i = 0; i < first.size(); i++) {
                 check(list.element(), field, first.get(i), second.get(i), first.get(i));
             }
-        } else if ((shape instanceof Shape.Sequence || shape instanceof Shape.Elements) && !Jackson.hasSameText(first, second)) {
+        } else if ((shape instanceof Shape.Sequence || shape instanceof Shape.Elements)
+                && !Jackson.hasSameText(first, second)) {
             throw new IllegalStateException("nothing is stored, because the elements of " + field
                     + " are read differently each time, so concurrent updates would duplicate them. Give a new field a default"
                     + " that never changes, as in: if (id == null) id = UUID.nameUUIDFromBytes(text.getBytes(UTF_8))."

@@ -1,11 +1,11 @@
 package io.dynamo.json.internal.mapping;
 
-import java.util.Set;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the longest common subsequence of two lists (Hunt and Szymanski, 1977). */

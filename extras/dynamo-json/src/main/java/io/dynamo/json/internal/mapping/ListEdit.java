@@ -1,15 +1,14 @@
 package io.dynamo.json.internal.mapping;
 
+import io.dynamo.api.document.Document;
 import io.dynamo.json.internal.jackson.Jackson;
 import io.dynamo.json.internal.jackson.Refusals;
-import java.util.Collection;
-import tools.jackson.databind.node.POJONode;
-import io.dynamo.api.document.Document;
 import io.dynamo.json.internal.mapping.StoredList.Item;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -24,6 +23,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.POJONode;
 
 /**
  * Writes the changes of a list to its document, a CRDT tree of paths. Each element is a child node that stores a
@@ -74,7 +74,8 @@ record ListEdit(Edit edit, StoredNode stored, @Nullable String id, List<Item> it
     /** Replaces whatever is stored by an empty list. */
     static ListEdit clear(Edit edit, StoredNode stored, @Nullable String id) {
         String path = stored.path();
-        if (stored.hasValue() && edit.changed.get(path).filter(Document.BRANCH::equals).isPresent()) {
+        if (stored.hasValue()
+                && edit.changed.get(path).filter(Document.BRANCH::equals).isPresent()) {
             stored.children().forEach(edit::remove);
         } else {
             // A default loses to any concurrent write, so it does not hide a concurrently stored array.
@@ -180,8 +181,7 @@ record ListEdit(Edit edit, StoredNode stored, @Nullable String id, List<Item> it
      * @param reader returns a stored element as the caller would write it
      * @return whether it has inserted an element
      */
-    boolean write(
-            JsonNode after, IntPredicate isMoved, Function<Item, JsonNode> reader, ElementWriter writer) {
+    boolean write(JsonNode after, IntPredicate isMoved, Function<Item, JsonNode> reader, ElementWriter writer) {
         @Nullable String[] ids = distinctIds(after.values());
         List<String> wanted = new ArrayList<>(ids.length);
         for (int i = 0; i < ids.length; i++) {

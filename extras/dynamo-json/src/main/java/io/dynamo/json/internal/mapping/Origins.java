@@ -1,9 +1,9 @@
 package io.dynamo.json.internal.mapping;
 
-import java.util.BitSet;
 import io.dynamo.json.internal.jackson.Comparison;
 import io.dynamo.json.internal.jackson.Matching;
 import io.dynamo.json.internal.jackson.Snapshot;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Map;
@@ -66,7 +66,9 @@ final class Origins {
         if (old[index] == element) {
             return true;
         }
-        return idField < 0 ? comparison.isSame(old[index], element) : keyOf(element) != null && comparison.isSame(keyOf(old[index]), keyOf(element));
+        return idField < 0
+                ? comparison.isSame(old[index], element)
+                : keyOf(element) != null && comparison.isSame(keyOf(old[index]), keyOf(element));
     }
 
     private @Nullable Object keyOf(@Nullable Object element) {

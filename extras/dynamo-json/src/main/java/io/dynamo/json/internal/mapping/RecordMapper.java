@@ -1,6 +1,7 @@
 package io.dynamo.json.internal.mapping;
 
 import io.dynamo.api.BulkReadResult;
+import io.dynamo.api.Entry;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.Store;
 import io.dynamo.api.ValueException;
@@ -19,7 +20,6 @@ import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
-import io.dynamo.api.Entry;
 
 /**
  * Converts between the records of one class and the {@link Document}s that store them. It adapts a {@link RecordReader} and a

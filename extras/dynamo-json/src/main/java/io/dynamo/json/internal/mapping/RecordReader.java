@@ -112,7 +112,7 @@ final class RecordReader<R extends Record> {
                 ? "/" + (e.getPath().isEmpty() ? "" : e.getPath().get(0).getPropertyName()) + " does not match its type"
                 : cause.getMessage();
         String advice = "; the data is intact. If you have changed the class, undo that;"
- + " otherwise, read the record with the release that has stored it";
+                + " otherwise, read the record with the release that has stored it";
         return unreadableException(key, root, problem + advice, cause);
     }
 

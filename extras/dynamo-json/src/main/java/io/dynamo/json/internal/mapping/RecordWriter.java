@@ -9,6 +9,9 @@ import io.dynamo.json.internal.jackson.Jackson;
 import io.dynamo.json.internal.jackson.LengthCounter;
 import io.dynamo.json.internal.jackson.Members;
 import io.dynamo.json.internal.jackson.Snapshotter;
+import io.dynamo.json.internal.jackson.UnknownFields;
+import io.dynamo.json.internal.mapping.RecordReader.Observed;
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -18,7 +21,6 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.JsonNode;
-import io.dynamo.json.internal.mapping.RecordReader.Observed;
 
 /**
  * Writes the records of one class to documents. A constructor may normalize or reject its fields, so each write is checked:
@@ -59,7 +61,8 @@ final class RecordWriter<R extends Record> {
         boolean isComparable = isComparable(stored, old);
         // Do this before calling the function, which may change the record's collections in place.
         JsonNode before = isComparable ? null : json.toTree(old.record());
-        R next = Objects.requireNonNull(change.apply(old.record()), "the function must not return null; call delete instead");
+        R next = Objects.requireNonNull(
+                change.apply(old.record()), "the function must not return null; call delete instead");
         Snapshotter snapshotter = new Snapshotter(() -> checkSize(edit.limit, next));
         Object wanted = Objects.requireNonNull(snapshotter.take(next));
         if (before == null) {
@@ -81,6 +84,12 @@ final class RecordWriter<R extends Record> {
             JsonNode second = json.toTree(reader.read(key, edit.root()));
             GeneratedDefaults.check(shape, json.type().getSimpleName(), first, second, after);
         }
+        if (old.state().hasUnknownFields()) {
+            byte[] storedJson = reader.render(edit.root()).getBytes(StandardCharsets.UTF_8);
+            byte[] writtenJson =
+                    reader.render(StoredNode.of(written.document(), "")).getBytes(StandardCharsets.UTF_8);
+            UnknownFields.checkMoves(Jackson.MAPPER, type, json.type().getSimpleName(), storedJson, writtenJson);
+        }
         json.checkUpdate(key, next, written.record(), before, after);
         return written;
     }
@@ -96,7 +105,8 @@ final class RecordWriter<R extends Record> {
         Differ differ = new Differ(edit);
         Differ.Result result = differ.compare(type, shape, exists ? old.state().given() : null, wanted);
         // A bean may give a field that is not stored another value at each read. Then the write must store that value.
-        if (result == null || (old.state().hasBean() && differ.reusesMutableValue() && readAgain(key, edit, old) == null)) {
+        if (result == null
+                || (old.state().hasBean() && differ.reusesMutableValue() && readAgain(key, edit, old) == null)) {
             return null;
         }
         Document changed = edit.writeChecked(json.type(), shape, exists ? result.before() : emptyJson, result.after());
@@ -137,13 +147,16 @@ final class RecordWriter<R extends Record> {
         if (!stored.exists()) {
             Document created = exact != null && isEmptyPlain
                     ? edit.writeChecked(json.type(), shape, emptyJson, after)
-                    : corrections.write(key, edit, emptyJson, fullJson(exact, after)).document();
+                    : corrections
+                            .write(key, edit, emptyJson, fullJson(exact, after))
+                            .document();
             return created.markPut(List.of());
         }
         JsonNode before;
         try {
             Observed<R> old = reader.observe(key, edit.root());
-            Written<R> written = exact != null && isComparable(stored, old) ? writeChanges(key, edit, old, exact.state()) : null;
+            Written<R> written =
+                    exact != null && isComparable(stored, old) ? writeChanges(key, edit, old, exact.state()) : null;
             if (written != null) {
                 return written.document().markPut(old.hasUndeclared() ? undeclared(edit) : Set.of());
             }
@@ -154,7 +167,10 @@ final class RecordWriter<R extends Record> {
             edit.isRepair = true;
             before = corrections.storedFields(edit);
         }
-        return corrections.write(key, edit, before, fullJson(exact, after)).document().markPut(undeclared(edit));
+        return corrections
+                .write(key, edit, before, fullJson(exact, after))
+                .document()
+                .markPut(undeclared(edit));
     }
 
     /** The JSON of a {@link Differ} has texts in place of trees, which the full check cannot compare. */

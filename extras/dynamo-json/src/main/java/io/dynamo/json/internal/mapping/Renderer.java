@@ -1,5 +1,7 @@
 package io.dynamo.json.internal.mapping;
 
+import static io.dynamo.api.document.SlotTable.NONE;
+
 import io.dynamo.api.document.AsciiScan;
 import io.dynamo.api.document.Document;
 import io.dynamo.api.document.SlotTable;
@@ -12,7 +14,6 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.NullNode;
-import static io.dynamo.api.document.SlotTable.NONE;
 
 /**
  * Renders a document as the JSON of a record class. It copies names and values straight from the document's bytes. A part
@@ -89,7 +90,9 @@ final class Renderer {
         } else if (isLeaf && has(slot, "null")) {
             add("null");
             return;
-        } else if (child != NONE && table.nameStart(child) == table.nameEnd(child) && StoredList.isList(root.at(slot))) {
+        } else if (child != NONE
+                && table.nameStart(child) == table.nameEnd(child)
+                && StoredList.isList(root.at(slot))) {
             if (shape instanceof Shape.Sequence list) {
                 addList(list, root.at(slot));
                 return;

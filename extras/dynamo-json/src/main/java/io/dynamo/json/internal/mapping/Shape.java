@@ -1,12 +1,11 @@
 package io.dynamo.json.internal.mapping;
 
+import io.dynamo.api.document.Document;
 import io.dynamo.json.internal.jackson.Jackson;
 import io.dynamo.json.internal.jackson.Refusals;
-import java.nio.charset.StandardCharsets;
 import io.dynamo.json.internal.mapping.StoredList.Item;
-
-import io.dynamo.api.document.Document;
 import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -90,8 +89,8 @@ sealed interface Shape {
             try {
                 String read = Jackson.text(Jackson.roundTrip(text, type));
                 if (!read.equals(text)) {
-throw Refusals.changed(Refusals.field(path));
-}
+                    throw Refusals.changed(Refusals.field(path));
+                }
             } catch (JacksonException e) {
                 throw Refusals.unstorable(Refusals.field(path), e);
             }
@@ -178,7 +177,12 @@ throw Refusals.changed(Refusals.field(path));
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Field(String name, JavaType type, Shape shape, byte[] utf8, byte[] label) {
         Field(String name, JavaType type, Shape shape) {
-            this(name, type, shape, name.getBytes(StandardCharsets.UTF_8), (Jackson.quote(name) + ":").getBytes(StandardCharsets.UTF_8));
+            this(
+                    name,
+                    type,
+                    shape,
+                    name.getBytes(StandardCharsets.UTF_8),
+                    (Jackson.quote(name) + ":").getBytes(StandardCharsets.UTF_8));
         }
     }
 
@@ -265,7 +269,8 @@ throw Refusals.changed(Refusals.field(path));
                 if (edit.isPartial(after)) {
                     edit.removedFrom(after).forEach(edit::remove);
                 } else {
-                    // If the map has changed, remove all stored entries that it lacks, even those hidden by a constructor.
+                    // If the map has changed, remove all stored entries that it lacks, even those hidden by a
+                    // constructor.
                     boolean isChanged = old.isObject() && !old.equals(after);
                     // Reads omit a sum of 0, but it still takes space if a put has set it, so remove it too.
                     object.children().stream()

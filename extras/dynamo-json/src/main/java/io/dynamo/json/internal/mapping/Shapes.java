@@ -1,14 +1,12 @@
 package io.dynamo.json.internal.mapping;
 
-import io.dynamo.json.internal.jackson.Marker;
 import io.dynamo.json.internal.jackson.Declarations;
 import io.dynamo.json.internal.jackson.Jackson;
+import io.dynamo.json.internal.jackson.Marker;
 import io.dynamo.json.internal.jackson.Members;
 import io.dynamo.json.internal.jackson.Refusals;
-import java.util.Comparator;
 import java.io.Serializable;
 import java.lang.reflect.AnnotatedElement;
-import java.lang.reflect.Field;
 import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -16,6 +14,7 @@ import java.net.URI;
 import java.net.URL;
 import java.nio.charset.Charset;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Currency;
 import java.util.Date;
 import java.util.HashMap;
@@ -179,7 +178,8 @@ final class Shapes {
     private static void refuseForeignId(Class<?> element, String field) {
         var components = Stream.ofNullable(element.getRecordComponents()).flatMap(Stream::of);
         var parameters = Stream.of(element.getDeclaredConstructors()).flatMap(each -> Stream.of(each.getParameters()));
-        var places = components.<AnnotatedElement>flatMap(part -> Stream.of(part, Members.fieldOf(part), part.getAccessor()));
+        var places = components.<AnnotatedElement>flatMap(
+                part -> Stream.of(part, Members.fieldOf(part), part.getAccessor()));
         Stream.concat(places, parameters)
                 .flatMap(place -> Stream.of(place.getAnnotations()))
                 .filter(found -> found.annotationType().getSimpleName().equals("Id") && !Members.isWhole(element))

@@ -1,8 +1,8 @@
 package io.dynamo.json.internal.mapping;
 
+import io.dynamo.api.document.Document;
 import io.dynamo.json.internal.jackson.Jackson;
 import io.dynamo.json.internal.jackson.Refusals;
-import io.dynamo.api.document.Document;
 import java.math.BigInteger;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package io.dynamo.json.internal.mapping;
 
+import io.dynamo.api.document.Document;
 import io.dynamo.api.document.SlotTable;
 import io.dynamo.json.internal.jackson.Jackson;
-import io.dynamo.api.document.Document;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -125,7 +125,9 @@ record StoredList(@Nullable String id, List<Item> items, boolean isUniform) {
         if (first == null || !first.isNameless() || node.path().isEmpty() || !isMarker(first.value())) {
             return false;
         }
-        return node.is(Document.BRANCH) || node.is(StoredForm.SET) || node.children().size() > 1;
+        return node.is(Document.BRANCH)
+                || node.is(StoredForm.SET)
+                || node.children().size() > 1;
     }
 
     private static boolean isMarker(@Nullable String value) {
@@ -162,7 +164,8 @@ record StoredList(@Nullable String id, List<Item> items, boolean isUniform) {
                 items.add(readItem(child));
             }
         }
-        boolean isUniform = items.size() == node.children().size() - (node.child("").slot() == SlotTable.NONE ? 0 : 1);
+        boolean isUniform =
+                items.size() == node.children().size() - (node.child("").slot() == SlotTable.NONE ? 0 : 1);
         // Add the elements of a whole array, except those that are also stored as children.
         Map<String, Integer> counts = new HashMap<>();
         long index = 0;
@@ -207,6 +210,7 @@ record StoredList(@Nullable String id, List<Item> items, boolean isUniform) {
         }
         String id = child.name().substring(0, idEnd);
         String moved = child.child(id).value(); // the position after a move; null if the element was never moved
-        return new Item(child, Position.parse(moved != null ? moved : child.child("").value()), id);
+        return new Item(
+                child, Position.parse(moved != null ? moved : child.child("").value()), id);
     }
 }

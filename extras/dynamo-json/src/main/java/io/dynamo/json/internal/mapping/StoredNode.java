@@ -1,5 +1,7 @@
 package io.dynamo.json.internal.mapping;
 
+import static io.dynamo.api.document.SlotTable.NONE;
+
 import io.dynamo.api.document.AsciiScan;
 import io.dynamo.api.document.Document;
 import io.dynamo.api.document.SlotTable;
@@ -8,7 +10,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import static io.dynamo.api.document.SlotTable.NONE;
 
 /**
  * Shows one path of a document, whether or not anything is stored there. It decodes a name, a value or the children only
@@ -135,7 +136,9 @@ final class StoredNode {
     List<StoredNode> children() {
         if (children == null) {
             children = new ArrayList<>(0);
-            for (int child = slot == NONE ? NONE : table().firstChild(slot); child != NONE; child = table().nextSibling(child)) {
+            for (int child = slot == NONE ? NONE : table().firstChild(slot);
+                    child != NONE;
+                    child = table().nextSibling(child)) {
                 children.add(at(child));
             }
         }
@@ -170,7 +173,9 @@ final class StoredNode {
             // A name with an escape, or outside ASCII, has more bytes than characters.
             if (to - from == childName.length()
                     ? !table.isEscaped(child) && equalsAscii(table.bytes(), from, to, childName)
-                    : to - from > childName.length() && !AsciiScan.isPlain(table.bytes(), from, to, '~', '~') && table.name(child).equals(childName)) {
+                    : to - from > childName.length()
+                            && !AsciiScan.isPlain(table.bytes(), from, to, '~', '~')
+                            && table.name(child).equals(childName)) {
                 return at(child);
             }
         }

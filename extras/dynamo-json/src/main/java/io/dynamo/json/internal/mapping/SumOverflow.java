@@ -1,6 +1,5 @@
 package io.dynamo.json.internal.mapping;
 
-
 /** Reports a stored {@code @Sum} that exceeds its declared type. A merge cannot refuse concurrent additions. */
 final class SumOverflow extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;

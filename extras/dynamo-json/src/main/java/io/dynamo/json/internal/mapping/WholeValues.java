@@ -1,5 +1,6 @@
 package io.dynamo.json.internal.mapping;
 
+import io.dynamo.api.document.Document;
 import io.dynamo.json.internal.jackson.Comparison;
 import io.dynamo.json.internal.jackson.Jackson;
 import io.dynamo.json.internal.jackson.Layout;
@@ -50,20 +51,33 @@ final class WholeValues {
         }
         Object value = Objects.requireNonNull(Snapshot.sourceOf(state));
         if (isLossless(type.getRawClass(), value)) {
+            count(1);
             return new Converted(Jackson.tree(type, value), value);
         }
         count(LengthCounter.length(Jackson.MAPPER, value, limit.bytes() - chars));
-        String text = Jackson.text(Jackson.tree(type, value));
+        JsonNode tree = Jackson.tree(type, value);
+        // The levels above the value count towards the limit too.
+        NeedsFullCheck.unless(depth(tree) <= Jackson.DEPTH_MAX - Document.DEPTH_MAX);
+        String text = Jackson.text(tree);
         Object copy = Jackson.MAPPER.readValue(text, type);
         NeedsFullCheck.unless(comparison.isSame(type, state, new Snapshotter(() -> {}).take(copy)));
         return new Converted(Jackson.NODES.rawValueNode(new RawValue(text)), copy);
     }
 
+    private static int depth(JsonNode json) {
+        int deepest = 0;
+        for (JsonNode member : json) {
+            deepest = Math.max(deepest, depth(member));
+        }
+        return json.isContainer() ? deepest + 1 : 0;
+    }
+
     /** Recognizes the most common values, which need no trial through JSON. The constructor of a record still runs. */
     private boolean isLossless(Class<?> declared, @Nullable Object value) {
         if (value == null || !(value instanceof Record)) {
-            count(value instanceof String text ? text.length() + 2 : 1);
-            return value == null || Jackson.isLossless(declared, value);
+            boolean isLossless = value == null || Jackson.isLossless(declared, value);
+            count(isLossless && value instanceof String text ? text.length() : 0);
+            return isLossless;
         }
         Layout layout = Layout.of(value);
         if (declared != value.getClass() || layout.kind != Layout.Kind.FLAT || layout.isWhole) {
