@@ -220,6 +220,17 @@ class RecordMapperTest {
     }
 
     @Test
+    void put_ofZeroForAnEntryOfSums_setsIt() {
+        record Stock(@Sum Map<String, Long> counts) {}
+        Writers writers = new Writers();
+        Document stored = writers.put(Document.EMPTY, new Stock(Map.of()), new Stock(Map.of("a", 1L)));
+
+        stored = writers.put(stored, new Stock(Map.of()), new Stock(Map.of("a", 0L)));
+
+        assertThat(stored.get("/counts/a")).hasValue("0");
+    }
+
+    @Test
     void newerClass_readsMissingFieldsFromTheInitialRecord_orAsEmpty() {
         record Place(
                 String city, int floor, String zip, Set<String> keys, List<String> notes, Optional<Set<String>> more) {}

@@ -265,6 +265,9 @@ final class Differ {
             // A map omits the sums of 0.
             if (!(values instanceof Shape.Count && value instanceof Number sum && sum.longValue() == 0)) {
                 copy.put(key, value);
+            } else {
+                // A put goes on with the copy, and would then remove the entry instead of setting it.
+                NeedsFullCheck.unless(edit != null);
             }
         };
         inStoredOrder(
