@@ -35,7 +35,7 @@ final class TreeDecoder {
 
     /** Returns a tree that keeps the bytes, which must therefore not change any more. */
     static Tree decode(byte[] bytes) {
-        return decode(ByteBuffer.wrap(bytes), TreeDecoder::readAll);
+        return decode(ByteBuffer.wrap(bytes), decoder -> decoder.readAll(bytes));
     }
 
     /** Returns a tree with only the context, and the slots of the root and the {@link LastCall}. */
@@ -69,10 +69,10 @@ final class TreeDecoder {
         return tree;
     }
 
-    private Tree readAll() {
+    private Tree readAll(byte[] bytes) {
         long count = readNonNegative();
         require(count <= in.remaining() / SLOT_BYTES_MIN, "it is truncated");
-        SlotTable table = new SlotTable(in.array(), (int) count, dots);
+        SlotTable table = new SlotTable(bytes, (int) count, dots);
         SlotIndexer indexer = new SlotIndexer(table);
         tree.slots.encoded = table;
         for (int slot = 0; slot < count; slot++) {
