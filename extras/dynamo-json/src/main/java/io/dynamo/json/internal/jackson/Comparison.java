@@ -41,7 +41,7 @@ public final class Comparison {
     private int filters;
 
     // For the shared objects of the first state: what they have matched, or are being compared with.
-    private @Nullable Map<Snapshot, Set<Snapshot>> partners;
+    private @Nullable IdentityHashMap<Snapshot, Set<Snapshot>> partners;
     // For the parts of the two states that are looked into only when needed.
     private @Nullable Snapshotter laterOfFirst;
     private @Nullable Snapshotter laterOfSecond;

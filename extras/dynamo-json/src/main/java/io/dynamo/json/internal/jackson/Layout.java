@@ -166,6 +166,7 @@ public final class Layout {
     }
 
     /** Returns the name under which {@code Records} stores a constant of this class. */
+    @SuppressWarnings("EnumOrdinal") // the names were listed in that order
     String constantName(Enum<?> constant) {
         return constantNames.get(constant.ordinal());
     }

@@ -45,7 +45,7 @@ public final class Snapshotter {
 
     private final boolean isCodec;
     private final Runnable onLarge;
-    private @Nullable Map<Object, Snapshot> known;
+    private @Nullable IdentityHashMap<Object, Snapshot> known;
     private long partCount;
     private boolean isExact = true;
     private boolean hasBean;
@@ -92,7 +92,7 @@ public final class Snapshotter {
         known().put(record, snapshot);
     }
 
-    private Map<Object, Snapshot> known() {
+    private IdentityHashMap<Object, Snapshot> known() {
         if (known == null) {
             known = new IdentityHashMap<>(8);
         }
@@ -231,6 +231,7 @@ public final class Snapshotter {
     }
 
     /** Returns something to compare for an opaque object. Only the JSON text can show what a tree contains. */
+    @SuppressWarnings("JavaUtilDate") // an application's value
     private static Object contentOf(Object value) {
         if (value.getClass().isArray()) {
             int length = Array.getLength(value);

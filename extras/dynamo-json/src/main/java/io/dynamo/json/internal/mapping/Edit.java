@@ -70,7 +70,7 @@ final class Edit {
     boolean isChecked;
 
     /** The JSON containers that have only the changed members, with the stored members that are gone. */
-    private final Map<JsonNode, List<StoredNode>> partials = new IdentityHashMap<>(4);
+    private final IdentityHashMap<JsonNode, List<StoredNode>> partials = new IdentityHashMap<>(4);
 
     /** Whether this edit only stores fields as the record's constructor has normalized them. It writes defaults. */
     private boolean isCorrection;

@@ -9,7 +9,6 @@ import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -23,7 +22,7 @@ import tools.jackson.databind.JsonNode;
  */
 final class ListObjects {
     /** The states of values, by their JSON. */
-    private final Map<JsonNode, @Nullable Object> states = new IdentityHashMap<>(2);
+    private final IdentityHashMap<JsonNode, @Nullable Object> states = new IdentityHashMap<>(2);
 
     private boolean hasNested;
 

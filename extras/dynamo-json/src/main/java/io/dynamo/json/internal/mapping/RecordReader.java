@@ -45,13 +45,13 @@ final class RecordReader<R extends Record> {
 
     /** Returns a new record, which shares nothing with others. */
     R read(String key, StoredNode root) {
-        return read(key, root, json -> json.readWith(reader));
+        return read(key, root, json -> type.cast(json.readWith(reader)));
     }
 
     Observed<R> observe(String key, StoredNode root) {
         return read(key, root, json -> {
             Reading reading = new Reading();
-            R record = json.readWith(reader.withAttribute(Reading.class, reading));
+            R record = type.cast(json.readWith(reader.withAttribute(Reading.class, reading)));
             return new Observed<>(record, reading.finish(record), json.isRegular(), json.hasUndeclared());
         });
     }

@@ -57,7 +57,7 @@ final class Renderer {
         return renderer.text();
     }
 
-    <T> T readWith(ObjectReader reader) {
+    Object readWith(ObjectReader reader) {
         // Jackson limits the length of a name in the units of its input, and a write checks it in characters.
         return validates ? reader.readValue(text()) : reader.readValue(json, 0, size);
     }

@@ -104,7 +104,7 @@ final class StoredNode {
 
     /** Returns whether the value is the given ASCII text. */
     boolean is(String ascii) {
-        return value != null || slot == NONE ? ascii.equals(value) : hasValue(table(), slot, ascii);
+        return (value != null || slot == NONE) ? ascii.equals(value) : hasValue(table(), slot, ascii);
     }
 
     static boolean hasValue(SlotTable table, int slot, String ascii) {
