@@ -18,7 +18,10 @@ import java.util.Map;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Fills a {@link SlotTable} while a document is decoded: it validates each path, finds its parent, and links the children. */
+/**
+ * Fills a {@link SlotTable} while a document is decoded: it validates each path, finds its parent, and links the
+ * children.
+ */
 final class SlotIndexer {
     private static final String NOT_A_PATH = "a path is not a JSON Pointer";
 

@@ -11,11 +11,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the slots of a document as they are encoded, with a table of their offsets. A slot is addressed by its index, in
- * the order of the paths. Readers can copy names and values from the bytes, without decoding them.
+ * Holds the slots of a document as they are encoded, with a table of their offsets. A slot is addressed by its index,
+ * in the order of the paths. Readers can copy names and values from the bytes, without decoding them.
  *
- * <p>A slot is <em>visible</em> if it has a value or a sum other than 0, and all its ancestors have a value. The visible
- * children of a slot are linked in the order of their names. The table is immutable once {@link SlotIndexer} has built it.
+ * <p>A slot is <em>visible</em> if it has a value or a sum other than 0, and all its ancestors have a value. The
+ * visible children of a slot are linked in the order of their names. The table is immutable once {@link SlotIndexer}
+ * has built it.
  *
  * <p><b>Internal:</b> only the modules of this library use it, and any release may change it.
  *
@@ -94,7 +95,9 @@ public final class SlotTable {
         return ~low;
     }
 
-    /** Ranks a byte of UTF-8 as {@link String#compareTo} does, in which U+E000 to U+FFFF follow all other characters. */
+    /**
+     * Ranks a byte of UTF-8 as {@link String#compareTo} does, in which U+E000 to U+FFFF follow all other characters.
+     */
     static int order(byte[] text, int index, int end) {
         int next = index == end ? -1 : text[index] & 0xff;
         return next == 0xee || next == 0xef ? next + 0x20 : next;

@@ -95,7 +95,9 @@ final class Slots {
         return slots;
     }
 
-    /** Visits a range of the encoded slots together with the sorted changes in that range, in the order of their paths. */
+    /**
+     * Visits a range of the encoded slots together with the sorted changes in that range, in the order of their paths.
+     */
     void visit(int from, int to, List<Slot> changed, IntConsumer onEncoded, Consumer<Slot> onChanged) {
         int next = from;
         for (Slot slot : changed) {

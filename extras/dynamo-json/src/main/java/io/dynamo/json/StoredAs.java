@@ -8,8 +8,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Sets the name under which a record component or an enum constant is stored. Use it when you rename one, so that the old
- * and the new class read and write the same data. It is refused on a field of an ordinary class, which can use
+ * Sets the name under which a record component or an enum constant is stored. Use it when you rename one, so that the
+ * old and the new class read and write the same data. It is refused on a field of an ordinary class, which can use
  * {@code JsonProperty} instead.
  */
 @Documented

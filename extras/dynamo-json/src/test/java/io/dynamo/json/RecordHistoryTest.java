@@ -52,7 +52,9 @@ class RecordHistoryTest {
                 .isEmpty();
     }
 
-    /** The golden file holds for every release that stores document format 5, however it finds and checks the changes. */
+    /**
+     * The golden file holds for every release that stores document format 5, however it finds and checks the changes.
+     */
     @Test
     void randomHistories_storeTheSameBytesAsBefore(@TempDir Path directory) throws Exception {
         List<FieldType> all = RecordClasses.allTypes();

@@ -30,11 +30,11 @@ import java.util.stream.Stream;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Divides the CPU time of {@code Records}, and of {@code Json.codec}, by that of plain Jackson in the same node. The three
- * take turns. Each figure is the median of the second half of the rounds, and counts all Java threads.
+ * Divides the CPU time of {@code Records}, and of {@code Json.codec}, by that of plain Jackson in the same node. The
+ * three take turns. Each figure is the median of the second half of the rounds, and counts all Java threads.
  *
- * <p>Arguments: {@code node} or {@code client}, {@code memory} or {@code rocksdb}, the seconds to run, and the sizes of the
- * collections. The default is {@code node memory 60 10 1000}.
+ * <p>Arguments: {@code node} or {@code client}, {@code memory} or {@code rocksdb}, the seconds to run, and the sizes of
+ * the collections. The default is {@code node memory 60 10 1000}.
  */
 public final class RecordCost {
     private static final String PORT = "21311";

@@ -14,7 +14,8 @@ import tools.jackson.databind.exc.ValueInstantiationException;
 
 /**
  * Supplies an empty collection, map or array for a field that a stored record lacks. A stored null stays null. Reports
- * the other missing fields if a constructor fails, and each construction of a record to the {@link Reading}, if there is one.
+ * the other missing fields if a constructor fails, and each construction of a record to the {@link Reading}, if there
+ * is one.
  */
 @SuppressWarnings("serial") // never serialized
 public final class AddedFields extends ValueDeserializerModifier {

@@ -136,7 +136,10 @@ class Annotations extends JacksonAnnotationIntrospector {
                 .anyMatch(kind -> field.hasAnnotation(kind) && _findAnnotation(field, kind) != null);
     }
 
-    /** Reports unknown fields to {@link UnknownFields} even if a class declares that it ignores them, as Jackson does anyway. */
+    /**
+     * Reports unknown fields to {@link UnknownFields} even if a class declares that it ignores them, as Jackson does
+     * anyway.
+     */
     @Override
     public JsonIgnoreProperties.Value findPropertyIgnoralByName(MapperConfig<?> config, Annotated element) {
         return super.findPropertyIgnoralByName(config, element).withoutIgnoreUnknown();

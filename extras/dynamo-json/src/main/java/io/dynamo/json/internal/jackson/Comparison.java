@@ -23,12 +23,12 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.type.TypeFactory;
 
 /**
- * Compares the states of two objects, field by field. It tells what an update's function has changed, and whether a copy
- * that was read from JSON has lost anything.
+ * Compares the states of two objects, field by field. It tells what an update's function has changed, and whether a
+ * copy that was read from JSON has lost anything.
  *
- * <p>Two states <em>match</em> if the second has all that must be stored of the first. A match is <em>exact</em> unless they
- * differ in something else, such as a transient field or the scale of a decimal, or a snapshot could not see all of them.
- * Declared types are optional. Without them, a collection matches only one of its own kind.
+ * <p>Two states <em>match</em> if the second has all that must be stored of the first. A match is <em>exact</em> unless
+ * they differ in something else, such as a transient field or the scale of a decimal, or a snapshot could not see all
+ * of them. Declared types are optional. Without them, a collection matches only one of its own kind.
  */
 public final class Comparison {
     private final boolean isCodec;
@@ -255,7 +255,10 @@ public final class Comparison {
         return Objects.equals(first.content, second.content) || mismatch(Refusals::changed);
     }
 
-    /** Fields count only if the class is the declared type, or extends a concrete JDK collection. In other implementations, such as Guava's or Kotlin's, they merely hold the elements. */
+    /**
+     * Fields count only if the class is the declared type, or extends a concrete JDK collection. In other
+     * implementations, such as Guava's or Kotlin's, they merely hold the elements.
+     */
     private boolean ownFieldsMatch(@Nullable JavaType type, Snapshot first, Snapshot second, int depth) {
         Layout layout = first.layout;
         if (layout.parts.isEmpty()

@@ -157,7 +157,9 @@ public final class Jackson {
                 || (value instanceof LocalDate date && date.getYear() > 0 && date.getYear() < 10_000);
     }
 
-    /** Returns the name under which a map key is written, if it is certain to be read back from that; otherwise null. */
+    /**
+     * Returns the name under which a map key is written, if it is certain to be read back from that; otherwise null.
+     */
     public static @Nullable String plainName(@Nullable Object key) {
         if (key instanceof String text) {
             return text.length() <= LOSSLESS_NAME_MAX ? text : null;
@@ -211,7 +213,10 @@ public final class Jackson {
         return true;
     }
 
-    /** Returns whether a collection type promises an order that is lost, because map keys and set elements are stored sorted. */
+    /**
+     * Returns whether a collection type promises an order that is lost, because map keys and set elements are stored
+     * sorted.
+     */
     public static boolean losesOrder(JavaType type, boolean hasNaturalOrder) {
         return type.isTypeOrSubTypeOf(LinkedHashSet.class)
                 || type.isTypeOrSubTypeOf(LinkedHashMap.class)

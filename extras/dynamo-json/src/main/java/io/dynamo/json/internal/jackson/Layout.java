@@ -27,8 +27,8 @@ import tools.jackson.databind.type.TypeFactory;
 import tools.jackson.databind.util.ClassUtil;
 
 /**
- * Describes the state of the objects of one class, for a {@link Snapshot}. It comes from reflection instead of Jackson, so
- * it also has what Jackson overlooks.
+ * Describes the state of the objects of one class, for a {@link Snapshot}. It comes from reflection instead of Jackson,
+ * so it also has what Jackson overlooks.
  */
 public final class Layout {
     private static final Set<Class<?>> SCALARS = Set.of(

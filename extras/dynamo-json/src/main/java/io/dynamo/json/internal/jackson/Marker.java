@@ -9,8 +9,8 @@ import java.lang.reflect.AnnotatedElement;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists the meanings of this library's annotations. Each annotation declares its meaning with {@link Means}, so that the
- * internal packages do not depend on the public one.
+ * Lists the meanings of this library's annotations. Each annotation declares its meaning with {@link Means}, so that
+ * the internal packages do not depend on the public one.
  */
 public enum Marker {
     ID("Id"),

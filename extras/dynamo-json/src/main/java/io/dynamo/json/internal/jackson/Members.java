@@ -71,8 +71,8 @@ public final class Members {
     }
 
     /**
-     * Returns whether an object of an application's class looks as if it can be changed. A constant of that class does not,
-     * nor does an object with only private fields and getters.
+     * Returns whether an object of an application's class looks as if it can be changed. A constant of that class does
+     * not, nor does an object with only private fields and getters.
      */
     @SuppressWarnings("ReferenceEquality")
     static boolean isMutable(Object value) {

@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Takes the {@link Snapshot}s of one value. An application's object that is referenced several times has one snapshot, so
- * time and memory grow with the size of a graph, not with its number of paths.
+ * Takes the {@link Snapshot}s of one value. An application's object that is referenced several times has one snapshot,
+ * so time and memory grow with the size of a graph, not with its number of paths.
  */
 public final class Snapshotter {
     private static final int LARGE_PARTS = 100_000;
@@ -53,7 +53,8 @@ public final class Snapshotter {
     /**
      * Creates one for a value of {@code Records}, which ignores the Jackson annotations of a record.
      *
-     * @param onLarge runs once if the value turns out to have very many parts, so that it can throw before they are copied
+     * @param onLarge runs once if the value turns out to have very many parts, so that it can throw before they are
+     *     copied
      */
     public Snapshotter(Runnable onLarge) {
         this.isCodec = false;

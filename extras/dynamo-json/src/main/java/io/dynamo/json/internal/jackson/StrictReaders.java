@@ -45,8 +45,8 @@ import tools.jackson.databind.util.ClassUtil;
 
 /**
  * Reads a number, time, boolean, enum constant, primitive array or map key only if it would be written as it is stored.
- * Otherwise, the field has changed its type, and Jackson would guess: it reads 200 as the byte -56, "007" as 7, null as 0,
- * and milliseconds as seconds.
+ * Otherwise, the field has changed its type, and Jackson would guess: it reads 200 as the byte -56, "007" as 7, null as
+ * 0, and milliseconds as seconds.
  *
  * <p>A codec also accepts the unambiguous forms in which Jackson 2 and other languages write these types.
  */

@@ -29,9 +29,9 @@ import tools.jackson.databind.util.RawValue;
  * Carries the fields that a class does not declare from a stored value into the value that replaces it, so that an old
  * release does not erase what a new one has added.
  *
- * <p>The members of objects correspond by name, and the elements of arrays by their known content. An edited element has
- * no counterpart, and is never guessed: it would pass its fields to another one. So that update is refused, as is one that
- * moves an object away from its fields.
+ * <p>The members of objects correspond by name, and the elements of arrays by their known content. An edited element
+ * has no counterpart, and is never guessed: it would pass its fields to another one. So that update is refused, as is
+ * one that moves an object away from its fields.
  */
 public final class UnknownFields {
     /** Reports the fields that Jackson skips. */
@@ -245,8 +245,8 @@ public final class UnknownFields {
     }
 
     /**
-     * Returns whether an update has added elements at one end of a list, and dropped unrelated ones at the other. They are
-     * related if they share a value, such as an id, that none of the remaining elements has.
+     * Returns whether an update has added elements at one end of a list, and dropped unrelated ones at the other. They
+     * are related if they share a value, such as an id, that none of the remaining elements has.
      */
     private static boolean isCapped(JsonNode known, BitSet dropped, JsonNode updated, BitSet added) {
         int kept = known.size() - dropped.cardinality();

@@ -10,7 +10,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 
 /**
- * Writes a record with the full check: it reads the write back, and corrects the document until it is read as {@code after}.
+ * Writes a record with the full check: it reads the write back, and corrects the document until it is read as
+ * {@code after}.
  *
  * <p>{@code before} has been normalized by constructors, but the difference is applied to the raw stored fields.
  * Suppose that -3 is stored, the constructor clamps it to 0, and the caller adds 5: the result is 2 instead of 5. A

@@ -1,4 +1,6 @@
 package io.dynamo.json.internal.mapping;
 
-/** Marks the record of a counter. It tolerates no other fields, and each of its updates survives a concurrent delete. */
+/**
+ * Marks the record of a counter. It tolerates no other fields, and each of its updates survives a concurrent delete.
+ */
 public interface CounterRecord {}

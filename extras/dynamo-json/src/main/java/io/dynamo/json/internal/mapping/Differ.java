@@ -33,11 +33,11 @@ import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.databind.util.RawValue;
 
 /**
- * Compares the record that was read with the one to write, as objects, so that only what has changed is converted to JSON
- * and checked. It changes no document: {@link Shape#write} stores the difference.
+ * Compares the record that was read with the one to write, as objects, so that only what has changed is converted to
+ * JSON and checked. It changes no document: {@link Shape#write} stores the difference.
  *
- * <p>The check builds the record that a read would return, and reuses its unchanged parts. If a constructor or Jackson would
- * alter anything, there is no result, and the caller must read its write back instead ({@link Corrections}).
+ * <p>The check builds the record that a read would return, and reuses its unchanged parts. If a constructor or Jackson
+ * would alter anything, there is no result, and the caller must read its write back instead ({@link Corrections}).
  */
 final class Differ {
     /** Stands for the old state of a new part. */
@@ -322,7 +322,10 @@ final class Differ {
         return Snapshot.sourceOf(state);
     }
 
-    /** Visits the kept and the added members of a map or set by name, as a read would. The kept ones are in that order already. */
+    /**
+     * Visits the kept and the added members of a map or set by name, as a read would. The kept ones are in that order
+     * already.
+     */
     private static void inStoredOrder(
             int oldSize,
             Matching kept,
@@ -371,7 +374,10 @@ final class Differ {
         return removed;
     }
 
-    /** The order of all elements matters, so the new JSON has an entry for each. For an unchanged one, that is its stored item. */
+    /**
+     * The order of all elements matters, so the new JSON has an entry for each. For an unchanged one, that is its
+     * stored item.
+     */
     private Difference visitList(
             JavaType type, Shape.Sequence list, @Nullable StoredNode stored, @Nullable Snapshot seen, Snapshot wanted) {
         @Nullable Object[] old = seen == null ? NO_STATES : seen.parts;

@@ -119,7 +119,10 @@ final class Edit {
         return root;
     }
 
-    /** Declares that the new JSON of a record, map or set has only its changed members, and that of a list its stored items. */
+    /**
+     * Declares that the new JSON of a record, map or set has only its changed members, and that of a list its stored
+     * items.
+     */
     void markPartial(JsonNode after, List<StoredNode> removed) {
         partials.put(after, removed);
     }
@@ -215,8 +218,8 @@ final class Edit {
     }
 
     /**
-     * Returns a new value with the fields of the stored one that its class does not declare. A {@link Differ} runs only if
-     * there are none.
+     * Returns a new value with the fields of the stored one that its class does not declare. A {@link Differ} runs only
+     * if there are none.
      *
      * @throws IllegalStateException if they cannot be kept
      */
@@ -230,7 +233,10 @@ final class Edit {
         return kept == null ? text : new String(kept, StandardCharsets.UTF_8);
     }
 
-    /** Refuses an update that may have edited an element with unknown fields. The other elements stay as they are stored. */
+    /**
+     * Refuses an update that may have edited an element with unknown fields. The other elements stay as they are
+     * stored.
+     */
     void checkUnknownFields(JavaType element, StoredNode stored, JsonNode after) {
         if (isOfUpdate && !isChecked && !Shapes.isLossless(element.getRawClass())) {
             JavaType list = Jackson.MAPPER.getTypeFactory().constructCollectionType(List.class, element);

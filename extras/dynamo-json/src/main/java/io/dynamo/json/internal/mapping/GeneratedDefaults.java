@@ -4,9 +4,9 @@ import io.dynamo.json.internal.jackson.Jackson;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Refuses the update of a record whose elements are read differently each time, as when a constructor fills a new field with
- * a random id or the time. An element without {@code @Id} is identified by its whole value, so the update would store each
- * one anew, and two concurrent updates would double the collection.
+ * Refuses the update of a record whose elements are read differently each time, as when a constructor fills a new field
+ * with a random id or the time. An element without {@code @Id} is identified by its whole value, so the update would
+ * store each one anew, and two concurrent updates would double the collection.
  */
 final class GeneratedDefaults {
     private GeneratedDefaults() {}

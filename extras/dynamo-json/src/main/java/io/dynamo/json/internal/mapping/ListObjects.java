@@ -49,8 +49,9 @@ final class ListObjects {
     }
 
     /**
-     * Returns whether an element of the new list was taken from the old one: it is one of its objects, or is made of its
-     * strings. A constant, such as an enum or a small number, gives no such evidence: decoding it again yields the same object.
+     * Returns whether an element of the new list was taken from the old one: it is one of its objects, or is made of
+     * its strings. A constant, such as an enum or a small number, gives no such evidence: decoding it again yields the
+     * same object.
      */
     @SuppressWarnings("ReferenceEquality")
     boolean isMoved(JsonNode before, JsonNode after, int index, JavaType type) {

@@ -10,8 +10,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the elements of a new list among those that were read: by their id, or else as the same state. Overlooking one costs
- * only time, because {@link ListEdit} matches the elements again by their text.
+ * Finds the elements of a new list among those that were read: by their id, or else as the same state. Overlooking one
+ * costs only time, because {@link ListEdit} matches the elements again by their text.
  */
 final class Origins {
     private final @Nullable Object[] old;
@@ -31,7 +31,10 @@ final class Origins {
                 : -1;
     }
 
-    /** Returns the index of an element among the old ones, or {@link Matching#NONE}. Call it in the order of the new list. */
+    /**
+     * Returns the index of an element among the old ones, or {@link Matching#NONE}. Call it in the order of the new
+     * list.
+     */
     int find(@Nullable Object element) {
         int index = search(element);
         if (index != Matching.NONE) {

@@ -48,7 +48,9 @@ record RecordJson<R extends Record>(String store, Class<R> type) {
         return Refusals.unstorable(store + "/" + key + ": " + type.getSimpleName(), e);
     }
 
-    /** Throws if the record that was read back after an update has lost anything, such as a subclass or a comparator. */
+    /**
+     * Throws if the record that was read back after an update has lost anything, such as a subclass or a comparator.
+     */
     void checkUpdate(String key, R record, R readBack, JsonNode before, JsonNode after) {
         try {
             Comparison.check(Jackson.MAPPER, Jackson.MAPPER.constructType(type), record, readBack, field -> false);

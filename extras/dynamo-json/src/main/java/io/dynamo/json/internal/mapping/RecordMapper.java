@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Converts between the records of one class and the {@link Document}s that store them. It adapts a {@link RecordReader} and a
- * {@link RecordWriter} to the calls of a store.
+ * Converts between the records of one class and the {@link Document}s that store them. It adapts a {@link RecordReader}
+ * and a {@link RecordWriter} to the calls of a store.
  */
 public final class RecordMapper<R extends Record> {
     private final RecordReader<R> reader;
@@ -137,7 +137,9 @@ public final class RecordMapper<R extends Record> {
             return written.document();
         }
 
-        /** Returns the updated record. Decodes it if the function never ran, as when a retry resends an earlier write. */
+        /**
+         * Returns the updated record. Decodes it if the function never ran, as when a retry resends an earlier write.
+         */
         public R result(Document written) {
             R known = lastRecord;
             return known != null ? known : read(key, written);

@@ -23,9 +23,9 @@ import tools.jackson.databind.JavaType;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Writes the records of one class to documents. A constructor may normalize or reject its fields, so each write is checked:
- * usually only in the parts that have changed ({@link Differ}), and otherwise by reading it back ({@link Corrections}).
- * Both store the same.
+ * Writes the records of one class to documents. A constructor may normalize or reject its fields, so each write is
+ * checked: usually only in the parts that have changed ({@link Differ}), and otherwise by reading it back
+ * ({@link Corrections}). Both store the same.
  */
 final class RecordWriter<R extends Record> {
     private final RecordJson<R> json;
@@ -94,7 +94,9 @@ final class RecordWriter<R extends Record> {
         return written;
     }
 
-    /** Returns whether the record that was read shows exactly what the document has, so that comparing objects suffices. */
+    /**
+     * Returns whether the record that was read shows exactly what the document has, so that comparing objects suffices.
+     */
     private boolean isComparable(Document stored, Observed<R> old) {
         return !isWhole && old.state().isPlain() && (stored.exists() ? old.isRegular() : isEmptyPlain);
     }
@@ -113,7 +115,9 @@ final class RecordWriter<R extends Record> {
         return new Written<>(changed, json.type().cast(result.copy()));
     }
 
-    /** Returns another instance of the record that was read; null if that differs, as when a constructor reads a clock. */
+    /**
+     * Returns another instance of the record that was read; null if that differs, as when a constructor reads a clock.
+     */
     private @Nullable R readAgain(String key, Edit edit, Observed<R> old) {
         Observed<R> again = reader.observe(key, edit.root());
         return new Comparison().isSame(old.state().actual(), again.state().actual()) ? again.record() : null;

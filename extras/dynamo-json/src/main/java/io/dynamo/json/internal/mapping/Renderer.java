@@ -16,8 +16,9 @@ import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.NullNode;
 
 /**
- * Renders a document as the JSON of a record class. It copies names and values straight from the document's bytes. A part
- * that another class has stored in another form is rendered as {@link StoredForm} shows it, without regard to the class.
+ * Renders a document as the JSON of a record class. It copies names and values straight from the document's bytes. A
+ * part that another class has stored in another form is rendered as {@link StoredForm} shows it, without regard to the
+ * class.
  */
 final class Renderer {
     private final StoredNode root;
@@ -34,8 +35,8 @@ final class Renderer {
      * Renders a document.
      *
      * @param initial supplies the top-level fields that were never set
-     * @param validates whether to quote each stored text that is not valid JSON. Otherwise only those are quoted that could
-     *     add a field, and the parser finds the others
+     * @param validates whether to quote each stored text that is not valid JSON. Otherwise only those are quoted that
+     *     could add a field, and the parser finds the others
      */
     Renderer(StoredNode root, Shape.Fields shape, JsonNode initial, boolean validates) {
         this(root, root.table().bytes().length, validates);
@@ -66,7 +67,10 @@ final class Renderer {
         return new String(json, 0, size, StandardCharsets.UTF_8);
     }
 
-    /** Returns whether every field is stored, and as its class would store it. A write then needs to touch only what changes. */
+    /**
+     * Returns whether every field is stored, and as its class would store it. A write then needs to touch only what
+     * changes.
+     */
     boolean isRegular() {
         return isRegular;
     }
@@ -243,7 +247,9 @@ final class Renderer {
         }
     }
 
-    /** Returns false for a text such as {@code 1,"admin":true}, which would be valid JSON in its place, but add a field. */
+    /**
+     * Returns false for a text such as {@code 1,"admin":true}, which would be valid JSON in its place, but add a field.
+     */
     private static boolean isAtMostOneValue(byte[] text, int from, int to) {
         int depth = 0;
         for (int i = from; i < to && depth >= 0; i++) {

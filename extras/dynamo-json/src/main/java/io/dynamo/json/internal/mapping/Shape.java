@@ -27,11 +27,11 @@ import tools.jackson.databind.node.MissingNode;
  * Maps one part of a record (a field, element or map value) to document paths, and so determines how that part merges.
  * {@link Shapes} builds a tree of shapes for each record class, and {@link StoredForm} describes the stored layout.
  *
- * <p>A write compares the JSON of the old and the new record, or only their {@linkplain Edit#markPartial changed parts},
- * and changes only the paths that differ. A <em>whole</em> value is one JSON text at one
- * path. A <em>sum</em> is a CRDT counter. "Another class" is another version of the application's record class, which
- * may have stored the same part in a different form. In a <em>repair</em> ({@code edit.isRepair}), the old JSON is the
- * raw stored data, which has not passed through the record's constructor.
+ * <p>A write compares the JSON of the old and the new record, or only their
+ * {@linkplain Edit#markPartial changed parts}, and changes only the paths that differ. A <em>whole</em> value is one
+ * JSON text at one path. A <em>sum</em> is a CRDT counter. "Another class" is another version of the application's
+ * record class, which may have stored the same part in a different form. In a <em>repair</em> ({@code edit.isRepair}),
+ * the old JSON is the raw stored data, which has not passed through the record's constructor.
  */
 sealed interface Shape {
 

@@ -12,8 +12,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows one path of a document, whether or not anything is stored there. It decodes a name, a value or the children only
- * when they are asked for. Not thread-safe.
+ * Shows one path of a document, whether or not anything is stored there. It decodes a name, a value or the children
+ * only when they are asked for. Not thread-safe.
  */
 final class StoredNode {
     /** A search among more children than this is faster by their path. */

@@ -15,7 +15,10 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.NullNode;
 import tools.jackson.databind.util.RawValue;
 
-/** Converts the indivisible values that a {@link Differ} finds changed, and checks that a read would return them exactly. */
+/**
+ * Converts the indivisible values that a {@link Differ} finds changed, and checks that a read would return them
+ * exactly.
+ */
 final class WholeValues {
     private final Edit.Limit limit;
     private final Comparison comparison;
