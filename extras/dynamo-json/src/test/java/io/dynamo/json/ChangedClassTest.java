@@ -61,6 +61,17 @@ class ChangedClassTest {
                 .withMessageContaining("Clash.B is stored as 'A'");
     }
 
+    @Test
+    void listWithADuplicate_isReadAndUpdatedAsASet() {
+        record AsList(List<String> tags) {}
+        record AsSet(Set<String> tags) {}
+        Document stored = writers.put(Document.EMPTY, new AsList(List.of()), new AsList(List.of("a", "a")));
+
+        stored = writers.change(stored, new AsSet(Set.of()), old -> old.tags.add("b"));
+
+        assertThat(writers.read(stored, new AsSet(Set.of())).tags).containsExactly("a", "b");
+    }
+
     record OldComment(String text) {}
 
     record OldPost(@Sum long likes, List<OldComment> comments, Set<OldComment> pinned) {}

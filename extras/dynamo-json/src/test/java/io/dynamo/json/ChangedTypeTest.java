@@ -151,6 +151,7 @@ class ChangedTypeTest {
                 arguments(new AsFloats(null), "[0.123456789012]"),
                 arguments(new AsDoubles(null), "[9007199254740993]"),
                 arguments(new AsFlag(null), "5"),
+                arguments(new AsUuid(null), "'AAAAAAAAAAAAAAAAAAAAAA=='"),
                 arguments(new AsState(null), "1"),
                 arguments(new AsState(null), "'1'"),
                 arguments(new AsInstant(null), "1767225600000"),
@@ -172,10 +173,7 @@ class ChangedTypeTest {
     }
 
     static Stream<Arguments> lossyInRecords() {
-        return Stream.of(
-                arguments(new AsFlag(null), "'TRUE'"),
-                arguments(new AsDate(null), "1790000000"),
-                arguments(new AsUuid(null), "'AAAAAAAAAAAAAAAAAAAAAA=='"));
+        return Stream.of(arguments(new AsFlag(null), "'TRUE'"), arguments(new AsDate(null), "1790000000"));
     }
 
     @ParameterizedTest

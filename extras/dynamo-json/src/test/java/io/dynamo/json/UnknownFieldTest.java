@@ -208,6 +208,37 @@ class UnknownFieldTest {
     }
 
     @Test
+    void rotationOfAWholeList_whichMayBeACappedAppend_isRefused() {
+        record Log(List<OldLine> all) {}
+        String stored = "{'all':[{'at':1,'quantity':1,'sku':'a'},{'at':2,'quantity':1,'sku':'b'}],'isOpen':true}";
+
+        assertThatIllegalStateException()
+                .isThrownBy(() ->
+                        update(Log.class, stored, old -> new Log(List.of(old.all.get(1), new OldLine("a", 1)))))
+                .withMessageContaining("[at]");
+    }
+
+    @Test
+    void moveOfAMergedRecord_isRefused_butNotItsRemoval() {
+        record Task(@Id String id, String owner) {}
+        record OldTask(@Id String id) {}
+        record Board(List<Task> open, List<Task> done, Map<String, Line> lines) {}
+        record OldBoard(List<OldTask> open, List<OldTask> done, Map<String, OldLine> lines) {}
+        OldBoard initial = new OldBoard(List.of(), List.of(), Map.of());
+        Document stored = writers.put(
+                Document.EMPTY,
+                new Board(List.of(), List.of(), Map.of()),
+                new Board(List.of(new Task("1", "ann")), List.of(), Map.of("a", A)));
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> writers.change(stored, initial, old -> old.done.add(old.open.remove(0))));
+        assertThatIllegalStateException()
+                .isThrownBy(() -> writers.change(stored, initial, old -> old.lines.put("b", old.lines.remove("a"))));
+        assertThat(Json.of(writers.change(stored, initial, old -> old.open.set(0, new OldTask("2")))))
+                .doesNotContain("ann");
+    }
+
+    @Test
     void siblingsThatDifferInAnUnknownField_areNotMerged() {
         Store<Line> newer = newNode.store("lines", Json.codec(Line.class), Reconciler.siblings());
         newer.put("k", A, Context.none());

@@ -44,6 +44,7 @@ final class DistinctMembers extends DelegatingDeserializer {
     /** A member that refers to a later object is added only when that has been read. */
     private boolean hasObjectIds(DeserializationContext context) {
         return getDelegatee() instanceof ContainerDeserializerBase<?> container
+                && container.getContentDeserializer() != null // as for strings
                 && container.getContentDeserializer().getObjectIdReader(context) != null;
     }
 }

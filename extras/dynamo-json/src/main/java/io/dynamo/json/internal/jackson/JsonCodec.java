@@ -71,7 +71,7 @@ public final class JsonCodec implements MeasuringCodec<Object>, PreservingCodec<
             try {
                 byte[] kept = UnknownFields.keep(MAPPER, type, name, stored, updated);
                 if (kept != null && preserved != null && !Arrays.equals(kept, preserved)) {
-                    throw Refusals.erasesUnknown(name, "in which concurrent values differ");
+                    throw Refusals.erasesUnknown(name, "those in which its concurrent values differ");
                 }
                 preserved = kept == null ? preserved : kept;
             } catch (JacksonException e) {

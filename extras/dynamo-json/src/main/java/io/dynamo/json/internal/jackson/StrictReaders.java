@@ -203,7 +203,7 @@ final class StrictReaders extends ValueDeserializerModifier {
                             && SECONDS.matcher(text).matches())
                     || (value instanceof TemporalAmount && text.contains("P"));
         }
-        return value instanceof UUID || value instanceof ZoneId;
+        return value instanceof UUID ? text.equalsIgnoreCase(value.toString()) : value instanceof ZoneId;
     }
 
     private static final class Reader extends DelegatingDeserializer {

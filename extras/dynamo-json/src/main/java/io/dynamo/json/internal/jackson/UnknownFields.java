@@ -60,6 +60,12 @@ public final class UnknownFields {
     /** The names that an object has passed on to one of another class. */
     private final Set<String> misplaced = new HashSet<>();
 
+    /**
+     * Whole JSON does not show whether an element has moved from one end of a list to the other, or an equal one is
+     * new.
+     */
+    private boolean refusesRotations;
+
     private UnknownFields(String field, Found found) {
         this.field = field;
         found.fields.forEach(each -> names.add(each.getValue()));
@@ -73,12 +79,28 @@ public final class UnknownFields {
      */
     public static byte @Nullable [] keep(
             JsonMapper mapper, JavaType type, String field, byte[] stored, byte[] updated) {
+        return keep(mapper, type, field, stored, updated, /* isWhole= */ true);
+    }
+
+    /**
+     * Checks a list or set whose elements are written one by one, so that the unchanged ones stay as they are stored.
+     *
+     * @throws IllegalStateException if the update may have edited an element that has unknown fields
+     */
+    public static void checkElements(JsonMapper mapper, JavaType element, String field, byte[] stored, byte[] updated) {
+        JavaType list = mapper.getTypeFactory().constructCollectionType(List.class, element);
+        var unused = keep(mapper, list, field, stored, updated, /* isWhole= */ false);
+    }
+
+    private static byte @Nullable [] keep(
+            JsonMapper mapper, JavaType type, String field, byte[] stored, byte[] updated, boolean isWhole) {
         Found inStored = new Found(new HashSet<>(0));
         Object value = read(mapper, type, stored, inStored);
         if (inStored.fields.isEmpty()) {
             return null;
         }
         UnknownFields unknown = new UnknownFields(field, inStored);
+        unknown.refusesRotations = isWhole;
         JsonNode known = written(mapper, type, value);
         JsonNode wanted = written(mapper, type, mapper.readValue(updated, type));
         while (true) {
@@ -216,6 +238,7 @@ public final class UnknownFields {
         BitSet dropped = new BitSet();
         dropped.set(0, known.size());
         BitSet added = new BitSet();
+        boolean isRotation = refusesRotations && isRotation(known, updated);
         for (int i = 0; i < updated.size(); i++) {
             Integer index = unmatched
                     .getOrDefault(Jackson.text(updated.get(i)), new ArrayDeque<>(0))
@@ -235,13 +258,22 @@ public final class UnknownFields {
             if (twin != null
                     && !twin.equals(stored.get(i))
                     && (hasUnknown(twin, known.get(i)) || hasUnknown(stored.get(i), known.get(i)))) {
-                throw refusal();
+                throw refusal(stored);
             }
         }
         boolean dropsUnknown = dropped.stream().anyMatch(i -> hasUnknown(stored.get(i), known.get(i)));
-        if (dropsUnknown && !added.isEmpty() && !isCapped(known, dropped, updated, added)) {
-            throw refusal();
+        if (isRotation || (dropsUnknown && !added.isEmpty() && !isCapped(known, dropped, updated, added))) {
+            throw refusal(stored);
         }
+    }
+
+    private static boolean isRotation(JsonNode known, JsonNode updated) {
+        int size = known.size();
+        return size == updated.size()
+                && !known.equals(updated)
+                && IntStream.of(1, size - 1)
+                        .anyMatch(shift -> IntStream.range(0, size)
+                                .allMatch(i -> known.get((i + shift) % size).equals(updated.get(i))));
     }
 
     /**
@@ -275,6 +307,12 @@ public final class UnknownFields {
         return stored.propertyStream()
                 .anyMatch(member -> isUnknown(member.getKey(), member.getValue(), known)
                         || hasUnknown(member.getValue(), known.path(member.getKey())));
+    }
+
+    /** Names only the fields that occur in one part, because the advice would erase the others too. */
+    private IllegalStateException refusal(JsonNode part) {
+        names.removeIf(name -> part.findValue(name) == null);
+        return refusal();
     }
 
     private IllegalStateException refusal() {

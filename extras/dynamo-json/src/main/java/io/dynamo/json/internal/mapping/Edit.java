@@ -66,6 +66,9 @@ final class Edit {
     /** Whether {@code before} is the raw stored JSON, which may have unknown fields, rather than a record's JSON. */
     boolean isRepair;
 
+    /** Whether it has removed a map entry or a list element that has parts of its own. */
+    boolean hasRemovedParts;
+
     /** Whether a {@link Differ} has checked that the new values are read back as they are. */
     boolean isChecked;
 
@@ -214,6 +217,7 @@ final class Edit {
     }
 
     void remove(StoredNode stored) {
+        hasRemovedParts |= stored.hasChildren();
         changed = changed.remove(stored.path());
     }
 
@@ -224,12 +228,15 @@ final class Edit {
      * @throws IllegalStateException if they cannot be kept
      */
     String withUnknownFields(JavaType type, StoredNode stored, String text) {
-        if (!isOfUpdate || isChecked || !stored.hasValue() || !(text.startsWith("{") || text.startsWith("["))) {
+        if (!mayEraseUnknown(stored) || !(text.startsWith("{") || text.startsWith("["))) {
             return text;
         }
-        byte[] old = StoredForm.text(stored, NullNode.getInstance()).getBytes(StandardCharsets.UTF_8);
         byte[] kept = UnknownFields.keep(
-                Jackson.MAPPER, type, Refusals.field(stored.path()), old, text.getBytes(StandardCharsets.UTF_8));
+                Jackson.MAPPER,
+                type,
+                Refusals.field(stored.path()),
+                utf8(stored),
+                text.getBytes(StandardCharsets.UTF_8));
         return kept == null ? text : new String(kept, StandardCharsets.UTF_8);
     }
 
@@ -238,10 +245,18 @@ final class Edit {
      * stored.
      */
     void checkUnknownFields(JavaType element, StoredNode stored, JsonNode after) {
-        if (isOfUpdate && !isChecked && !Shapes.isLossless(element.getRawClass())) {
-            JavaType list = Jackson.MAPPER.getTypeFactory().constructCollectionType(List.class, element);
-            var unused = withUnknownFields(list, stored, Jackson.text(after));
+        if (mayEraseUnknown(stored) && !Shapes.isLossless(element.getRawClass())) {
+            byte[] updated = Jackson.MAPPER.writeValueAsBytes(after);
+            UnknownFields.checkElements(Jackson.MAPPER, element, Refusals.field(stored.path()), utf8(stored), updated);
         }
+    }
+
+    private boolean mayEraseUnknown(StoredNode stored) {
+        return isOfUpdate && !isChecked && stored.hasValue();
+    }
+
+    private static byte[] utf8(StoredNode stored) {
+        return StoredForm.text(stored, NullNode.getInstance()).getBytes(StandardCharsets.UTF_8);
     }
 
     /** If {@code hasAdded}, rewrites the collection so that it survives a concurrent removal. Returns that flag. */

@@ -69,10 +69,10 @@ final class RecordReader<R extends Record> {
         }
         try {
             try {
-                return bind.apply(new Renderer(root, shape, initial, /* validates= */ false));
+                return bind.apply(new Renderer(root, shape, initial, Renderer.Mode.TRUSTING));
             } catch (JacksonException e) {
                 // A document may hold any text. One that is not JSON is read as a string.
-                return bind.apply(new Renderer(root, shape, initial, /* validates= */ true));
+                return bind.apply(new Renderer(root, shape, initial, Renderer.Mode.VALIDATING));
             }
         } catch (AddedFields.Rejected e) {
             String problem = "the stored " + e.getType().getRawClass().getSimpleName() + " lacks " + e.missing
@@ -95,7 +95,12 @@ final class RecordReader<R extends Record> {
 
     /** Returns the stored fields as JSON, before any constructor has seen them. */
     String render(StoredNode root) {
-        return new Renderer(root, shape, initial, /* validates= */ true).text();
+        return new Renderer(root, shape, initial, Renderer.Mode.VALIDATING).text();
+    }
+
+    /** Like {@link #render}, with the fields that the class does not declare. */
+    byte[] renderAll(StoredNode root) {
+        return new Renderer(root, shape, initial, Renderer.Mode.COMPLETE).text().getBytes(StandardCharsets.UTF_8);
     }
 
     /** Throws if the record is unreadable for any reason other than a rejection by a record's constructor. */

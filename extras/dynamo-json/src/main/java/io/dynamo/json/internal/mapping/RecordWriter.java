@@ -11,7 +11,6 @@ import io.dynamo.json.internal.jackson.Members;
 import io.dynamo.json.internal.jackson.Snapshotter;
 import io.dynamo.json.internal.jackson.UnknownFields;
 import io.dynamo.json.internal.mapping.RecordReader.Observed;
-import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -58,6 +57,17 @@ final class RecordWriter<R extends Record> {
     Written<R> update(String key, Document stored, UnaryOperator<R> change) {
         Edit edit = settings.newEdit(key, stored, /* isPut= */ false);
         Observed<R> old = reader.observe(key, edit.root());
+        Written<R> written = update(key, edit, old, change);
+        if (old.state().hasUnknownFields() || (old.hasUndeclared() && edit.hasRemovedParts)) {
+            byte[] after = reader.renderAll(StoredNode.of(written.document(), ""));
+            UnknownFields.checkMoves(
+                    Jackson.MAPPER, type, json.type().getSimpleName(), reader.renderAll(edit.root()), after);
+        }
+        return written;
+    }
+
+    private Written<R> update(String key, Edit edit, Observed<R> old, UnaryOperator<R> change) {
+        Document stored = edit.changed;
         boolean isComparable = isComparable(stored, old);
         // Do this before calling the function, which may change the record's collections in place.
         JsonNode before = isComparable ? null : json.toTree(old.record());
@@ -83,12 +93,6 @@ final class RecordWriter<R extends Record> {
             JsonNode first = isComparable ? json.toTree(reader.read(key, edit.root())) : before;
             JsonNode second = json.toTree(reader.read(key, edit.root()));
             GeneratedDefaults.check(shape, json.type().getSimpleName(), first, second, after);
-        }
-        if (old.state().hasUnknownFields()) {
-            byte[] storedJson = reader.render(edit.root()).getBytes(StandardCharsets.UTF_8);
-            byte[] writtenJson =
-                    reader.render(StoredNode.of(written.document(), "")).getBytes(StandardCharsets.UTF_8);
-            UnknownFields.checkMoves(Jackson.MAPPER, type, json.type().getSimpleName(), storedJson, writtenJson);
         }
         json.checkUpdate(key, next, written.record(), before, after);
         return written;

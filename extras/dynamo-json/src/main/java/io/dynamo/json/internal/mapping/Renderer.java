@@ -24,43 +24,47 @@ final class Renderer {
     private final StoredNode root;
     private final SlotTable table;
     private final byte[] bytes;
-    private final boolean validates;
+    private final Mode mode;
 
     private byte[] json;
     private int size;
     private boolean isRegular = true;
     private boolean hasUndeclared;
 
-    /**
-     * Renders a document.
-     *
-     * @param initial supplies the top-level fields that were never set
-     * @param validates whether to quote each stored text that is not valid JSON. Otherwise only those are quoted that
-     *     could add a field, and the parser finds the others
-     */
-    Renderer(StoredNode root, Shape.Fields shape, JsonNode initial, boolean validates) {
-        this(root, root.table().bytes().length, validates);
+    /** How much care a renderer takes. */
+    enum Mode {
+        /** Quotes only the stored texts that could add a field. The parser finds the others that are not valid JSON. */
+        TRUSTING,
+        /** Quotes each stored text that is not valid JSON. */
+        VALIDATING,
+        /** Also shows the fields that the class does not declare. */
+        COMPLETE
+    }
+
+    /** Renders a document. {@code initial} supplies the top-level fields that were never set. */
+    Renderer(StoredNode root, Shape.Fields shape, JsonNode initial, Mode mode) {
+        this(root, root.table().bytes().length, mode);
         addFields(shape, root.slot(), initial, /* item= */ null);
     }
 
-    private Renderer(StoredNode root, int expectedBytes, boolean validates) {
+    private Renderer(StoredNode root, int expectedBytes, Mode mode) {
         this.root = root;
         this.table = root.table();
         this.bytes = table.bytes();
-        this.validates = validates;
+        this.mode = mode;
         this.json = new byte[expectedBytes];
     }
 
     /** Renders one element of a list. */
     static String text(Shape element, StoredList.Item item) {
-        Renderer renderer = new Renderer(item.node(), /* expectedBytes= */ 0, /* validates= */ true);
+        Renderer renderer = new Renderer(item.node(), /* expectedBytes= */ 0, Mode.VALIDATING);
         renderer.addItem(element, item);
         return renderer.text();
     }
 
     Object readWith(ObjectReader reader) {
         // Jackson limits the length of a name in the units of its input, and a write checks it in characters.
-        return validates ? reader.readValue(text()) : reader.readValue(json, 0, size);
+        return mode != Mode.TRUSTING ? reader.readValue(text()) : reader.readValue(json, 0, size);
     }
 
     String text() {
@@ -133,8 +137,7 @@ final class Renderer {
         for (Shape.Field field : record.byName()) {
             int side = 1;
             while (child != NONE && (side = compareName(child, field)) < 0) {
-                hasUndeclared = true;
-                child = table.nextSibling(child);
+                child = skipUndeclared(child);
             }
             boolean isId = field.name().equals(id);
             if (side == 0 || isId || field.shape() instanceof Shape.Count || initial.has(field.name())) {
@@ -151,8 +154,20 @@ final class Renderer {
             isRegular &= side == 0 || isId || field.shape() instanceof Shape.Count;
             child = side == 0 ? table.nextSibling(child) : child;
         }
-        hasUndeclared |= child != NONE;
+        while (child != NONE) {
+            child = skipUndeclared(child);
+        }
         close('}');
+    }
+
+    /** Returns the next field. */
+    private int skipUndeclared(int field) {
+        hasUndeclared = true;
+        if (mode == Mode.COMPLETE) {
+            addKey(field);
+            add(StoredForm.text(root.at(field), NullNode.getInstance()) + ",");
+        }
+        return table.nextSibling(field);
     }
 
     private int compareName(int slot, Shape.Field field) {
@@ -240,7 +255,7 @@ final class Renderer {
                 && text[from] == '"'
                 && text[to - 1] == '"'
                 && AsciiScan.isPlain(text, from + 1, to - 1, '"', '\\');
-        if (isPlainString || (!validates && isAtMostOneValue(text, from, to))) {
+        if (isPlainString || (mode == Mode.TRUSTING && isAtMostOneValue(text, from, to))) {
             add(text, from, to);
         } else {
             add(StoredForm.toValidJson(new String(text, from, to - from, StandardCharsets.UTF_8)));
