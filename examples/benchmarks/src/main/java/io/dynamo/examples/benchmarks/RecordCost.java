@@ -64,7 +64,7 @@ public final class RecordCost {
 
         static <R extends Record> Way<R> of(Records<R> records) {
             return new Way<>(
-                    key -> records.get(key).orElseThrow(),
+                    key -> use(records.get(key).orElseThrow()),
                     keys -> records.getAll(keys).values().forEach(RecordCost::use),
                     prefix -> records.scan(prefix).forEach(entry -> use(entry.getValue())),
                     records::update,
@@ -73,7 +73,7 @@ public final class RecordCost {
 
         static <R> Way<R> of(Store<R> store, R initial) {
             return new Way<>(
-                    key -> store.get(key).value().orElseThrow(),
+                    key -> use(store.get(key).value().orElseThrow()),
                     keys -> store.getAll(keys)
                             .reads()
                             .values()
@@ -109,12 +109,13 @@ public final class RecordCost {
 
         void runRound() {
             int round = rounds.size();
-            long[][] nanos = new long[Call.values().length][ways.size()];
+            List<Call> calls = List.of(Call.values());
+            long[][] nanos = new long[calls.size()][ways.size()];
             for (int call = 0; call < nanos.length; call++) {
                 for (int turn = 0; turn < ways.size(); turn++) {
                     int way = (turn + round) % ways.size();
                     long before = cpuNanos();
-                    run(Call.values()[call], ways.get(way), round);
+                    run(calls.get(call), ways.get(way), round);
                     nanos[call][way] = cpuNanos() - before;
                 }
             }
