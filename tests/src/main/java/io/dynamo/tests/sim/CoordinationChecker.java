@@ -27,6 +27,8 @@ final class CoordinationChecker {
     private final Map<String, Forward> forwards = new TreeMap<>();
     // Requests that did not mention an earlier attempt; their frames may still arrive late.
     private final Set<String> unwarned = new TreeSet<>();
+    // Nodes that have refused a request. They may still accept a copy of it that is under way, and read for that.
+    private final Map<String, Asked> refused = new TreeMap<>();
     private final Predicate<String> mustLook;
 
     /**
@@ -77,8 +79,14 @@ final class CoordinationChecker {
         Forward forward = forwards.get(to + "/" + requestId + "/" + from);
         boolean isRefusal = response.failure() != Failure.NONE && response.outcome() == Outcome.NOT_APPLIED;
         if (forward != null && isRefusal) {
-            byWrite.getOrDefault(forward.id(), new ArrayList<>())
-                    .removeIf(asked -> asked.node.equals(forward.node()) && !asked.hasExecuted);
+            List<Asked> all = byWrite.getOrDefault(forward.id(), new ArrayList<>());
+            for (Asked asked : List.copyOf(all)) {
+                if (asked.node.equals(forward.node()) && !asked.hasExecuted) {
+                    all.remove(asked);
+                    asked.hasLooked = false;
+                    refused.put(forward.id() + "/" + asked.node, asked);
+                }
+            }
         }
     }
 
@@ -138,6 +146,8 @@ final class CoordinationChecker {
         }
         Asked one = new Asked(node, key, all.stream().anyMatch(other -> other.hasExecuted));
         one.canLook = mustLook.test(node);
+        Asked earlier = refused.remove(id + "/" + node);
+        one.hasLooked = earlier != null && earlier.hasLooked;
         all.add(one);
         byNode.computeIfAbsent(node, ignored -> new ArrayList<>()).add(one);
         return one;

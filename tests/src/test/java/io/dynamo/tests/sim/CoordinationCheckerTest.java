@@ -14,6 +14,8 @@ import io.dynamo.spi.ByteStore.Attempt;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the checker for writes that two coordinators execute. */
 class CoordinationCheckerTest {
@@ -95,6 +97,20 @@ class CoordinationCheckerTest {
     void retryByAClient_needsALookup() {
         coordinationChecker.retried("b", WRITE, "k");
         assertThat(coordinationChecker.executed("b", WRITE, "k")).contains("without reading first");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void node_thatRefusedOneCopyOfARequest_mustLookForTheNext(boolean looksAfterTheRefusal) {
+        ask("a", Attempt.RETRY_ELSEWHERE);
+        coordinationChecker.looked("a", "k");
+        coordinationChecker.answered("a", "asker", 7, refusal());
+        if (looksAfterTheRefusal) {
+            coordinationChecker.looked("a", "k");
+        }
+        ask("a", Attempt.RETRY_ELSEWHERE);
+
+        assertThat(coordinationChecker.executed("a", WRITE, "k").isEmpty()).isEqualTo(looksAfterTheRefusal);
     }
 
     @Test
