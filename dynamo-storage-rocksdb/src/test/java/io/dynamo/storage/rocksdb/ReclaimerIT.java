@@ -63,7 +63,7 @@ class ReclaimerIT {
         write(new WriteBatch().deleteRange(KeySpace.RECORDS, key(0), key(keys / 2)));
 
         assertThat(compactionsAfter(1)).isOne();
-        assertThat(diskBytes()).isBetween(ALL_BYTES / 2, ALL_BYTES * 6 / 10);
+        assertHalfIsLeft();
         assertThat(compactionsAfter(100)).as("nothing more is deleted").isOne();
     }
 
@@ -74,7 +74,7 @@ class ReclaimerIT {
         write(batch);
 
         assertThat(compactionsAfter(1)).isOne();
-        assertThat(diskBytes()).isBetween(ALL_BYTES / 2, ALL_BYTES * 6 / 10);
+        assertHalfIsLeft();
     }
 
     @Test
@@ -85,7 +85,7 @@ class ReclaimerIT {
 
         compactionsAfter(6);
 
-        assertThat(diskBytes()).isBetween(ALL_BYTES / 2, ALL_BYTES * 6 / 10);
+        assertHalfIsLeft();
     }
 
     @Test
@@ -129,7 +129,7 @@ class ReclaimerIT {
 
         compactionsAfter(1);
 
-        assertThat(diskBytes()).isBetween(ALL_BYTES / 2, ALL_BYTES * 6 / 10);
+        assertHalfIsLeft();
     }
 
     @Test
@@ -168,6 +168,13 @@ class ReclaimerIT {
         }
         assertThat(engine.reclaimer().failures()).isZero();
         return engine.reclaimer().compactions();
+    }
+
+    /**
+     * Runs no further round. The scrubber, which reads after each restart, keeps obsolete files for some milliseconds.
+     */
+    private void assertHalfIsLeft() {
+        await().untilAsserted(() -> assertThat(diskBytes()).isBetween(ALL_BYTES / 2, ALL_BYTES * 6 / 10));
     }
 
     private long diskBytes() throws IOException {
