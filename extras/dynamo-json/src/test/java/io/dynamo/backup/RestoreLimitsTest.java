@@ -14,13 +14,17 @@ import io.dynamo.api.Option;
 import io.dynamo.api.Store;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.document.Document;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.RandomAccessFile;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -139,8 +143,14 @@ class RestoreLimitsTest {
     @Test
     @Tag("deep")
     void endlessLine_isRefusedBeforeItFillsTheHeap() throws IOException {
-        try (RandomAccessFile sparse = new RandomAccessFile(file.toFile(), "rw")) {
-            sparse.setLength(600 << 20);
+        ByteArrayOutputStream mebibyte = new ByteArrayOutputStream();
+        try (GZIPOutputStream gzip = new GZIPOutputStream(mebibyte)) {
+            gzip.write("x".repeat(1 << 20).getBytes(StandardCharsets.UTF_8));
+        }
+        try (OutputStream out = Files.newOutputStream(file)) {
+            for (int i = 0; i < 600; i++) {
+                mebibyte.writeTo(out);
+            }
         }
 
         assertThatIOException()
