@@ -64,7 +64,7 @@ public final class Matching {
         return NONE;
     }
 
-    /** Continues a search that {@link #find} has ended in vain, among all the states that are left. */
+    /** Tests the remaining states, whatever their hash. Call it after {@link #find} has returned {@link #NONE}. */
     int findAny(IntPredicate isMatch) {
         for (int i = 0; i < states.length; i++) {
             if (passes(i, isMatch)) {
