@@ -92,9 +92,13 @@ record SavedKey(String store, String key, List<Value> values) {
     }
 
     private static List<Value> values(Stream<byte[]> siblings, @Nullable Instant expiresAt) {
-        return siblings.map(bytes -> new Value(ByteBuffer.wrap(bytes), expiresAt))
-                .distinct()
-                .toList();
+        return distinct(siblings.map(bytes -> new Value(ByteBuffer.wrap(bytes), expiresAt)));
+    }
+
+    /** Drops duplicates. A single value is not hashed, because it may be far above the limit. */
+    static List<Value> distinct(Stream<Value> values) {
+        List<Value> all = values.toList();
+        return all.size() < 2 ? all : all.stream().distinct().toList();
     }
 
     /** Opens a store for raw bytes, regardless of the type that the application stores in it. */

@@ -306,6 +306,7 @@ class RestoreTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             {"store":"carts","key":"x","value":"1"}                                  | field value; allowed: store, key, values
+            {"store":"carts","key":"x","values":[{"text":"1","expires":"2030-01-31"}]} | expires = "2030-01-31"; allowed: a time
             {"store":"carts","key":7,"values":[{"text":"1"}]}                        | key must be a string
             {"store":"carts","key":"x","values":[]}                                  | values must be a list of at least one
             {"store":"carts","key":"x","values":[{"text":"1","expires":"tomorrow"}]} | tomorrow
