@@ -59,6 +59,7 @@ public final class Jackson {
     public static final JsonMapper MAPPER = builder()
             .annotationIntrospector(new Annotations.OfRecords())
             .addModule(new SimpleModule("added fields").setDeserializerModifier(new AddedFields()))
+            .addModule(LenientReaders.module(/* isCodec= */ false))
             .addModule(StrictReaders.module(/* isCodec= */ false))
             // Sets are stored sorted. Reading them into a LinkedHashSet keeps that order, so the next sort is fast.
             .addModule(new SimpleModule("ordered sets").addAbstractTypeMapping(Set.class, LinkedHashSet.class))

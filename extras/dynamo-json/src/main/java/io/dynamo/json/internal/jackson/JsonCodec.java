@@ -16,6 +16,7 @@ import tools.jackson.databind.json.JsonMapper;
 public final class JsonCodec implements MeasuringCodec<Object>, PreservingCodec<Object> {
     static final JsonMapper MAPPER = Jackson.builder()
             .annotationIntrospector(new Annotations())
+            .addModule(LenientReaders.module(/* isCodec= */ true))
             .addModule(StrictReaders.module(/* isCodec= */ true))
             .build();
 

@@ -91,6 +91,15 @@ public final class Refusals {
                 names));
     }
 
+    static IllegalStateException erasesConstant(String field) {
+        return new IllegalStateException(String.format(
+                Locale.ROOT,
+                "nothing is stored, because the update of %.200s could erase a constant that its enum reads as another"
+                        + " one. Make the change with the release that declares it. If you have renamed or removed it,"
+                        + " list it in @JsonAlias on the constant that replaces it",
+                field));
+    }
+
     private static IllegalArgumentException refusal(String field, String problem) {
         return new IllegalArgumentException(String.format(Locale.ROOT, "%.200s", field) + problem);
     }

@@ -26,7 +26,7 @@ import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.databind.util.RawValue;
 
 /**
- * Carries the fields that a class does not declare from a stored value into the value that replaces it, so that an old
+ * Carries the fields and enum constants that a class does not know from a stored value into the value that replaces it, so that an old
  * release does not erase what a new one has added.
  *
  * <p>The members of objects correspond by name, and the elements of arrays by their known content. An edited element
@@ -52,11 +52,16 @@ public final class UnknownFields {
         }
     };
 
-    /** The unknown fields of one read, with their classes. */
-    private record Found(Set<Map.Entry<Class<?>, String>> fields) {}
+    /** The unknown fields of one read, with their classes, and the texts of its unknown enum constants. */
+    private record Found(Set<Map.Entry<Class<?>, String>> fields, Set<String> constants) {
+        Found() {
+            this(new HashSet<>(0), new HashSet<>(0));
+        }
+    }
 
     private final String field;
     private final Set<String> names = new TreeSet<>();
+    private final Set<String> constants;
     /** The names that an object has passed on to one of another class. */
     private final Set<String> misplaced = new HashSet<>();
 
@@ -68,7 +73,21 @@ public final class UnknownFields {
 
     private UnknownFields(String field, Found found) {
         this.field = field;
+        this.constants = found.constants;
         found.fields.forEach(each -> names.add(each.getValue()));
+    }
+
+    /** Returns whether a read belongs to an update. */
+    static boolean isObserved(DeserializationContext context) {
+        return Reading.of(context) != null || context.getAttribute(Found.class) != null;
+    }
+
+    /** Notes the text of an enum constant that would be written as another one. */
+    static void noteConstant(DeserializationContext context, String text) {
+        Reading.noteAltered(context);
+        if (context.getAttribute(Found.class) instanceof Found found) {
+            found.constants.add(text);
+        }
     }
 
     /**
@@ -94,9 +113,9 @@ public final class UnknownFields {
 
     private static byte @Nullable [] keep(
             JsonMapper mapper, JavaType type, String field, byte[] stored, byte[] updated, boolean isWhole) {
-        Found inStored = new Found(new HashSet<>(0));
+        Found inStored = new Found();
         Object value = read(mapper, type, stored, inStored);
-        if (inStored.fields.isEmpty()) {
+        if (inStored.fields.isEmpty() && inStored.constants.isEmpty()) {
             return null;
         }
         UnknownFields unknown = new UnknownFields(field, inStored);
@@ -106,7 +125,7 @@ public final class UnknownFields {
         while (true) {
             JsonNode merged = unknown.merge(parse(mapper, stored), known, parse(mapper, updated));
             byte[] kept = mapper.writeValueAsBytes(merged);
-            Found inKept = new Found(new HashSet<>());
+            Found inKept = new Found();
             if (!wanted.equals(written(mapper, type, read(mapper, type, kept, inKept)))) {
                 throw unknown.refusal();
             }
@@ -128,7 +147,7 @@ public final class UnknownFields {
      * @throws IllegalStateException if an object has moved to another part, and left its unknown fields behind
      */
     public static void checkMoves(JsonMapper mapper, JavaType type, String field, byte[] stored, byte[] written) {
-        Found found = new Found(new HashSet<>(0));
+        Found found = new Found();
         Object value = read(mapper, type, stored, found);
         if (!found.fields.isEmpty()) {
             JsonNode knownAfter = written(mapper, type, mapper.readValue(written, type));
@@ -215,7 +234,11 @@ public final class UnknownFields {
             stored.forEachEntry((name, member) -> {
                 if (known.has(name) && object.has(name)) {
                     object.set(name, merge(member, known.get(name), object.get(name)));
-                } else if (!known.has(name) && names.contains(name) && !(mayBeOtherClass && misplaced.contains(name))) {
+                } else if (!known.has(name) && constants.contains(name)) {
+                    throw refusal(); // a map key, which the class knows under another name
+                } else if (!known.has(name)
+                        && (names.contains(name) || isUnknownConstant(member, known.path(name)))
+                        && !(mayBeOtherClass && misplaced.contains(name))) {
                     object.putIfAbsent(name, member);
                 }
             });
@@ -225,7 +248,7 @@ public final class UnknownFields {
             }
             mergeElements(stored, known, array);
         }
-        return updated;
+        return updated.equals(known) && isUnknownConstant(stored, known) ? stored : updated;
     }
 
     private void mergeElements(JsonNode stored, JsonNode known, ArrayNode updated) {
@@ -297,16 +320,24 @@ public final class UnknownFields {
 
     /** A null says no more than a missing field. */
     private boolean isUnknown(String name, JsonNode member, JsonNode knownOwner) {
-        return names.contains(name) && !knownOwner.has(name) && !member.isNull();
+        return (names.contains(name) || constants.contains(name)) && !knownOwner.has(name) && !member.isNull();
+    }
+
+    private boolean isUnknownConstant(JsonNode stored, JsonNode known) {
+        return !constants.isEmpty()
+                && stored.isValueNode()
+                && !stored.equals(known)
+                && constants.contains(stored.isString() ? stored.stringValue() : Jackson.text(stored));
     }
 
     private boolean hasUnknown(JsonNode stored, JsonNode known) {
         if (stored.isArray()) {
             return IntStream.range(0, stored.size()).anyMatch(i -> hasUnknown(stored.get(i), known.path(i)));
         }
-        return stored.propertyStream()
-                .anyMatch(member -> isUnknown(member.getKey(), member.getValue(), known)
-                        || hasUnknown(member.getValue(), known.path(member.getKey())));
+        return isUnknownConstant(stored, known)
+                || stored.propertyStream()
+                        .anyMatch(member -> isUnknown(member.getKey(), member.getValue(), known)
+                                || hasUnknown(member.getValue(), known.path(member.getKey())));
     }
 
     /** Names only the fields that occur in one part, because the advice would erase the others too. */
@@ -316,6 +347,8 @@ public final class UnknownFields {
     }
 
     private IllegalStateException refusal() {
-        return Refusals.erasesUnknown(field, names.toString());
+        return names.isEmpty() && !constants.isEmpty()
+                ? Refusals.erasesConstant(field)
+                : Refusals.erasesUnknown(field, names.toString());
     }
 }
