@@ -2,10 +2,12 @@ package io.dynamo.json.internal.jackson;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonIgnoreType;
 import com.fasterxml.jackson.annotation.JsonIncludeProperties;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 import tools.jackson.databind.BeanDescription;
@@ -15,6 +17,7 @@ import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.KeyDeserializer;
 import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.deser.SettableBeanProperty;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.deser.bean.BeanDeserializerBase;
 import tools.jackson.databind.deser.std.DelegatingDeserializer;
@@ -23,7 +26,7 @@ import tools.jackson.databind.module.SimpleModule;
 
 /**
  * Reports to {@link UnknownFields} what a class has chosen not to read, and Jackson therefore passes over in silence:
- * a stored field that is marked {@code @JsonIgnore}, and a constant that an enum reads as another one.
+ * a stored field that an annotation leaves out, and a constant that an enum reads as another one.
  */
 @SuppressWarnings("serial") // never serialized
 final class LenientReaders extends ValueDeserializerModifier {
@@ -54,11 +57,22 @@ final class LenientReaders extends ValueDeserializerModifier {
                 .filter(field -> !field.couldDeserialize())
                 .map(BeanPropertyDefinition::getName)
                 .forEach(ignored::add);
-        JsonIncludeProperties.Value included =
+        JsonIncludeProperties.Value inclusions =
                 config.getDefaultPropertyInclusions(bean.getBeanClass(), bean.getClassInfo());
-        return ignored.containsAll(bean.getIgnoredPropertyNames())
-                ? reader
-                : fields.withByNameInclusion(ignored, included == null ? null : included.getIncluded());
+        Set<String> included = inclusions == null ? null : inclusions.getIncluded();
+        boolean hasIgnoredType = bean.findProperties().stream()
+                .anyMatch(field -> field.getRawPrimaryType().isAnnotationPresent(JsonIgnoreType.class));
+        if (ignored.containsAll(bean.getIgnoredPropertyNames()) && included == null && !hasIgnoredType) {
+            return reader;
+        }
+        // Otherwise, a constructor would get the fields that are no longer ignored by name.
+        if (fields.getValueInstantiator().canCreateFromObjectWith()) {
+            Stream.of(fields.getValueInstantiator().getFromObjectArguments(config))
+                    .filter(argument -> bean.getIgnoredPropertyNames().contains(argument.getName())
+                            || (included != null && !included.contains(argument.getName())))
+                    .forEach(SettableBeanProperty::markAsIgnorable);
+        }
+        return fields.withByNameInclusion(ignored, null);
     }
 
     @Override
@@ -85,8 +99,9 @@ final class LenientReaders extends ValueDeserializerModifier {
     }
 
     private @Nullable Object checked(@Nullable Object value, String text, DeserializationContext context) {
-        if (UnknownFields.isObserved(context) && !(value instanceof Enum<?> constant && isNameOf(constant, text))) {
-            UnknownFields.noteConstant(context, text);
+        if (UnknownFields.isObserved(context)) {
+            boolean isKnown = value instanceof Enum<?> constant && isNameOf(constant, text);
+            UnknownFields.noteConstant(context, value, isKnown ? null : text);
         }
         return value;
     }

@@ -22,7 +22,7 @@ public final class Reading {
      * @param actual what the record has
      * @param isPlain whether these are the same, and any later change would show in a snapshot
      * @param hasBean whether it contains an object of an application's class that is not a record
-     * @param hasUnknownFields whether Jackson has skipped a stored field
+     * @param hasUnknownFields whether Jackson has skipped a stored field, or read a constant as another one
      */
     public record Result(Object given, Object actual, boolean isPlain, boolean hasBean, boolean hasUnknownFields) {}
 

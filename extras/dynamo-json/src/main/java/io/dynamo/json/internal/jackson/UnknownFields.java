@@ -52,10 +52,21 @@ public final class UnknownFields {
         }
     };
 
-    /** The unknown fields of one read, with their classes, and the texts of its unknown enum constants. */
-    private record Found(Set<Map.Entry<Class<?>, String>> fields, Set<String> constants) {
+    /**
+     * What one read has met.
+     *
+     * @param fields the unknown fields, with their classes
+     * @param constants the texts of the unknown enum constants
+     * @param forms how often each constant was read from each unknown text, or from its own name (the empty text)
+     */
+    private record Found(
+            Set<Map.Entry<Class<?>, String>> fields, Set<String> constants, Map<Object, Map<String, Integer>> forms) {
         Found() {
-            this(new HashSet<>(0), new HashSet<>(0));
+            this(new HashSet<>(0), new HashSet<>(0), new HashMap<>(0));
+        }
+
+        boolean isEmpty() {
+            return fields.isEmpty() && constants.isEmpty();
         }
     }
 
@@ -82,11 +93,20 @@ public final class UnknownFields {
         return Reading.of(context) != null || context.getAttribute(Found.class) != null;
     }
 
-    /** Notes the text of an enum constant that would be written as another one. */
-    static void noteConstant(DeserializationContext context, String text) {
-        Reading.noteAltered(context);
+    /** Notes an enum constant that was read, with its stored text if it would be written as another one. */
+    static void noteConstant(DeserializationContext context, @Nullable Object value, @Nullable String unknownText) {
+        if (unknownText != null) {
+            Optional.ofNullable(Reading.of(context)).ifPresent(Reading::noteUnknownField);
+        }
         if (context.getAttribute(Found.class) instanceof Found found) {
-            found.constants.add(text);
+            if (unknownText != null) {
+                found.constants.add(unknownText);
+            }
+            if (value != null) {
+                found.forms
+                        .computeIfAbsent(value, constant -> new HashMap<>(2))
+                        .merge(unknownText == null ? "" : unknownText, 1, Integer::sum);
+            }
         }
     }
 
@@ -115,7 +135,7 @@ public final class UnknownFields {
             JsonMapper mapper, JavaType type, String field, byte[] stored, byte[] updated, boolean isWhole) {
         Found inStored = new Found();
         Object value = read(mapper, type, stored, inStored);
-        if (inStored.fields.isEmpty() && inStored.constants.isEmpty()) {
+        if (inStored.isEmpty()) {
             return null;
         }
         UnknownFields unknown = new UnknownFields(field, inStored);
@@ -132,6 +152,7 @@ public final class UnknownFields {
             inKept.fields.removeAll(inStored.fields);
             if (inKept.fields.isEmpty()) {
                 unknown.checkMoves(parse(mapper, stored), known, merged, wanted);
+                unknown.checkConstants(parse(mapper, stored), known, inStored, inKept);
                 return kept;
             }
             if (!unknown.misplaced.addAll(
@@ -144,17 +165,40 @@ public final class UnknownFields {
     /**
      * Checks a value that was written in parts.
      *
-     * @throws IllegalStateException if an object has moved to another part, and left its unknown fields behind
+     * @throws IllegalStateException if an object has moved to another part, and left its unknown content behind
      */
     public static void checkMoves(JsonMapper mapper, JavaType type, String field, byte[] stored, byte[] written) {
         Found found = new Found();
         Object value = read(mapper, type, stored, found);
-        if (!found.fields.isEmpty()) {
-            JsonNode knownAfter = written(mapper, type, mapper.readValue(written, type));
-            new UnknownFields(field, found)
-                    .checkMoves(
-                            parse(mapper, stored), written(mapper, type, value), parse(mapper, written), knownAfter);
+        if (!found.isEmpty()) {
+            Found after = new Found();
+            JsonNode knownAfter = written(mapper, type, read(mapper, type, written, after));
+            UnknownFields unknown = new UnknownFields(field, found);
+            JsonNode known = written(mapper, type, value);
+            unknown.checkConstants(parse(mapper, stored), known, found, after);
+            unknown.checkMoves(parse(mapper, stored), known, parse(mapper, written), knownAfter);
         }
+    }
+
+    /** Refuses a change after which the constant that an unknown one is read as occurs in its stead. */
+    private void checkConstants(JsonNode stored, JsonNode known, Found before, Found after) {
+        if (!hasUnknown(stored, known)) {
+            return; // A field or key may have its own form of a known constant, such as the ordinal.
+        }
+        before.forms.forEach((constant, counts) -> {
+            Map<String, Integer> gains = new HashMap<>(after.forms.getOrDefault(constant, Map.of()));
+            counts.forEach((form, count) -> gains.merge(form, -count, Integer::sum));
+            if (isReplaced(gains)) {
+                throw Refusals.erasesConstant(field);
+            }
+        });
+    }
+
+    /** Returns whether a form with unknown content has become rarer, and another one more frequent. */
+    private static boolean isReplaced(Map<String, Integer> gains) {
+        boolean isLost = gains.entrySet().stream()
+                .anyMatch(form -> form.getValue() < 0 && !form.getKey().isEmpty());
+        return isLost && gains.values().stream().anyMatch(gain -> gain > 0);
     }
 
     /** Refuses a change after which the known content of an object occurs with other unknown fields instead. */
@@ -162,12 +206,8 @@ public final class UnknownFields {
         Map<String, Map<String, Integer>> gains = new HashMap<>();
         countForms(stored, known, -1, gains);
         countForms(kept, knownAfter, 1, gains);
-        for (Map<String, Integer> byForm : gains.values()) {
-            boolean isLost = byForm.entrySet().stream()
-                    .anyMatch(form -> form.getValue() < 0 && !form.getKey().isEmpty());
-            if (isLost && byForm.values().stream().anyMatch(gain -> gain > 0)) {
-                throw refusal();
-            }
+        if (gains.values().stream().anyMatch(UnknownFields::isReplaced)) {
+            throw refusal();
         }
     }
 
