@@ -3,16 +3,25 @@ groups:
   - name: dynamo
     rules:
       - alert: DynamoNotServing
+        # Clients export dynamo_serving too, but only nodes export dynamo_live.
         # A node that is not live has either left the cluster, or fires DynamoStorageFailed.
         # The last line finds a cluster that is down while another one reports metrics.
         expr: >
-          (dynamo_serving == 0 unless dynamo_live == 0) or absent(dynamo_serving)
-          or ((count by (job) (last_over_time(dynamo_serving[1d])) unless count by (job) (dynamo_serving)) and on () dynamo_serving)
+          (dynamo_serving == 0 and dynamo_live == 1) or absent(dynamo_live)
+          or ((count by (job) (last_over_time(dynamo_live[1d])) unless count by (job) (dynamo_live)) and on () dynamo_live)
         for: 2m
         labels: { severity: critical }
         annotations:
           summary: "{{ with $labels.node }}Node {{ . }} cannot serve requests.{{ else }}No node reports metrics.{{ end }}"
           runbook: docs/monitoring.md#dynamonotserving
+
+      - alert: DynamoClientNotServing
+        expr: dynamo_serving == 0 unless dynamo_live
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "The client {{ $labels.instance }} of {{ $labels.job }} reaches no node that serves requests."
+          runbook: docs/monitoring.md#dynamoclientnotserving
 
       - alert: DynamoMemberMissing
         expr: max by (job) (dynamo_members_missing) > 0

@@ -5,6 +5,8 @@ tests:
     input_series:
       - { series: 'dynamo_serving{node="a"}', values: 1 0x5 }
       - { series: 'dynamo_serving{node="b"}', values: 1x6 }
+      - { series: 'dynamo_live{node="a"}', values: 1x6 }
+      - { series: 'dynamo_live{node="b"}', values: 1x6 }
     promql_expr_test:
       - { expr: &firing 'count by (alertname, node, target) (ALERTS{alertstate="firing"})', eval_time: 2m }
       - { expr: *firing, eval_time: 3m, exp_samples: [{ labels: '{alertname="DynamoNotServing", node="a"}', value: 1 }] }
@@ -22,7 +24,7 @@ tests:
   # A restart of three minutes passes.
   - interval: 1m
     input_series:
-      - &serving { series: 'dynamo_serving{node="b"}', values: 1x90 }
+      - &serving { series: 'dynamo_live{node="b"}', values: 1x90 }
       - { series: 'dynamo_members_missing{node="a"}', values: 1 1 1 0 1x9 }
       - { series: 'dynamo_members_missing{node="b"}', values: 1 1 1 0 1x9 }
     promql_expr_test:
@@ -140,11 +142,38 @@ tests:
       - { expr: *firing, eval_time: 61m, exp_samples: [{ labels: '{alertname="DynamoBackupOverdue"}', value: 1 }] }
       - { expr: *firing, eval_time: 71m }
 
+  # Client applications stop. Prometheus has labelled one of them with its Kubernetes node.
+  - interval: 1m
+    input_series:
+      - *serving
+      - { series: 'dynamo_serving{node="b"}', values: 1x90 }
+      - { series: 'dynamo_serving{job="shop"}', values: 1x3 0 stale }
+      - { series: 'dynamo_serving{job="game", node="worker-1"}', values: 1x3 stale }
+    promql_expr_test:
+      - { expr: *firing, eval_time: 20m }
+
+  # A client cannot reach a healthy cluster.
+  - interval: 1m
+    input_series:
+      - *serving
+      - { series: 'dynamo_serving{job="shop"}', values: 1 0x9 }
+    promql_expr_test:
+      - { expr: *firing, eval_time: 2m }
+      - { expr: *firing, eval_time: 3m, exp_samples: [{ labels: '{alertname="DynamoClientNotServing"}', value: 1 }] }
+
+  # A client in the job of the nodes does not hide that they have stopped reporting.
+  - interval: 1m
+    input_series:
+      - { series: 'dynamo_live{job="shop", node="a"}', values: 1x3 stale }
+      - { series: 'dynamo_serving{job="shop"}', values: 1x9 }
+    promql_expr_test:
+      - { expr: *firing, eval_time: 7m, exp_samples: [{ labels: '{alertname="DynamoNotServing"}', value: 1 }] }
+
   # One of two clusters disappears.
   - interval: 1m
     input_series:
       - *serving
-      - { series: 'dynamo_serving{job="second"}', values: 1x3 stale }
+      - { series: 'dynamo_live{job="second"}', values: 1x3 stale }
     promql_expr_test:
       - { expr: *firing, eval_time: 5m }
       - { expr: *firing, eval_time: 7m, exp_samples: [{ labels: '{alertname="DynamoNotServing"}', value: 1 }] }
