@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DynamoConfig {
 
-    private static final DynamoConfig EMPTY = new DynamoConfig(Map.of(), null);
+    private static final DynamoConfig EMPTY = new DynamoConfig(Map.of(), null, null);
     private static final String SEEDS = "cluster.seeds";
     private static final Pattern SECRET = Pattern.compile("(?i)^(?!stores\\.).*(secret|password)");
     private static final Pattern OUTER_BLANKS = Pattern.compile("^[\\h\\v]+|(?<![\\h\\v])[\\h\\v]+\\z");
@@ -54,8 +55,11 @@ public final class DynamoConfig {
 
     private final Map<String, Setting> settings;
     private final @Nullable Path file;
+    private final @Nullable Function<String, Optional<Setting>> lookup;
 
-    private DynamoConfig(Map<String, Setting> settings, @Nullable Path file) {
+    private DynamoConfig(
+            Map<String, Setting> settings, @Nullable Path file, @Nullable Function<String, Optional<Setting>> lookup) {
+        this.lookup = lookup;
         this.settings = settings;
         this.file = file;
     }
@@ -73,7 +77,8 @@ public final class DynamoConfig {
      */
     public static DynamoConfig load(Path file) {
         Objects.requireNonNull(file, "file");
-        return new DynamoConfig(Map.of(), file).overlay(NodeProvider.find().parse(file));
+        return new DynamoConfig(Map.of(), file, null)
+                .overlay(NodeProvider.find().parse(file));
     }
 
     /**
@@ -131,7 +136,27 @@ public final class DynamoConfig {
      */
     public DynamoConfig withOnly(Map<String, Setting> replacements) {
         Objects.requireNonNull(replacements, "replacements");
-        return new DynamoConfig(Map.of(), file).overlay(replacements);
+        return new DynamoConfig(Map.of(), file, lookup).overlay(replacements);
+    }
+
+    /**
+     * {@return a copy with a source of settings that cannot list its names} A node asks it for the names that are not
+     * known in advance: the settings of a store when it is first used, and those that a plug-in declares.
+     *
+     * @param source returns the setting of a dotted name; thread-safe
+     * @hidden
+     */
+    public DynamoConfig withLookup(Function<String, Optional<Setting>> source) {
+        return new DynamoConfig(settings, file, Objects.requireNonNull(source, "source"));
+    }
+
+    /**
+     * {@return the source given to {@link #withLookup}, if any}
+     *
+     * @hidden
+     */
+    public Optional<Function<String, Optional<Setting>>> lookup() {
+        return Optional.ofNullable(lookup);
     }
 
     /**
@@ -229,7 +254,7 @@ public final class DynamoConfig {
             }
             put(merged, name, setting);
         });
-        return new DynamoConfig(Collections.unmodifiableMap(merged), file);
+        return new DynamoConfig(Collections.unmodifiableMap(merged), file, lookup);
     }
 
     /** Returns the name of the list of which a setting is an element. */

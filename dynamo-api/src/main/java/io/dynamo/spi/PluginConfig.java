@@ -50,6 +50,7 @@ public final class PluginConfig {
     private final String chosenBy;
     private final Map<String, SettingDeclaration> declared = new LinkedHashMap<>();
     private final Set<String> problems = new LinkedHashSet<>();
+    private Function<String, Optional<Setting>> lookup = name -> Optional.empty();
 
     /**
      * Wraps the settings of a section.
@@ -80,6 +81,16 @@ public final class PluginConfig {
     }
 
     /**
+     * Makes this reader ask a source for each setting that is declared but not configured, and returns this reader.
+     *
+     * @hidden
+     */
+    public PluginConfig useLookup(Function<String, Optional<Setting>> source) {
+        lookup = source;
+        return this;
+    }
+
+    /**
      * Declares a setting of the library itself (see {@link SettingDeclaration}), and returns this reader.
      *
      * @hidden
@@ -94,6 +105,9 @@ public final class PluginConfig {
         if (defaultValue != null && !defaultValue.isEmpty() && !setting.allows(defaultValue)) {
             throw new IllegalArgumentException(
                     fullName(key) + " has the default " + defaultValue + "; allowed: " + allowed);
+        }
+        if (!settings.containsKey(key)) {
+            lookup.apply(fullName(key)).ifPresent(found -> settings.put(key, found));
         }
         return declare(setting);
     }

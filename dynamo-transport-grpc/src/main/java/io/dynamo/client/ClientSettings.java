@@ -91,6 +91,23 @@ record ClientSettings(
         return settings;
     }
 
+    /** Refuses the settings of a store in a source that cannot list its names, as {@link #read} refuses listed ones. */
+    static void refuseStoreSettings(DynamoConfig config, String store) {
+        List<String> problems = SettingDeclaration.builtIn().stream()
+                .map(SettingDeclaration::name)
+                .filter(name -> name.startsWith("stores.NAME."))
+                .map(name -> name.replace("NAME", store))
+                .flatMap(name -> config
+                        .lookup()
+                        .flatMap(source -> source.apply(name))
+                        .map(setting -> name + " (" + setting.origin() + "): not a client setting; set it on the nodes")
+                        .stream())
+                .toList();
+        if (!problems.isEmpty()) {
+            throw new ConfigException(problems);
+        }
+    }
+
     /** Reads the seeds from a list ({@code seeds.0}, {@code seeds.1}, …) or from text separated by commas. */
     private static List<Address> seeds(PluginConfig client, Map<String, Setting> given) {
         List<String> texts = new ArrayList<>();

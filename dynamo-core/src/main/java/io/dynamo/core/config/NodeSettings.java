@@ -16,6 +16,7 @@ import java.util.TreeMap;
  * @param nodeId the id of this node, one of the members
  * @param storeDefaults the settings of stores that the configuration does not name
  * @param stores the settings by store name
+ * @param lookup finds the settings of further stores
  * @param acceptsSnapshot whether the node may start on an outdated data directory, such as an old disk snapshot,
  *     although deleted keys may then come back
  */
@@ -28,6 +29,7 @@ public record NodeSettings(
         AntiEntropy antiEntropy,
         StoreSettings storeDefaults,
         Map<String, StoreSettings> stores,
+        StoreLookup lookup,
         boolean acceptsSnapshot) {
 
     /** The default id of a node without seeds. */
@@ -215,7 +217,7 @@ public record NodeSettings(
         Cluster other = new Cluster(
                 cluster.name(), cluster.secret(), cluster.partitions(), self, cluster.readyTimeout(), seeds);
         return new NodeSettings(
-                nodeId, other, limits, requests, detector, antiEntropy, storeDefaults, stores, acceptsSnapshot);
+                nodeId, other, limits, requests, detector, antiEntropy, storeDefaults, stores, lookup, acceptsSnapshot);
     }
 
     /** Returns this node as a member. */
@@ -230,7 +232,21 @@ public record NodeSettings(
 
     /** Returns the settings of a store, or the defaults if it has none of its own. */
     public StoreSettings store(String name) {
-        return stores.getOrDefault(name, storeDefaults);
+        StoreSettings listed = stores.get(name);
+        return listed != null ? listed : lookup.find(name).orElse(storeDefaults);
+    }
+
+    /** Returns the settings by store name, including those that have been looked up so far. */
+    @Override
+    public Map<String, StoreSettings> stores() {
+        return lookup.addFound(stores);
+    }
+
+    /** Looks up the settings of a store that is being opened, and throws if they are invalid or cannot be read. */
+    public void requireStore(String name) {
+        if (!stores.containsKey(name)) {
+            lookup.require(name);
+        }
     }
 
     /** Returns the N of each store for which the configuration states one. */

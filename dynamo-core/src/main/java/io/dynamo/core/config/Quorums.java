@@ -15,11 +15,13 @@ import java.util.TreeMap;
  */
 public final class Quorums {
 
+    private final NodeSettings settings;
     private final StoreQuorum defaultQuorum;
     private final Map<String, StoreQuorum> stores = new TreeMap<>();
 
     /** Combines the configuration of this node with what the cluster has agreed on. */
     public Quorums(NodeSettings settings, Placement placement) {
+        this.settings = settings;
         StoreQuorum defaults = configured("", settings.storeDefaults());
         // The first source that has a store wins. First: the quorums that an operator has set.
         placement.quorums().forEach(quorum -> stores.put(quorum.store(), quorum));
@@ -53,7 +55,15 @@ public final class Quorums {
     }
 
     public StoreQuorum forStore(String store) {
-        return stores.getOrDefault(store, defaultQuorum);
+        StoreQuorum known = stores.get(store);
+        if (known != null) {
+            return known;
+        }
+        // The settings of a store may have been looked up since this object was created.
+        return settings.lookup()
+                .find(store)
+                .map(found -> inherit(store, found, defaultQuorum))
+                .orElse(defaultQuorum);
     }
 
     /** Returns the default quorum, followed by the quorum of each store that has its own. */

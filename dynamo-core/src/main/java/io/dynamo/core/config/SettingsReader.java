@@ -60,6 +60,7 @@ public final class SettingsReader {
             .filter(one -> !one.name().matches("(client|http-session)\\..*"))
             .toList();
 
+    private final DynamoConfig given;
     private final PluginConfig config;
     private final List<String> problems = new ArrayList<>();
     private final Map<String, Setting> settings;
@@ -68,6 +69,7 @@ public final class SettingsReader {
     private final long heapBytes;
 
     private SettingsReader(DynamoConfig given, long heapBytes) {
+        this.given = given;
         this.settings = given.settings();
         this.engine = given.storageEngine();
         this.heapBytes = heapBytes;
@@ -154,6 +156,7 @@ public final class SettingsReader {
                         config.optional("advanced.version-vector.prune-threshold", config::number)),
                 stores.storeDefaults(),
                 stores.stores(),
+                StoreLookup.of(given),
                 config.flag("storage.accept-snapshot"));
         problems.addAll(config.problems());
         return new LoadedConfig(node, storage, transport, clusterReader.seedTimeout(), problems);
@@ -187,7 +190,8 @@ public final class SettingsReader {
         String section = selector.substring(0, selector.indexOf('.') + 1) + name;
         String chosenBy =
                 settings.containsKey(selector) ? config.describe(selector) : selector + " = " + name + " (default)";
-        return new PluginSelection(name, PluginConfig.select(section, pluginSettings, chosenBy), chosenBy);
+        PluginConfig own = PluginConfig.select(section, pluginSettings, chosenBy);
+        return new PluginSelection(name, given.lookup().map(own::useLookup).orElse(own), chosenBy);
     }
 
     /** Returns the listening address of the transport. The transport itself reports wrong values. */

@@ -1,6 +1,7 @@
 package io.dynamo.core.embedded;
 
 import io.dynamo.api.Codec;
+import io.dynamo.api.ConfigException;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
@@ -70,6 +71,7 @@ public final class EmbeddedNode implements DynamoNode, Inspectable {
     public <V> Store<V> store(String name, Codec<V> codec, Reconciler<V> reconciler) {
         Objects.requireNonNull(name, "name");
         Objects.requireNonNull(reconciler, "reconciler");
+        core.settings().requireStore(name);
         // Opening the store would also detect some conflicts, but its error message could not name the reconciler.
         core.settings()
                 .store(name)
@@ -91,6 +93,11 @@ public final class EmbeddedNode implements DynamoNode, Inspectable {
     /** Opens a store for a remote client. The cluster's definition of the store overrides this node's configuration. */
     public ByteStore serve(String name, StoreMode mode, Executor answers) {
         Stores.checkName(name);
+        try {
+            core.settings().requireStore(name);
+        } catch (ConfigException e) {
+            throw new IllegalArgumentException("node " + id() + ": " + e.getMessage(), e);
+        }
         return stores.serve(name, new NodeByteStore(core, name, mode, tokens, /* isForClient= */ true), answers);
     }
 
@@ -107,6 +114,7 @@ public final class EmbeddedNode implements DynamoNode, Inspectable {
     public <V> Store<V> store(String name, Codec<V> codec) {
         Objects.requireNonNull(name, "name");
         Objects.requireNonNull(codec, "codec");
+        core.settings().requireStore(name);
         boolean isLww = core.stores()
                         .of(name)
                         .orElse(core.settings().store(name).definition())

@@ -5,13 +5,17 @@ import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoConfig.Setting;
 import io.dynamo.internal.SettingNames;
 import io.dynamo.spi.PluginConfig;
+import io.dynamo.spi.SettingDeclaration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
@@ -20,6 +24,7 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyS
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
 import org.springframework.boot.origin.PropertySourceOrigin;
+import org.springframework.core.env.CompositePropertySource;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.StandardEnvironment;
@@ -34,20 +39,31 @@ final class DynamoProperties {
 
     private static final String SESSIONS = "http-session";
 
+    private final Environment environment;
     private final List<IterableConfigurationPropertySource> sources;
+    private final List<ConfigurationPropertySource> lookupSources;
     private final Map<String, Setting> settings = new LinkedHashMap<>();
     private final Map<String, Setting> sessionSettings = new LinkedHashMap<>();
 
     /** Takes each setting from the first source that has it. A list counts as one setting, as it does in Spring. */
     DynamoProperties(Environment environment) {
-        sources = StreamSupport.stream(
-                        ConfigurationPropertySources.get(environment).spliterator(), false)
+        this.environment = environment;
+        List<ConfigurationPropertySource> all =
+                flatten(ConfigurationPropertySources.get(environment)).toList();
+        sources = all.stream()
                 .filter(IterableConfigurationPropertySource.class::isInstance)
                 .map(IterableConfigurationPropertySource.class::cast)
                 .toList();
-        for (IterableConfigurationPropertySource source : sources) {
-            refuseSpringPrefix(source);
-            propertiesOf(source).forEach((name, elements) -> addIfAbsent(name, elements, environment));
+        lookupSources = all.stream().filter(PropertyLookup::isNeeded).toList();
+        Set<String> names = lookupSources.isEmpty() ? Set.of() : namesToLookUp();
+        for (ConfigurationPropertySource source : all) {
+            if (source instanceof IterableConfigurationPropertySource listing) {
+                refuseSpringPrefix(listing);
+                propertiesOf(listing).forEach(this::addIfAbsent);
+            }
+            if (PropertyLookup.isNeeded(source)) {
+                lookUp(source, names);
+            }
         }
         if (!sessionConfig().problems().isEmpty()) {
             throw new ConfigException(sessionConfig().problems());
@@ -59,17 +75,73 @@ final class DynamoProperties {
         }
     }
 
+    /** Replaces each composite source with its members, because it cannot list any names if one of them cannot. */
+    private static Stream<ConfigurationPropertySource> flatten(Iterable<ConfigurationPropertySource> sources) {
+        return StreamSupport.stream(sources.spliterator(), false)
+                .flatMap(source -> source.getUnderlyingSource() instanceof CompositePropertySource composite
+                        ? flatten(ConfigurationPropertySources.from(composite.getPropertySources()))
+                        : Stream.of(source));
+    }
+
+    /** Returns the listed names, and those of the declared settings, for each store and client that is listed. */
+    private Set<String> namesToLookUp() {
+        Set<String> listed = new LinkedHashSet<>();
+        sources.forEach(source -> listed.addAll(propertiesOf(source).keySet()));
+        Set<String> names = new LinkedHashSet<>(listed);
+        for (SettingDeclaration setting : SettingDeclaration.builtIn()) {
+            String[] around = setting.name().replace(".INDEX", "").split("NAME", -1);
+            if (around.length == 1) {
+                names.add(around[0]);
+            } else {
+                listed.stream()
+                        .filter(name -> name.startsWith(around[0]))
+                        .map(name -> name.substring(around[0].length()).replaceFirst("\\.[^.]*$", ""))
+                        .forEach(chosen -> names.add(around[0] + chosen + around[1]));
+            }
+        }
+        return names;
+    }
+
+    private void lookUp(ConfigurationPropertySource source, Set<String> names) {
+        for (String name : names) {
+            List<ConfigurationProperty> elements = PropertyLookup.find(source, "dynamo." + name);
+            if (!elements.isEmpty()) {
+                addIfAbsent(name, elements);
+            }
+        }
+        // A wrong prefix would affect all settings, so it is enough to try those that say where the data lives.
+        for (String name : List.of("client.seeds", SEEDS, "storage.engine", "storage.rocksdb.path")) {
+            for (String prefix : List.of("spring.dynamo.", "spring.data.dynamo.")) {
+                PropertyLookup.find(source, prefix + name).forEach(DynamoProperties::refuseSpringPrefix);
+            }
+        }
+    }
+
+    /** Returns a setting that no source has listed. The node asks for those of a store or a plug-in. */
+    private Optional<Setting> lookUp(String name) {
+        return lookupSources.stream()
+                .map(source -> PropertyLookup.find(source, "dynamo." + name))
+                .filter(elements -> !elements.isEmpty())
+                .findFirst()
+                .map(this::setting);
+    }
+
     /** Refuses {@code spring.[data.]dynamo.*}, a likely mistake. Ignoring it would start an isolated node. */
     private static void refuseSpringPrefix(IterableConfigurationPropertySource source) {
         for (ConfigurationPropertyName name :
                 source.filter(one -> one.toString().matches("spring\\.(data\\.)?dynamo[.\\[].*"))) {
             ConfigurationProperty property = source.getConfigurationProperty(name);
-            if (property != null
-                    && !SettingNames.isKubernetesVariable(
-                            originalName(property), property.getValue().toString())) {
-                throw new ConfigException(List.of(name + " (" + property.getOrigin()
-                        + "): unknown key; use the prefix dynamo at the top level, or DYNAMO_ for a variable"));
+            if (property != null) {
+                refuseSpringPrefix(property);
             }
+        }
+    }
+
+    private static void refuseSpringPrefix(ConfigurationProperty property) {
+        if (!SettingNames.isKubernetesVariable(
+                originalName(property), property.getValue().toString())) {
+            throw new ConfigException(List.of(property.getName() + " (" + property.getOrigin()
+                    + "): unknown key; use the prefix dynamo at the top level, or DYNAMO_ for a variable"));
         }
     }
 
@@ -77,12 +149,11 @@ final class DynamoProperties {
         return property.getOrigin() instanceof PropertySourceOrigin origin ? origin.getPropertyName() : "";
     }
 
-    private void addIfAbsent(String name, List<ConfigurationProperty> elements, Environment environment) {
+    private void addIfAbsent(String name, List<ConfigurationProperty> elements) {
         if (name.startsWith(SESSIONS + ".")) {
-            sessionSettings.computeIfAbsent(
-                    name.substring(SESSIONS.length() + 1), absent -> setting(elements, environment));
+            sessionSettings.computeIfAbsent(name.substring(SESSIONS.length() + 1), absent -> setting(elements));
         } else {
-            settings.computeIfAbsent(name, absent -> setting(elements, environment));
+            settings.computeIfAbsent(name, absent -> setting(elements));
         }
     }
 
@@ -112,7 +183,7 @@ final class DynamoProperties {
                     + "); allowed: an id that this instance keeps across deployments. Instances without one"
                     + " set client.seeds instead"));
         }
-        return config;
+        return lookupSources.isEmpty() ? config : config.withLookup(this::lookUp);
     }
 
     /** Groups a source's properties by setting name (a list has one per element). Skips the testkit's properties. */
@@ -165,7 +236,7 @@ final class DynamoProperties {
                 && named.getName().equals(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME);
     }
 
-    private static Setting setting(List<ConfigurationProperty> elements, Environment environment) {
+    private Setting setting(List<ConfigurationProperty> elements) {
         String text = elements.stream()
                 .map(ConfigurationProperty::getValue)
                 // YAML parses "off" as false, so undo that. The library accepts "off" wherever it accepts "false".

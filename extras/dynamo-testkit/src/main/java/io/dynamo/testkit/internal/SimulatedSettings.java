@@ -4,6 +4,7 @@ import io.dynamo.api.WriteId;
 import io.dynamo.api.admin.StoreMode;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.config.StoreDefinition;
+import io.dynamo.core.config.StoreLookup;
 import io.dynamo.spi.Address;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -116,6 +117,7 @@ public final class SimulatedSettings {
                         Optional.of(profile.bounds().pruneThreshold()).filter(entries -> entries > 0)),
                 store(profile, StoreMode.UNDECIDED),
                 stores(profile),
+                StoreLookup.NONE,
                 acceptsSnapshot);
     }
 
