@@ -11,7 +11,9 @@ module io.dynamo.core {
     requires com.google.protobuf;
     requires org.slf4j;
     requires typesafe.config;
+    requires static micrometer.commons;
     requires static micrometer.core;
+    requires static micrometer.observation;
 
     exports io.dynamo.metrics;
     exports io.dynamo.internal to
@@ -25,6 +27,9 @@ module io.dynamo.core {
             io.dynamo.transport.grpc;
     exports io.dynamo.internal.bulk to
             io.dynamo.json;
+    exports io.dynamo.internal.observe to
+            io.dynamo.json,
+            io.dynamo.transport.grpc;
     exports io.dynamo.internal.operation to
             io.dynamo.dashboard,
             io.dynamo.json,

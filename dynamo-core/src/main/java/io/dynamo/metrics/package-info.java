@@ -1,4 +1,4 @@
-/** Binds a node's metrics to Micrometer. May use all packages of core. Thread-safe. */
+/** Binds a node's metrics, and the calls of a node or client, to Micrometer. May use all packages of core. Thread-safe. */
 @NullMarked
 package io.dynamo.metrics;
 

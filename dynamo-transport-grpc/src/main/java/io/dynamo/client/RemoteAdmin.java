@@ -13,6 +13,7 @@ import io.dynamo.client.proto.RingRequest;
 import io.dynamo.client.proto.StatusRequest;
 import io.dynamo.internal.admin.Inspection;
 import io.dynamo.internal.admin.MembershipMapper;
+import io.dynamo.internal.observe.CallObserver;
 import io.dynamo.proto.AdminRequest;
 import io.dynamo.proto.AdminResponse;
 import io.dynamo.proto.ChangeRequest;
@@ -25,7 +26,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /** Inspects a remote cluster and changes its membership, by sending requests to its nodes. Thread-safe. */
-final class RemoteAdmin implements ClusterAdmin, Inspection {
+final class RemoteAdmin implements ClusterAdmin, Inspection, CallObserver.Target {
 
     /** The timeout of a membership change, which lasts until its data has moved, even across a failover. */
     private static final Duration CHANGE_LIMIT = Duration.ofDays(7);
@@ -38,10 +39,17 @@ final class RemoteAdmin implements ClusterAdmin, Inspection {
 
     private final Connection connection;
     private final String cluster;
+    private final CallObserver.Target calls;
 
-    RemoteAdmin(Connection connection) {
+    RemoteAdmin(Connection connection, CallObserver.Target calls) {
         this.connection = connection;
         this.cluster = connection.ring.cluster();
+        this.calls = calls;
+    }
+
+    @Override
+    public void observe(CallObserver observer) {
+        calls.observe(observer);
     }
 
     @Override

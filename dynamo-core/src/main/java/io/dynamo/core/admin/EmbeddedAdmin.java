@@ -21,6 +21,7 @@ import io.dynamo.core.ring.ClusterState.Member;
 import io.dynamo.core.ring.ClusterState.Standing;
 import io.dynamo.core.ring.RingMember;
 import io.dynamo.internal.admin.Inspection;
+import io.dynamo.internal.observe.CallObserver;
 import io.dynamo.internal.store.Stores;
 import io.dynamo.proto.AdminRequest;
 import io.dynamo.proto.AdminResponse;
@@ -62,7 +63,7 @@ import java.util.function.UnaryOperator;
  *   <li>This node polls its cluster state until the change has ended, and then completes the caller's future.
  * </ol>
  */
-public final class EmbeddedAdmin implements ClusterAdmin, Inspection {
+public final class EmbeddedAdmin implements ClusterAdmin, Inspection, CallObserver.Target {
 
     private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long JOIN_TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(10);
@@ -70,6 +71,7 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection {
     private static final int PLANS_MAX = 8;
 
     private final NodeCore core;
+    private final CallObserver.Target calls;
     private final StatusReporter reporter;
     private final EmbeddedInspector inspector;
     private final AdminHandlers handlers;
@@ -82,14 +84,20 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection {
     private record Preview(ClusterState before, ClusterState after, Survey survey) {}
 
     /** {@code stores} opens a store of any mode, whose requests complete on the given executor. */
-    public EmbeddedAdmin(NodeCore core, BiFunction<String, Executor, ByteStore> stores) {
+    public EmbeddedAdmin(NodeCore core, BiFunction<String, Executor, ByteStore> stores, CallObserver.Target calls) {
         this.core = core;
+        this.calls = calls;
         this.reporter = new StatusReporter(core);
         this.inspector = new EmbeddedInspector(core, this);
         this.handlers = new AdminHandlers(core, this, reporter, stores);
         this.requests = new AdminRequests(core, handlers::answer);
         this.statuses = new StatusCollector(core, requests, this::members);
         core.serveAdmin(requests::serve);
+    }
+
+    @Override
+    public void observe(CallObserver observer) {
+        calls.observe(observer);
     }
 
     public EmbeddedInspector inspector() {

@@ -7,6 +7,8 @@ import io.dynamo.api.WriteId;
 import io.dynamo.api.admin.StoreMode;
 import io.dynamo.api.cart.AddWinsCart;
 import io.dynamo.api.document.Document;
+import io.dynamo.internal.observe.CallObserver;
+import io.dynamo.internal.observe.Calls;
 import io.dynamo.internal.operation.Environment;
 import io.dynamo.internal.operation.OperationLimit;
 import io.dynamo.internal.operation.StoreHandle;
@@ -38,6 +40,7 @@ public final class Stores {
     private final FailedUpdates failedUpdates = new FailedUpdates();
     private final BiFunction<String, StoreMode, ByteStore> openByteStore;
     private final Map<String, TypedStore<?>> opened = new ConcurrentHashMap<>();
+    private volatile @Nullable CallObserver observer;
 
     /**
      * Creates the stores.
@@ -98,7 +101,16 @@ public final class Stores {
 
     private <V> TypedStore<V> create(ByteStore bytes, String name, Codec<V> codec, Reconciler<V> reconciler) {
         StoreHandle<V> store = new StoreHandle<>(environment, bytes, name, codec, reconciler);
-        return new TypedStore<>(this, store, new StoreWriter<>(store, failedUpdates));
+        return new TypedStore<>(this, store, new StoreWriter<>(store, failedUpdates), calls(name));
+    }
+
+    Calls calls(String name) {
+        return new Calls(name, () -> observer);
+    }
+
+    /** Reports all further calls of the application to an observer. */
+    public void observe(CallObserver observer) {
+        this.observer = observer;
     }
 
     /** Wraps a store for remote clients; see {@link io.dynamo.spi.ClientService#store}. */

@@ -6,6 +6,7 @@ import io.dynamo.api.RequestOptions;
 import io.dynamo.api.Store;
 import io.dynamo.api.document.Document;
 import io.dynamo.internal.bulk.BulkCall;
+import io.dynamo.internal.observe.Calls;
 import io.dynamo.internal.operation.Failures;
 import io.dynamo.internal.store.TypedStore;
 import io.dynamo.json.internal.mapping.RecordMapper;
@@ -27,42 +28,50 @@ public final class AsyncRecords<R extends Record> {
     private final AsyncStore<Document> store;
     private final TypedStore<Document> lenient;
     private final RecordMapper<R> mapper;
+    private final Calls calls;
 
-    AsyncRecords(Store<Document> store, TypedStore<Document> lenient, RecordMapper<R> mapper) {
+    AsyncRecords(Store<Document> store, TypedStore<Document> lenient, RecordMapper<R> mapper, Calls calls) {
         this.store = store.async();
         this.lenient = lenient;
         this.mapper = mapper;
+        this.calls = calls;
     }
 
     /** Reads a record; see {@link Records#get}. */
     public CompletionStage<Optional<R>> get(String key, Option... options) {
-        return store.get(key, options).thenApply(result -> mapper.read(key, result));
+        return calls.start("get", () -> store.get(key, options).thenApply(result -> mapper.read(key, result)));
     }
 
     /** Changes a record; see {@link Records#update}. */
     public CompletionStage<R> update(String key, UnaryOperator<R> change, Option... options) {
-        var update = mapper.update(key, change);
-        return store.update(key, update::applyOrCreate, options)
-                .thenApply(changed -> update.result(changed.orElseThrow()));
+        return calls.start("update", () -> {
+            var update = mapper.update(key, change);
+            return store.update(key, update::applyOrCreate, options)
+                    .thenApply(changed -> update.result(changed.orElseThrow()));
+        });
     }
 
     /** Changes a record that exists; see {@link Records#updateIfPresent}. */
     public CompletionStage<Optional<R>> updateIfPresent(String key, UnaryOperator<R> change, Option... options) {
-        var update = mapper.update(key, change);
-        return store.update(key, stored -> stored.map(update::apply), RequestOptions.needingPrimary(options))
-                .thenApply(changed -> changed.map(update::result));
+        return calls.start("updateIfPresent", () -> {
+            var update = mapper.update(key, change);
+            return store.update(key, stored -> stored.map(update::apply), RequestOptions.needingPrimary(options))
+                    .thenApply(changed -> changed.map(update::result));
+        });
     }
 
     /** Stores a record; see {@link Records#put}. */
     public CompletionStage<Void> put(String key, R record, Option... options) {
-        return lenient.async()
-                .update(key, mapper.put(key, record), RequestOptions.needingPrimary(options))
-                .thenAccept(changed -> {});
+        return calls.start(
+                "put",
+                () -> lenient.async()
+                        .update(key, mapper.put(key, record), RequestOptions.needingPrimary(options))
+                        .thenAccept(changed -> {}));
     }
 
     /** Stores many records; see {@link Records#putAll}, and {@link AsyncStore#putAll} for cancellation. */
     public CompletionStage<Long> putAll(Stream<? extends Map.Entry<String, ? extends R>> entries, Option... options) {
-        return BulkCall.start(preparePutAll(entries, options));
+        return calls.start("putAll", () -> BulkCall.start(preparePutAll(entries, options)));
     }
 
     Supplier<BulkCall<Long>> preparePutAll(
@@ -74,19 +83,23 @@ public final class AsyncRecords<R extends Record> {
 
     /** Deletes a record; see {@link Records#delete}. */
     public CompletionStage<Void> delete(String key, Option... options) {
-        return store.delete(key, options).thenAccept(written -> {});
+        return calls.start("delete", () -> store.delete(key, options).thenAccept(written -> {}));
     }
 
     /** Reads the first records whose keys begin with a prefix; see {@link AsyncStore#scan}. */
     public CompletionStage<List<Map.Entry<String, R>>> scan(String prefix, int limit, Option... options) {
-        return store.scan(prefix, limit, options)
-                .thenApply(page -> page.stream().map(mapper::read).toList());
+        return calls.start(
+                "scan",
+                () -> store.scan(prefix, limit, options)
+                        .thenApply(page -> page.stream().map(mapper::read).toList()));
     }
 
     /** Reads many records; see {@link Records#getAll}. Cancelling the returned stage stops further reads. */
     public CompletionStage<Map<String, R>> getAll(Collection<String> keys, Option... options) {
-        List<String> given = List.copyOf(keys);
-        var reads = store.getAll(given, options).toCompletableFuture();
-        return Failures.cancelling(reads, reads.thenApply(result -> mapper.read(given, result)));
+        return calls.start("getAll", () -> {
+            List<String> given = List.copyOf(keys);
+            var reads = store.getAll(given, options).toCompletableFuture();
+            return Failures.cancelling(reads, reads.thenApply(result -> mapper.read(given, result)));
+        });
     }
 }

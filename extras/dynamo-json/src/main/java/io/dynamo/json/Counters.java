@@ -6,6 +6,8 @@ import io.dynamo.api.RequestOptions;
 import io.dynamo.api.Store;
 import io.dynamo.api.Watch;
 import io.dynamo.api.document.Document;
+import io.dynamo.internal.observe.Calls;
+import io.dynamo.internal.store.TypedStore;
 import io.dynamo.json.internal.mapping.CounterRecord;
 import java.util.Collections;
 import java.util.List;
@@ -35,9 +37,11 @@ public final class Counters {
             Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
     private final Records<Counter> records;
+    private final Calls calls;
 
     private Counters(Records<Counter> records) {
-        this.records = records;
+        this.records = records.unobserved();
+        this.calls = records.calls;
     }
 
     /**
@@ -50,7 +54,7 @@ public final class Counters {
         Counters counters = new Counters(Records.open(dynamo, name, new Counter(0)));
         Store<Document> store = dynamo.store(name, Document.CODEC, Document.RECONCILER);
         if (!CHECKED.contains(store)) {
-            List<String> fields = sampleOtherFields(store);
+            List<String> fields = sampleOtherFields(TypedStore.of(store));
             if (!fields.isEmpty()) {
                 throw new IllegalArgumentException("store " + name + " holds records with the fields " + fields
                         + ", not counters: give the counters a store of their own");
@@ -90,7 +94,7 @@ public final class Counters {
      *     do not use it as a unique id
      */
     public long add(String key, long amount, Option... options) {
-        return records.update(key, plus(amount), options).count;
+        return calls.block("add", () -> records.update(key, plus(amount), options).count);
     }
 
     /**
@@ -100,12 +104,12 @@ public final class Counters {
      * @param amount the amount to add; negative to subtract
      */
     public void increment(String key, long amount, Option... options) {
-        records.update(key, plus(amount), RequestOptions.ignoringValue(options));
+        calls.run("increment", () -> records.update(key, plus(amount), RequestOptions.ignoringValue(options)));
     }
 
     /** {@return the total; 0 if the key was never added to, was deleted or has expired} */
     public long get(String key, Option... options) {
-        return total(records.get(key, options));
+        return calls.block("get", () -> total(records.get(key, options)));
     }
 
     /**
@@ -113,7 +117,7 @@ public final class Counters {
      * that increment remains.
      */
     public void delete(String key, Option... options) {
-        records.delete(key, options);
+        calls.run("delete", () -> records.delete(key, options));
     }
 
     /**
@@ -122,13 +126,13 @@ public final class Counters {
      * @return keys and totals, read lazily. The stream throws when it reaches a key that does not hold a counter
      */
     public Stream<Map.Entry<String, Long>> scan(String prefix, Option... options) {
-        return records.scan(prefix, options).map(Counters::keyAndTotal);
+        return calls.stream("scan", () -> records.scan(prefix, options).map(Counters::keyAndTotal));
     }
 
     /** Watches a counter. The listener receives the current total and then its changes; see {@link Records#watch}. */
     public Watch watch(String key, LongConsumer listener, Option... options) {
         Objects.requireNonNull(listener, "listener");
-        return records.watch(key, counter -> listener.accept(total(counter)), options);
+        return calls.block("watch", () -> records.watch(key, counter -> listener.accept(total(counter)), options));
     }
 
     /**
@@ -137,12 +141,14 @@ public final class Counters {
      */
     public Watch watchGroup(String prefix, ObjLongConsumer<String> listener, Option... options) {
         Objects.requireNonNull(listener, "listener");
-        return records.watchGroup(prefix, (key, counter) -> listener.accept(key, total(counter)), options);
+        return calls.block(
+                "watchGroup",
+                () -> records.watchGroup(prefix, (key, counter) -> listener.accept(key, total(counter)), options));
     }
 
     /** {@return an asynchronous view of these counters} It blocks only as {@link io.dynamo.api.AsyncStore} does. */
     public AsyncCounters async() {
-        return new AsyncCounters(records.async());
+        return new AsyncCounters(records.async(), calls);
     }
 
     static UnaryOperator<Counter> plus(long amount) {

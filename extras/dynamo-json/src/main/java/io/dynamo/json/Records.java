@@ -11,6 +11,7 @@ import io.dynamo.api.ValueException;
 import io.dynamo.api.Watch;
 import io.dynamo.api.document.Document;
 import io.dynamo.internal.Dependency;
+import io.dynamo.internal.observe.Calls;
 import io.dynamo.internal.store.TypedStore;
 import io.dynamo.internal.watch.GroupWatch;
 import io.dynamo.internal.watch.KeyWatch;
@@ -69,6 +70,7 @@ public final class Records<R extends Record> {
     // The same store, but it reads bytes that are not a document as an empty one, so that a put can replace them.
     private final TypedStore<Document> lenient;
     private final RecordMapper<R> mapper;
+    final Calls calls;
 
     private Records(Dynamo dynamo, String name, R initial) {
         // Create the mapper first: if it rejects the record class, the store must not be created in the cluster.
@@ -76,6 +78,19 @@ public final class Records<R extends Record> {
                 name, initial, () -> store().clusterMillis(), () -> store().random(), () -> store().valueBytesMax());
         this.store = TypedStore.of(dynamo.store(name, Document.CODEC, Document.RECONCILER));
         this.lenient = store.withCodec(LENIENT);
+        this.calls = store.observedCalls();
+    }
+
+    private Records(Records<R> observed) {
+        this.mapper = observed.mapper;
+        this.store = observed.store;
+        this.lenient = observed.lenient;
+        this.calls = Calls.UNOBSERVED;
+    }
+
+    /** Returns a view for {@link Counters}, which reports its calls itself. */
+    Records<R> unobserved() {
+        return new Records<>(this);
     }
 
     private TypedStore<Document> store() {
@@ -109,7 +124,7 @@ public final class Records<R extends Record> {
      *     thread is interrupted
      */
     public Optional<R> get(String key, Option... options) {
-        return mapper.read(key, store.get(key, options));
+        return calls.block("get", () -> mapper.read(key, store.get(key, options)));
     }
 
     /**
@@ -135,8 +150,11 @@ public final class Records<R extends Record> {
      *     thread is interrupted
      */
     public R update(String key, UnaryOperator<R> change, Option... options) {
-        var update = mapper.update(key, change);
-        return update.result(store.update(key, update::applyOrCreate, options).orElseThrow());
+        return calls.block("update", () -> {
+            var update = mapper.update(key, change);
+            return update.result(
+                    store.update(key, update::applyOrCreate, options).orElseThrow());
+        });
     }
 
     /**
@@ -154,9 +172,11 @@ public final class Records<R extends Record> {
      *     thread is interrupted
      */
     public Optional<R> updateIfPresent(String key, UnaryOperator<R> change, Option... options) {
-        var update = mapper.update(key, change);
-        return store.update(key, stored -> stored.map(update::apply), RequestOptions.needingPrimary(options))
-                .map(update::result);
+        return calls.block("updateIfPresent", () -> {
+            var update = mapper.update(key, change);
+            return store.update(key, stored -> stored.map(update::apply), RequestOptions.needingPrimary(options))
+                    .map(update::result);
+        });
     }
 
     /**
@@ -180,7 +200,7 @@ public final class Records<R extends Record> {
      *     thread is interrupted
      */
     public void put(String key, R record, Option... options) {
-        lenient.update(key, mapper.put(key, record), RequestOptions.needingPrimary(options));
+        calls.run("put", () -> lenient.update(key, mapper.put(key, record), RequestOptions.needingPrimary(options)));
     }
 
     /**
@@ -195,7 +215,8 @@ public final class Records<R extends Record> {
      *     thread is interrupted. A failed key does not stop the others; the exception reports what was written
      */
     public long putAll(Stream<? extends Map.Entry<String, ? extends R>> entries, Option... options) {
-        return async().preparePutAll(entries, options).get().block();
+        return calls.block(
+                "putAll", () -> async().preparePutAll(entries, options).get().block());
     }
 
     /**
@@ -210,7 +231,7 @@ public final class Records<R extends Record> {
      *     thread is interrupted
      */
     public void delete(String key, Option... options) {
-        store.delete(key, options);
+        calls.run("delete", () -> store.delete(key, options));
     }
 
     /**
@@ -221,7 +242,7 @@ public final class Records<R extends Record> {
      *     {@code getValue()} throws
      */
     public Stream<Map.Entry<String, R>> scan(String prefix, Option... options) {
-        return store.scan(prefix, options).map(mapper::read);
+        return calls.stream("scan", () -> store.scan(prefix, options).map(mapper::read));
     }
 
     /**
@@ -232,7 +253,7 @@ public final class Records<R extends Record> {
      * @throws DynamoException the first failure, if a key cannot be read; a partial result is never returned
      */
     public Map<String, R> getAll(Collection<String> keys, Option... options) {
-        return mapper.read(keys, store.getAll(keys, options));
+        return calls.block("getAll", () -> mapper.read(keys, store.getAll(keys, options)));
     }
 
     /**
@@ -244,7 +265,9 @@ public final class Records<R extends Record> {
      */
     public Watch watch(String key, Consumer<Optional<R>> listener, Option... options) {
         Objects.requireNonNull(listener, "listener");
-        return store.watch(key, new KeyWatch.Listener<>(read -> mapper.read(key, read), listener), options);
+        return calls.block(
+                "watch",
+                () -> store.watch(key, new KeyWatch.Listener<>(read -> mapper.read(key, read), listener), options));
     }
 
     /**
@@ -256,12 +279,14 @@ public final class Records<R extends Record> {
      */
     public Watch watchGroup(String prefix, BiConsumer<String, Optional<R>> listener, Option... options) {
         Objects.requireNonNull(listener, "listener");
-        return store.watchGroup(
-                prefix, new GroupWatch.Listener<>((key, read) -> mapper.read(key, read), listener), options);
+        return calls.block(
+                "watchGroup",
+                () -> store.watchGroup(
+                        prefix, new GroupWatch.Listener<>((key, read) -> mapper.read(key, read), listener), options));
     }
 
     /** {@return an asynchronous view of these records} It blocks only as {@link io.dynamo.api.AsyncStore} does. */
     public AsyncRecords<R> async() {
-        return new AsyncRecords<>(store, lenient, mapper);
+        return new AsyncRecords<>(store, lenient, mapper, calls);
     }
 }

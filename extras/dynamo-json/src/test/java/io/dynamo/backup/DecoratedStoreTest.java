@@ -41,7 +41,9 @@ class DecoratedStoreTest {
                     () -> Counters.open(decorated, "likes"),
                     () -> Backup.of(decorated).writeTo(OutputStream.nullOutputStream()),
                     () -> Restore.from(file).into(decorated))) {
-                assertThatIllegalArgumentException().isThrownBy(use).withMessageContaining("without a wrapper");
+                assertThatIllegalArgumentException()
+                        .isThrownBy(use)
+                        .withMessageContainingAll("without a wrapper", "DynamoObservations.enable(dynamo, registry)");
             }
             assertThat(players.get("alice")).isEmpty();
         }
