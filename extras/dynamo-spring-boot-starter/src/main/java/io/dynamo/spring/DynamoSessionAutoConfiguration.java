@@ -1,5 +1,12 @@
 package io.dynamo.spring;
 
+import org.springframework.security.oauth2.server.authorization.oidc.authentication.OidcLogoutAuthenticationProvider;
+import org.springframework.security.oauth2.client.oidc.session.InMemoryOidcSessionRegistry;
+import org.springframework.security.oauth2.client.oidc.session.OidcSessionRegistry;
+import org.springframework.security.core.context.SecurityContext;
+import org.springframework.session.web.http.SessionEventHttpSessionListenerAdapter;
+import org.springframework.beans.factory.BeanFactory;
+import java.util.function.UnaryOperator;
 import io.dynamo.api.Dynamo;
 import io.dynamo.api.document.Document;
 import io.dynamo.spi.PluginConfig;
@@ -61,13 +68,14 @@ public final class DynamoSessionAutoConfiguration {
             Dynamo dynamo,
             ApplicationContext context,
             SessionTimeout timeout,
+            SessionListeners listeners,
             ObjectProvider<SessionIdGenerator> ids,
             @Qualifier("springSessionConversionService") ObjectProvider<ConversionService> conversion) {
         PluginConfig settings = new DynamoProperties(context.getEnvironment()).sessionConfig();
         String store = settings.text("store");
         String allowed = settings.text("allowed-classes");
         ConversionService custom = conversion.getIfAvailable();
-        return new DynamoSessionRepository(
+        DynamoSessionRepository repository = new DynamoSessionRepository(
                 dynamo.store(store, Document.CODEC, Document.RECONCILER),
                 custom != null
                         ? new AttributeCodec(custom)
@@ -76,6 +84,13 @@ public final class DynamoSessionAutoConfiguration {
                 Objects.requireNonNullElse(timeout.getTimeout(), MapSession.DEFAULT_MAX_INACTIVE_INTERVAL),
                 ids.getIfAvailable(UuidSessionIdGenerator::getInstance),
                 InstantSource.system());
+        repository.setDeletionListener(ended -> ServletSession.reportEnd(ended, repository, listeners));
+        return repository;
+    }
+
+    @Bean
+    static SessionListeners dynamoSessionListeners(ApplicationContext context) {
+        return new SessionListeners(context);
     }
 
     /**
@@ -89,21 +104,22 @@ public final class DynamoSessionAutoConfiguration {
     }
 
     /**
-     * Installs {@link SessionCookies}, unless the application transports session ids in its own way. As a bean, it would
-     * turn off the serializer with which Spring Boot applies its cookie properties.
+     * Replaces Spring Session's filter, which has no condition that would let another bean take its place. Its adapter
+     * for listeners gets none, or they would be called twice.
      */
     @Bean
-    @ConditionalOnMissingBean(HttpSessionIdResolver.class)
-    static BeanPostProcessor dynamoSessionCookies(ObjectProvider<CookieSerializer> serializer) {
-        return new BeanPostProcessor() {
-            @Override
-            public Object postProcessBeforeInitialization(Object bean, String name) {
-                if (bean instanceof SessionRepositoryFilter<?> filter) {
-                    serializer.ifUnique(it -> filter.setHttpSessionIdResolver(new SessionCookies(it)));
-                }
-                return bean;
+    static BeanPostProcessor dynamoSessionFilter(BeanFactory beans) {
+        return replacing(bean -> {
+            if (bean.getClass() == SessionRepositoryFilter.class) {
+                return new DynamoSessionFilter(
+                        beans.getBean(DynamoSessionRepository.class),
+                        new SessionIdResolver(beans),
+                        beans.getBean(SessionListeners.class));
             }
-        };
+            return bean instanceof SessionEventHttpSessionListenerAdapter
+                    ? new SessionEventHttpSessionListenerAdapter(List.of())
+                    : bean;
+        });
     }
 
     /** Makes Spring Security's limit of sessions per user ({@code maximumSessions}) count those in the cluster. */
@@ -120,11 +136,54 @@ public final class DynamoSessionAutoConfiguration {
         SmartInitializingSingleton dynamoSessionRegistryCheck(ApplicationContext context) {
             return () -> context.getBeansOfType(SessionRegistry.class).forEach((name, registry) -> {
                 if (registry.getClass() == SessionRegistryImpl.class) {
-                    throw new IllegalStateException("bean " + name + " is a SessionRegistryImpl, which misses logouts"
-                            + " and would lock users out: remove it, and inject the starter's SessionRegistry");
+                    throw new IllegalStateException("bean " + name + " is a SessionRegistryImpl, which misses expiry"
+                            + " and the logouts on other instances, and would lock users out: remove it, and inject the starter's SessionRegistry");
                 }
             });
         }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass({OidcSessionRegistry.class, SecurityContext.class})
+    static class OpenIdClient {
+        @Bean
+        @ConditionalOnMissingBean
+        static OidcSessionRegistry dynamoOidcSessionRegistry() {
+            return new InMemoryOidcSessionRegistry();
+        }
+
+        @Bean
+        static BeanPostProcessor dynamoBackChannelLogout(ObjectProvider<DynamoSessionRepository> sessions) {
+            return replacing(bean -> {
+                if (bean instanceof DynamoSessionRepository repository) {
+                    repository.setFurtherIndexes(BackChannelLogout::indexesOf);
+                }
+                return bean instanceof InMemoryOidcSessionRegistry local
+                        ? new BackChannelLogout(local, sessions::getObject)
+                        : bean;
+            });
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(OidcLogoutAuthenticationProvider.class)
+    static class AuthorizationServer {
+        /** Spring Security passes the objects that it creates to the post-processors of beans. */
+        @Bean
+        static BeanPostProcessor dynamoAuthorizationServerLogout() {
+            return replacing(bean -> bean instanceof OidcLogoutAuthenticationProvider provider
+                    ? new AuthorizationServerLogout(provider)
+                    : bean);
+        }
+    }
+
+    private static BeanPostProcessor replacing(UnaryOperator<Object> replacement) {
+        return new BeanPostProcessor() {
+            @Override
+            public Object postProcessAfterInitialization(Object bean, String name) {
+                return replacement.apply(bean);
+            }
+        };
     }
 
     /** Adds the packages of the application to the configured patterns. */

@@ -55,8 +55,7 @@ public final class FallbackLogoutFilter implements Filter, Ordered {
         this.path = path;
         this.handler = Objects.requireNonNull(handler, "handler");
         sessions = SingletonSupplier.of(() -> beans.getBean(SessionRepository.class));
-        resolver = SingletonSupplier.of(() -> beans.getBeanProvider(HttpSessionIdResolver.class)
-                .getIfAvailable(() -> new SessionCookies(beans.getBean(CookieSerializer.class))));
+        resolver = SingletonSupplier.of(() -> new SessionIdResolver(beans));
     }
 
     /** Runs before Spring Session's filter, which reads the session for every response. */

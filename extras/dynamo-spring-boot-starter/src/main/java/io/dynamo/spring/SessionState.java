@@ -1,5 +1,7 @@
 package io.dynamo.spring;
 
+import io.dynamo.api.Option;
+import java.util.Objects;
 import io.dynamo.api.document.Document;
 import java.time.Duration;
 import java.time.Instant;
@@ -11,11 +13,19 @@ import java.util.function.BiPredicate;
 /**
  * The content of an HTTP session, with its conversion to and from a {@link Document}.
  *
- * @param timeout how long the session lives after an access; negative if it never expires
+ * @param timeout how long the session lives after an access; zero or negative if it never expires
  * @param user the hash of the user name, under which an index lists the session; empty if nobody is logged in
  * @param attributes the encoded values by name
  */
 record SessionState(Instant created, Instant accessed, Duration timeout, String user, Map<String, String> attributes) {
+    /** The attribute in which Spring Security keeps the login. */
+    static final String SECURITY_CONTEXT = "SPRING_SECURITY_CONTEXT";
+
+    private static final Duration CLOCK_SKEW_MARGIN = Duration.ofMinutes(1);
+
+    /** The longest lifetime that stores allow. Applications express "forever" as {@code Integer.MAX_VALUE} seconds. */
+    private static final int LIFETIME_DAYS_MAX = 3_600;
+
     private static final String CREATED = "/created";
     private static final String ACCESSED = "/accessed";
     private static final String TIMEOUT = "/timeout";
@@ -35,6 +45,17 @@ record SessionState(Instant created, Instant accessed, Duration timeout, String 
                         Duration.parse(text(document, TIMEOUT).orElseThrow()),
                         text(document, USER).orElse(""),
                         attributes));
+    }
+
+    static boolean isEndless(Duration timeout) {
+        return timeout.isNegative() || timeout.isZero();
+    }
+
+    /** Returns the option that keeps a document for at least a timeout, or a multiple of one. */
+    static Option expiry(Duration life) {
+        return isEndless(life) || life.toDays() > LIFETIME_DAYS_MAX
+                ? Option.neverExpires()
+                : Option.expiresAfter(life.plus(CLOCK_SKEW_MARGIN));
     }
 
     SessionState withoutAttributes() {
@@ -63,8 +84,9 @@ record SessionState(Instant created, Instant accessed, Duration timeout, String 
      * lives for two timeouts, so it outlasts a session that is last accessed at the end of that period.
      */
     boolean sharesIndexEntry(SessionState other) {
-        long period = timeout.isNegative() ? Long.MAX_VALUE : Math.max(1, timeout.toSeconds());
+        long period = isEndless(timeout) ? Long.MAX_VALUE : Math.max(1, timeout.toSeconds());
         return user.equals(other.user)
+                && Objects.equals(attributes.get(SECURITY_CONTEXT), other.attributes.get(SECURITY_CONTEXT))
                 && timeout.equals(other.timeout)
                 && accessed.getEpochSecond() / period == other.accessed.getEpochSecond() / period;
     }
@@ -113,7 +135,7 @@ record SessionState(Instant created, Instant accessed, Duration timeout, String 
         return document.get(path).equals(Optional.of(json)) ? document : document.set(path, json);
     }
 
-    private static Optional<String> text(Document document, String path) {
+    static Optional<String> text(Document document, String path) {
         return document.get(path).map(json -> json.substring(1, json.length() - 1));
     }
 }

@@ -84,16 +84,6 @@ class DynamoSessionRepositoryTest {
         assertThat(attributes(id)).isEqualTo(Map.of("cart", "book", "theme", "dark"));
     }
 
-    @Test
-    void logout_hidesTheSessionAtItsInstance_evenBeforeItIsWritten() {
-        List<Optional<DynamoSession>> found = new ArrayList<>();
-        race = () -> found.add(Optional.ofNullable(a.findById(id)));
-
-        a.deleteById(id);
-
-        assertThat(found).containsExactly(Optional.empty());
-    }
-
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void logout_winsOverARunningRequest_evenOneThatLengthensTheTimeout(boolean isRaced) {

@@ -1,5 +1,7 @@
 package io.dynamo.spring;
 
+import org.springframework.boot.web.servlet.ServletContextInitializer;
+import jakarta.servlet.AsyncContext;
 import jakarta.annotation.PreDestroy;
 import jakarta.servlet.Filter;
 import jakarta.servlet.ServletRequestAttributeEvent;
@@ -66,6 +68,7 @@ class ScriptedApplication {
 
         @PreDestroy
         void empty() {
+            RecordingListener.record("emptied " + items);
             items.clear();
         }
     }
@@ -82,6 +85,12 @@ class ScriptedApplication {
                 .headers(headers -> headers.disable())
                 .formLogin(Customizer.withDefaults())
                 .build();
+    }
+
+    /** Registers the listener with the container alone, as {@code @WebListener} does. */
+    @Bean
+    static ServletContextInitializer listener() {
+        return context -> context.addListener(new RecordingListener());
     }
 
     /** Takes its time, so that an asynchronous handler can commit the response while the cookie is being written. */
@@ -174,6 +183,22 @@ class ScriptedApplication {
         return body -> run(request, response);
     }
 
+    /** Completes the request on another thread, without a second dispatch. */
+    @GetMapping("/completed")
+    void completed(HttpServletRequest request) {
+        run(request.getParameter("before"), request, /* response= */ null);
+        AsyncContext async = request.startAsync();
+        CompletableFuture<?> dispatched = (CompletableFuture<?>) request.getAttribute(DISPATCHED);
+        var unused = dispatched.thenRunAsync(() -> {
+            HttpServletResponse response = (HttpServletResponse) async.getResponse();
+            try {
+                write(response, run((HttpServletRequest) async.getRequest(), response));
+            } finally {
+                async.complete();
+            }
+        });
+    }
+
     /** Runs the steps that an asynchronous handler takes on the container's thread. */
     private String runBeforeReturning(HttpServletRequest request, HttpServletResponse response) {
         request.getSession();
@@ -211,6 +236,13 @@ class ScriptedApplication {
                     response.setContentLength(0);
                     flush(request, response);
                 }
+                case "write" -> write(response, " ".repeat(Integer.parseInt(value)));
+                case "try" -> seen.add(attempt(name, request, response));
+                case "events" -> seen.add(RecordingListener.takeEvents().toString());
+                case "forget" -> RecordingListener.takeEvents();
+                case "kept-set" -> RecordingListener.LATEST.get().setAttribute("a", new ArrayList<>(List.of("kept")));
+                case "kept-get" -> seen.add(String.valueOf(RecordingListener.LATEST.get().getAttribute("a")));
+                case "kept-invalidate" -> RecordingListener.LATEST.get().invalidate();
                 case "settle" -> ((CompletableFuture<?>) request.getAttribute(DISPATCHED)).join();
                 case "intrude" -> request.setAttribute(INTRUDED, request);
                 case "meet" -> meetOtherRequest();
@@ -221,6 +253,22 @@ class ScriptedApplication {
             }
         }
         return seen.toString();
+    }
+
+    private String attempt(String verb, HttpServletRequest request, HttpServletResponse response) {
+        try {
+            return run(verb + ":a:1", request, response);
+        } catch (IllegalStateException e) {
+            return "refused";
+        }
+    }
+
+    private static void write(HttpServletResponse response, String text) {
+        try {
+            response.getWriter().write(text);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static void flush(HttpServletRequest request, HttpServletResponse response) {

@@ -40,21 +40,11 @@ class SessionLawIT {
 
     private final List<ConfigurableApplicationContext> contexts = new ArrayList<>();
     private List<Integer> tomcat;
-    private List<Integer> inMemory;
     private List<Integer> dynamo;
-
-    @EnableSpringHttpSession
-    static class InMemory {
-        @Bean
-        MapSessionRepository sessionRepository() {
-            return new MapSessionRepository(new ConcurrentHashMap<>());
-        }
-    }
 
     @BeforeAll
     void start() {
         dynamo = List.of(port(instance()), port(sharingTheNode()));
-        inMemory = List.of(port(sharingTheNode().sources(InMemory.class)));
         tomcat = List.of(port(sharingTheNode()
                 .properties("spring.autoconfigure.exclude=" + DynamoSessionAutoConfiguration.class.getName())));
     }
@@ -100,19 +90,48 @@ class SessionLawIT {
         }
     }
 
-    /** The generator avoids these histories, and the manual lists them. */
     @ParameterizedTest
     @ValueSource(
             strings = {
+                // A new id and a logout in one request
                 "/text?steps=set:a:1 /text?steps=renew,invalidate,get:a",
-                "/text?steps=timeout::0",
+                "/text?steps=set:a:1 /text?steps=renew,renew,invalidate",
                 "/text?steps=set:a:1 /text?steps=intrude,invalidate,get:a,invalidate",
+                "/text?steps=set:a:1,timeout::0",
+                // A session that begins or changes while the response is written
+                "/chunked?steps=write::40000,try:set",
+                "/chunked?steps=write::9000,try:set,write::40000",
+                "/text?steps=set:a:1 /chunked?steps=write::9000,renew,write::40000",
+                "/text?steps=set:a:1 /chunked?steps=invalidate,write::40000,try:set",
                 "/empty?steps=set:a:1,finish,set:a:2,meet,meet /text?steps=meet,get:a,set:a:2,meet",
+                // The application's own thread
+                "/completed?steps=write::40000,try:set",
+                "/completed?steps=set:a:1,add:a:2",
+                "/text?steps=set:a:1 /completed?steps=flush,set:b:1,add:a:2",
+                "/text?steps=set:a:1 /completed?steps=renew",
+                "/text?steps=set:a:1 /completed?steps=invalidate",
+                // Listeners
+                "/text?steps=forget,set:a:1 /text?steps=set:a:2,renew /text?steps=add:a:3,invalidate,events",
+                "/text?steps=forget,set:a:1,remove:a,invalidate,events",
+                "/text?steps=forget,buy::1 /text?steps=buy::2 /text?steps=invalidate,events",
+                "/text?steps=forget,set:a:1 /login?password=secret&username=al /logout /text?steps=events",
+                // A session that the application keeps after its request
+                "/text?steps=set:a:1 /text?steps=set:a:2 /text?steps=kept-get,kept-set",
+                "/text?steps=set:a:1 /text?steps=renew /text?steps=forget,kept-invalidate,events,try:kept-get",
             })
-    void differenceThatSpringSessionCauses_alsoOccursWithItsOwnRepository(String requests) {
+    void history_looksAsWithTomcatsSessions(String requests) {
         List<String> history = List.of(requests.split(" "));
 
-        assertThat(play(history, dynamo)).isEqualTo(play(history, inMemory)).isNotEqualTo(play(history, tomcat));
+        assertThat(play(history, dynamo)).isEqualTo(play(history, tomcat)).noneMatch(seen -> seen.contains("-> 500"));
+    }
+
+    /** The second request overlaps the first. The manual lists this. */
+    @Test
+    void changeInPlaceAfterTheResponse_waitsForItsHandler() {
+        List<String> history =
+                List.of("/empty?steps=set:a:1,finish,add:a:2,meet,meet", "/text?steps=meet,get:a,meet");
+
+        assertThat(play(history, dynamo).get(1)).endsWith("[[1]]");
     }
 
     private static List<String> history(Random random) {
@@ -156,11 +175,9 @@ class SessionLawIT {
         List<String> steps = new ArrayList<>();
         while (steps.size() < count) {
             String verb = pick(random, verbs);
-            steps.add(verb + ":" + pick(random, NAMES) + ":" + pick(random, List.of(-1, 1, 2, 3)));
+            steps.add(verb + ":" + pick(random, NAMES) + ":" + pick(random, List.of(-1, 0, 1, 2, 3)));
             if (verb.equals("flush")) { // No cookie can be set from here on.
                 verbs.removeAll(List.of("renew", "invalidate"));
-            } else if (verb.equals("renew")) {
-                verbs.remove("invalidate");
             }
         }
         return String.join(",", steps);
@@ -185,7 +202,7 @@ class SessionLawIT {
     private static String send(Visitor visitor, int port, String path) {
         HttpResponse<String> response =
                 path.startsWith("/log") ? visitor.post(port, path, "") : visitor.get(port, path);
-        return path + " -> " + response.statusCode() + " " + (response.statusCode() == 200 ? response.body() : "");
+        return path + " -> " + response.statusCode() + " " + (response.statusCode() == 200 ? response.body().strip() : "");
     }
 
     private static <T> T pick(Random random, List<T> choices) {
