@@ -35,15 +35,14 @@ final class AuthorizationServerLogout implements AuthenticationProvider {
             return provider.authenticate(logout);
         }
         Authentication principal = (Authentication) logout.getPrincipal();
-        OidcLogoutAuthenticationToken checked = (OidcLogoutAuthenticationToken)
-                SessionIndex.withHandlesOnly(() -> Objects.requireNonNull(provider.authenticate(
-                        new OidcLogoutAuthenticationToken(
-                                logout.getIdTokenHint(),
-                                principal,
-                                handle,
-                                logout.getClientId(),
-                                logout.getPostLogoutRedirectUri(),
-                                logout.getState()))));
+        OidcLogoutAuthenticationToken checked = (OidcLogoutAuthenticationToken) SessionIndex.withHandlesOnly(
+                () -> Objects.requireNonNull(provider.authenticate(new OidcLogoutAuthenticationToken(
+                        logout.getIdTokenHint(),
+                        principal,
+                        handle,
+                        logout.getClientId(),
+                        logout.getPostLogoutRedirectUri(),
+                        logout.getState()))));
         return new OidcLogoutAuthenticationToken(
                 Objects.requireNonNull(checked.getIdToken()),
                 principal,

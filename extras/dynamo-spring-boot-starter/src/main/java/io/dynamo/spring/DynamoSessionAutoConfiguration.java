@@ -1,20 +1,15 @@
 package io.dynamo.spring;
 
-import org.springframework.security.oauth2.server.authorization.oidc.authentication.OidcLogoutAuthenticationProvider;
-import org.springframework.security.oauth2.client.oidc.session.InMemoryOidcSessionRegistry;
-import org.springframework.security.oauth2.client.oidc.session.OidcSessionRegistry;
-import org.springframework.security.core.context.SecurityContext;
-import org.springframework.session.web.http.SessionEventHttpSessionListenerAdapter;
-import org.springframework.beans.factory.BeanFactory;
-import java.util.function.UnaryOperator;
 import io.dynamo.api.Dynamo;
 import io.dynamo.api.document.Document;
 import io.dynamo.spi.PluginConfig;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.annotation.Qualifier;
@@ -32,16 +27,19 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.convert.ConversionService;
+import org.springframework.security.core.context.SecurityContext;
 import org.springframework.security.core.session.SessionRegistry;
 import org.springframework.security.core.session.SessionRegistryImpl;
+import org.springframework.security.oauth2.client.oidc.session.InMemoryOidcSessionRegistry;
+import org.springframework.security.oauth2.client.oidc.session.OidcSessionRegistry;
+import org.springframework.security.oauth2.server.authorization.oidc.authentication.OidcLogoutAuthenticationProvider;
 import org.springframework.session.MapSession;
 import org.springframework.session.SessionIdGenerator;
 import org.springframework.session.SessionRepository;
 import org.springframework.session.UuidSessionIdGenerator;
 import org.springframework.session.config.annotation.web.http.EnableSpringHttpSession;
 import org.springframework.session.security.SpringSessionBackedSessionRegistry;
-import org.springframework.session.web.http.CookieSerializer;
-import org.springframework.session.web.http.HttpSessionIdResolver;
+import org.springframework.session.web.http.SessionEventHttpSessionListenerAdapter;
 import org.springframework.session.web.http.SessionRepositoryFilter;
 import org.springframework.web.filter.RequestContextFilter;
 
@@ -136,8 +134,9 @@ public final class DynamoSessionAutoConfiguration {
         SmartInitializingSingleton dynamoSessionRegistryCheck(ApplicationContext context) {
             return () -> context.getBeansOfType(SessionRegistry.class).forEach((name, registry) -> {
                 if (registry.getClass() == SessionRegistryImpl.class) {
-                    throw new IllegalStateException("bean " + name + " is a SessionRegistryImpl, which misses expiry"
-                            + " and the logouts on other instances, and would lock users out: remove it, and inject the starter's SessionRegistry");
+                    throw new IllegalStateException(
+                            "bean " + name + " is a SessionRegistryImpl, which misses expiry"
+                                    + " and the logouts on other instances, and would lock users out: remove it, and inject the starter's SessionRegistry");
                 }
             });
         }

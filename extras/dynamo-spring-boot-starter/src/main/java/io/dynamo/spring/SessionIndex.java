@@ -98,15 +98,18 @@ final class SessionIndex {
         Map<String, DynamoSession> sessions = new LinkedHashMap<>();
         Set<String> ended = new LinkedHashSet<>();
         Optional<String> currentId = currentId();
-        found.reads().forEach((key, read) -> read.value().ifPresent(document -> {
-            String id = currentId.filter(it -> SessionIds.key(it).equals(key)).orElse(SessionIds.handle(key));
-            DynamoSession session = load.apply(id, document);
-            if (session != null && isIndexedAs(session, indexName, value)) {
-                sessions.put(id, session);
-            } else if (DynamoSessionRepository.hasEndMarker(document)) {
-                ended.add(key);
-            }
-        }));
+        found.reads()
+                .forEach((key, read) -> read.value().ifPresent(document -> {
+                    String id = currentId
+                            .filter(it -> SessionIds.key(it).equals(key))
+                            .orElse(SessionIds.handle(key));
+                    DynamoSession session = load.apply(id, document);
+                    if (session != null && isIndexedAs(session, indexName, value)) {
+                        sessions.put(id, session);
+                    } else if (DynamoSessionRepository.hasEndMarker(document)) {
+                        ended.add(key);
+                    }
+                }));
         entries.stream()
                 .filter(entry -> ended.contains(sessionKey(entry)))
                 .limit(DELETES_MAX)

@@ -1,12 +1,12 @@
 package io.dynamo.spring;
 
 import io.dynamo.api.Option;
-import java.util.Objects;
 import io.dynamo.api.document.Document;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 

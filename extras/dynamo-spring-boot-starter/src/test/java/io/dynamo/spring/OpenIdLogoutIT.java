@@ -3,8 +3,6 @@ package io.dynamo.spring;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.springframework.security.oauth2.core.oidc.user.OidcUser;
-import org.springframework.security.core.annotation.AuthenticationPrincipal;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JOSEObjectType;
 import com.nimbusds.jose.JWSAlgorithm;
@@ -46,6 +44,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.security.config.Customizer;
 import org.springframework.security.config.annotation.web.builders.HttpSecurity;
+import org.springframework.security.core.annotation.AuthenticationPrincipal;
 import org.springframework.security.core.userdetails.User;
 import org.springframework.security.core.userdetails.UserDetailsService;
 import org.springframework.security.oauth2.client.registration.ClientRegistration;
@@ -53,6 +52,7 @@ import org.springframework.security.oauth2.client.registration.ClientRegistratio
 import org.springframework.security.oauth2.client.registration.InMemoryClientRegistrationRepository;
 import org.springframework.security.oauth2.core.AuthorizationGrantType;
 import org.springframework.security.oauth2.core.ClientAuthenticationMethod;
+import org.springframework.security.oauth2.core.oidc.user.OidcUser;
 import org.springframework.security.oauth2.jwt.JwtDecoder;
 import org.springframework.security.oauth2.jwt.NimbusJwtDecoder;
 import org.springframework.security.oauth2.server.authorization.client.InMemoryRegisteredClientRepository;
@@ -109,7 +109,8 @@ class OpenIdLogoutIT {
                     .clientSecret("{noop}secret")
                     .clientAuthenticationMethod(ClientAuthenticationMethod.CLIENT_SECRET_POST)
                     .authorizationGrantType(AuthorizationGrantType.AUTHORIZATION_CODE)
-                    .clientSettings(ClientSettings.builder().requireProofKey(false).build())
+                    .clientSettings(
+                            ClientSettings.builder().requireProofKey(false).build())
                     .redirectUri(CALLBACK)
                     .redirectUri("http://127.0.0.1:" + port + "/login/oauth2/code/own")
                     .scope("openid");
@@ -207,7 +208,8 @@ class OpenIdLogoutIT {
         String name = UUID.randomUUID().toString();
         Visitor user = loggedInThroughTheProvider(tomcat + loginAt, name);
         Visitor other = loggedInThroughTheProvider(tomcat + loginAt, "other");
-        String value = claim.equals("sub") ? name : user.get(tomcat + loginAt, "/sid").body();
+        String value =
+                claim.equals("sub") ? name : user.get(tomcat + loginAt, "/sid").body();
 
         assertThat(backChannelLogout(tomcat + logoutAt, key, claim, value)).isEqualTo(200);
 
@@ -227,7 +229,9 @@ class OpenIdLogoutIT {
 
     private int backChannelLogout(int port, RSAKey signer, String claim, String value) throws JOSEException {
         SignedJWT token = new SignedJWT(
-                new JWSHeader.Builder(JWSAlgorithm.RS256).type(new JOSEObjectType("logout+jwt")).build(),
+                new JWSHeader.Builder(JWSAlgorithm.RS256)
+                        .type(new JOSEObjectType("logout+jwt"))
+                        .build(),
                 new JWTClaimsSet.Builder()
                         .issuer("http://127.0.0.1:" + tomcat)
                         .audience("shop")
@@ -273,7 +277,8 @@ class OpenIdLogoutIT {
                 .getFirst("code");
         String form = "grant_type=authorization_code&client_secret=secret&code_verifier=" + VERIFIER + "&code=" + code;
         return JsonMapper.shared()
-                .readTree(client.post(port, "/oauth2/token", form + "&" + common).body())
+                .readTree(
+                        client.post(port, "/oauth2/token", form + "&" + common).body())
                 .get("id_token")
                 .asString();
     }
@@ -284,8 +289,9 @@ class OpenIdLogoutIT {
     }
 
     private SpringApplicationBuilder sharingTheNode(int port) {
-        return instance(port).initializers(context -> context.getBeanFactory()
-                .registerSingleton("shared", contexts.get(0).getBean(Dynamo.class)));
+        return instance(port)
+                .initializers(context -> context.getBeanFactory()
+                        .registerSingleton("shared", contexts.get(0).getBean(Dynamo.class)));
     }
 
     private SpringApplicationBuilder instance(int port) {

@@ -1,8 +1,7 @@
 package io.dynamo.spring;
 
-import org.springframework.boot.web.servlet.ServletContextInitializer;
-import jakarta.servlet.AsyncContext;
 import jakarta.annotation.PreDestroy;
+import jakarta.servlet.AsyncContext;
 import jakarta.servlet.Filter;
 import jakarta.servlet.ServletRequestAttributeEvent;
 import jakarta.servlet.ServletRequestAttributeListener;
@@ -26,6 +25,7 @@ import org.springframework.aop.scope.ScopedObject;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
+import org.springframework.boot.web.servlet.ServletContextInitializer;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.Ordered;
@@ -241,7 +241,8 @@ class ScriptedApplication {
                 case "events" -> seen.add(RecordingListener.takeEvents().toString());
                 case "forget" -> RecordingListener.takeEvents();
                 case "kept-set" -> RecordingListener.LATEST.get().setAttribute("a", new ArrayList<>(List.of("kept")));
-                case "kept-get" -> seen.add(String.valueOf(RecordingListener.LATEST.get().getAttribute("a")));
+                case "kept-get" ->
+                    seen.add(String.valueOf(RecordingListener.LATEST.get().getAttribute("a")));
                 case "kept-invalidate" -> RecordingListener.LATEST.get().invalidate();
                 case "settle" -> ((CompletableFuture<?>) request.getAttribute(DISPATCHED)).join();
                 case "intrude" -> request.setAttribute(INTRUDED, request);

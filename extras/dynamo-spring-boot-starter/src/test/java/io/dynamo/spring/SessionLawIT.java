@@ -8,7 +8,6 @@ import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -18,9 +17,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.annotation.Bean;
-import org.springframework.session.MapSessionRepository;
-import org.springframework.session.config.annotation.web.http.EnableSpringHttpSession;
 
 /**
  * For requests that follow one another, an application sees on two alternating instances what it would see with
@@ -128,8 +124,7 @@ class SessionLawIT {
     /** The second request overlaps the first. The manual lists this. */
     @Test
     void changeInPlaceAfterTheResponse_waitsForItsHandler() {
-        List<String> history =
-                List.of("/empty?steps=set:a:1,finish,add:a:2,meet,meet", "/text?steps=meet,get:a,meet");
+        List<String> history = List.of("/empty?steps=set:a:1,finish,add:a:2,meet,meet", "/text?steps=meet,get:a,meet");
 
         assertThat(play(history, dynamo).get(1)).endsWith("[[1]]");
     }
@@ -202,7 +197,8 @@ class SessionLawIT {
     private static String send(Visitor visitor, int port, String path) {
         HttpResponse<String> response =
                 path.startsWith("/log") ? visitor.post(port, path, "") : visitor.get(port, path);
-        return path + " -> " + response.statusCode() + " " + (response.statusCode() == 200 ? response.body().strip() : "");
+        return path + " -> " + response.statusCode() + " "
+                + (response.statusCode() == 200 ? response.body().strip() : "");
     }
 
     private static <T> T pick(Random random, List<T> choices) {
