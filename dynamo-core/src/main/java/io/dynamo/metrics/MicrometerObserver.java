@@ -57,12 +57,8 @@ final class MicrometerObserver implements CallObserver {
 
     /** Bounds the number of timers of an application that has a store for each tenant. */
     private boolean isTagged(String store) {
-        if (taggedStores.size() < TAGGED_STORES_MAX && !taggedStores.contains(store)) {
-            synchronized (this) {
-                if (taggedStores.size() < TAGGED_STORES_MAX) {
-                    taggedStores.add(store);
-                }
-            }
+        if (taggedStores.size() < TAGGED_STORES_MAX) {
+            taggedStores.add(store); // Concurrent callers may add a few more.
         }
         return taggedStores.contains(store);
     }

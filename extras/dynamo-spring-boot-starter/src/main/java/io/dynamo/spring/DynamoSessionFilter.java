@@ -134,6 +134,12 @@ final class DynamoSessionFilter extends SessionRepositoryFilter<DynamoSession> {
         }
 
         @Override
+        public void flushBuffer() throws IOException {
+            exchange.beginBody();
+            super.flushBuffer();
+        }
+
+        @Override
         public PrintWriter getWriter() throws IOException {
             exchange.beginBody();
             return super.getWriter();

@@ -276,11 +276,9 @@ class OpenIdLogoutIT {
                 .getQueryParams()
                 .getFirst("code");
         String form = "grant_type=authorization_code&client_secret=secret&code_verifier=" + VERIFIER + "&code=" + code;
-        return JsonMapper.shared()
-                .readTree(
-                        client.post(port, "/oauth2/token", form + "&" + common).body())
-                .get("id_token")
-                .asString();
+        String tokens = client.post(port, "/oauth2/token", form + "&" + common).body();
+        assertThat(tokens).contains("id_token");
+        return JsonMapper.shared().readTree(tokens).get("id_token").asString();
     }
 
     private static String target(HttpResponse<String> redirect) {
