@@ -137,7 +137,7 @@ class OpenIdLogoutIT {
         @Bean
         static SecurityFilterChain security(HttpSecurity http) {
             return http.authorizeHttpRequests(requests -> requests.anyRequest().permitAll())
-                    .csrf(csrf -> csrf.disable())
+                    .csrf(csrf -> csrf.ignoringRequestMatchers("/login"))
                     .formLogin(Customizer.withDefaults())
                     .oauth2AuthorizationServer(server -> server.oidc(Customizer.withDefaults()))
                     .oauth2Login(Customizer.withDefaults())
@@ -271,6 +271,7 @@ class OpenIdLogoutIT {
                 port,
                 "/oauth2/authorize?response_type=code&scope=openid&code_challenge_method=S256&code_challenge="
                         + challenge + "&" + common));
+        assertThat(callback).contains("code=");
         String code = UriComponentsBuilder.fromUriString(callback)
                 .build()
                 .getQueryParams()
