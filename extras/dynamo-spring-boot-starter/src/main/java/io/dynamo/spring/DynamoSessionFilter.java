@@ -13,7 +13,11 @@ import jakarta.servlet.http.HttpServletResponseWrapper;
 import jakarta.servlet.http.HttpSession;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.Collections;
+import java.util.Enumeration;
+import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.session.web.http.HttpSessionIdResolver;
 import org.springframework.session.web.http.SessionRepositoryFilter;
@@ -48,8 +52,10 @@ final class DynamoSessionFilter extends SessionRepositoryFilter<DynamoSession> {
         exchange.beginDispatch();
         try {
             super.doFilterInternal(request, response, (springRequest, springResponse) -> {
-                Response ours = new Response((HttpServletResponse) springResponse, exchange);
-                chain.doFilter(new Request((HttpServletRequest) springRequest, ours, exchange), ours);
+                HttpServletRequest spring = (HttpServletRequest) springRequest;
+                Consumer<String> sendId = id -> resolver.setSessionId(spring, response, id);
+                Response ours = new Response((HttpServletResponse) springResponse, exchange, sendId);
+                chain.doFilter(new Request(spring, ours, exchange, sendId), ours);
             });
         } finally {
             exchange.endDispatch();
@@ -60,12 +66,18 @@ final class DynamoSessionFilter extends SessionRepositoryFilter<DynamoSession> {
         private final HttpServletRequest spring;
         private final HttpServletResponse response;
         private final SessionExchange exchange;
+        private final Consumer<String> sendId;
 
-        Request(HttpServletRequest spring, HttpServletResponse response, SessionExchange exchange) {
+        Request(
+                HttpServletRequest spring,
+                HttpServletResponse response,
+                SessionExchange exchange,
+                Consumer<String> sendId) {
             super(spring);
             this.spring = spring;
             this.response = response;
             this.exchange = exchange;
+            this.sendId = sendId;
         }
 
         @Override
@@ -82,7 +94,7 @@ final class DynamoSessionFilter extends SessionRepositoryFilter<DynamoSession> {
             if (response.isCommitted()) {
                 throw new IllegalStateException("Cannot create a session after the response has been committed");
             }
-            return exchange.create(spring, this::sendIdIfLate);
+            return exchange.create(spring, sendId);
         }
 
         @Override
@@ -93,16 +105,26 @@ final class DynamoSessionFilter extends SessionRepositoryFilter<DynamoSession> {
             }
             String formerId = session.getId();
             String id = spring.changeSessionId();
-            sendIdIfLate(id);
-            exchange.saveIfLate();
+            exchange.markIdUnsent();
+            exchange.sendIdIfLate(sendId);
             listeners.idChanged(session, formerId);
             return id;
         }
 
-        private void sendIdIfLate(String id) {
-            if (exchange.isLate()) {
-                resolver.setSessionId(spring, response, id);
-            }
+        @Override
+        public boolean isRequestedSessionIdValid() {
+            return !exchange.hasEndedASession() && super.isRequestedSessionIdValid();
+        }
+
+        /**
+         * Omits the attributes in which Spring Session keeps the session. After an include, Spring MVC restores all
+         * listed attributes, which would drop a new session, or bring back one that has ended.
+         */
+        @Override
+        public Enumeration<String> getAttributeNames() {
+            List<String> names = Collections.list(super.getAttributeNames());
+            names.removeIf(name -> name.startsWith(SESSION_REPOSITORY_ATTR + "."));
+            return Collections.enumeration(names);
         }
 
         /** Without arguments, the context would hold the container's request, and so the container's sessions. */
@@ -119,30 +141,63 @@ final class DynamoSessionFilter extends SessionRepositoryFilter<DynamoSession> {
         }
     }
 
+    /** Notes each call after which the container may ignore headers without Spring Session noticing. */
     private static final class Response extends HttpServletResponseWrapper {
         private final SessionExchange exchange;
+        private final Consumer<String> sendId;
 
-        Response(HttpServletResponse spring, SessionExchange exchange) {
+        Response(HttpServletResponse spring, SessionExchange exchange, Consumer<String> sendId) {
             super(spring);
             this.exchange = exchange;
+            this.sendId = sendId;
+        }
+
+        private void begin() {
+            exchange.beginResponse();
+            exchange.sendIdIfLate(sendId);
         }
 
         @Override
         public ServletOutputStream getOutputStream() throws IOException {
-            exchange.beginBody();
+            begin();
             return super.getOutputStream();
         }
 
         @Override
-        public void flushBuffer() throws IOException {
-            exchange.beginBody();
-            super.flushBuffer();
+        public PrintWriter getWriter() throws IOException {
+            begin();
+            return super.getWriter();
         }
 
         @Override
-        public PrintWriter getWriter() throws IOException {
-            exchange.beginBody();
-            return super.getWriter();
+        public void flushBuffer() throws IOException {
+            begin();
+            super.flushBuffer();
+        }
+
+        /** Every forward begins with this call, and Tomcat suspends the response when the forward returns. */
+        @Override
+        public void resetBuffer() {
+            begin();
+            super.resetBuffer();
+        }
+
+        @Override
+        public void sendRedirect(String location, int status) throws IOException {
+            begin();
+            super.sendRedirect(location, status);
+        }
+
+        @Override
+        public void sendRedirect(String location, boolean clearsBuffer) throws IOException {
+            begin();
+            super.sendRedirect(location, clearsBuffer);
+        }
+
+        @Override
+        public void sendRedirect(String location, int status, boolean clearsBuffer) throws IOException {
+            begin();
+            super.sendRedirect(location, status, clearsBuffer);
         }
     }
 }

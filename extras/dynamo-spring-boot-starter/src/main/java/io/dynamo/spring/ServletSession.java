@@ -136,7 +136,7 @@ final class ServletSession implements HttpSession {
 
     @Override
     public long getLastAccessedTime() {
-        return current().getLastAccessedTime().toEpochMilli();
+        return current().previousAccess().toEpochMilli();
     }
 
     @Override

@@ -5,9 +5,10 @@ import jakarta.servlet.AsyncEvent;
 import jakarta.servlet.AsyncListener;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpSession;
-import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -18,21 +19,22 @@ import org.jspecify.annotations.Nullable;
  * Holds the session of one request, across its dispatches and threads. Thread-safe.
  *
  * <p>Spring Session saves the session and sends its id at the end of each dispatch, and once when it expects the
- * response to be committed. That misses what happens <em>late</em>: while the body is written, or on an asynchronous
- * thread that completes the request without another dispatch.
+ * response to be committed. That misses what happens <em>late</em>: once the application has begun to respond, which may
+ * close the headers at any time, or on an asynchronous thread that completes the request without another dispatch.
  */
 final class SessionExchange {
     private final DynamoSessionRepository repository;
     private final SessionListeners listeners;
     private final AtomicInteger dispatches = new AtomicInteger();
+    private final AtomicBoolean hasUnsentId = new AtomicBoolean();
 
     /** Guards Spring Session's state of the request. A monitor would pin a virtual thread during the read. */
     private final Lock lock = new ReentrantLock();
 
-    private final Set<String> endedIds = new HashSet<>();
+    private final Set<String> endedIds = ConcurrentHashMap.newKeySet();
     private volatile @Nullable Attached attached;
     private volatile boolean isAsync;
-    private volatile boolean hasBody;
+    private volatile boolean isResponding;
 
     /** The request's session as Spring Session, the repository and the application see it. */
     private record Attached(HttpSession spring, DynamoSession stored, ServletSession session) {}
@@ -50,8 +52,21 @@ final class SessionExchange {
         dispatches.decrementAndGet();
     }
 
-    void beginBody() {
-        hasBody = true;
+    void beginResponse() {
+        isResponding = true;
+    }
+
+    void markIdUnsent() {
+        hasUnsentId.set(true);
+    }
+
+    /** Sends a new id, and saves its session, if the end of the dispatch may be too late for that. */
+    void sendIdIfLate(Consumer<String> send) {
+        Attached current = attached;
+        if (current != null && (isResponding || isAsync) && hasUnsentId.getAndSet(false)) {
+            send.accept(current.stored.getId());
+            saveIfLate();
+        }
     }
 
     void beginAsync(AsyncContext context) {
@@ -79,8 +94,8 @@ final class SessionExchange {
         return isAsync || dispatches.get() > 0;
     }
 
-    boolean isLate() {
-        return hasBody || isAsync;
+    boolean hasEndedASession() {
+        return !endedIds.isEmpty();
     }
 
     /**
@@ -88,7 +103,7 @@ final class SessionExchange {
      * it may hold the monitor of an attribute that another thread is saving.
      */
     void saveIfLate() {
-        if (hasBody && !isAsync) {
+        if (isResponding && !isAsync) {
             save();
         }
     }
@@ -127,12 +142,12 @@ final class SessionExchange {
             }
             attach(spring.getSession(true));
             created = Objects.requireNonNull(attached);
+            markIdUnsent();
         } finally {
             lock.unlock();
         }
-        sendId.accept(created.stored.getId());
         listeners.created(created.session, created.stored);
-        saveIfLate();
+        sendIdIfLate(sendId);
         return created.session;
     }
 

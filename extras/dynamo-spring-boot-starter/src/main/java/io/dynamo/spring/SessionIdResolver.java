@@ -1,11 +1,15 @@
 package io.dynamo.spring;
 
+import jakarta.servlet.DispatcherType;
 import jakarta.servlet.http.Cookie;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
+import jakarta.servlet.http.HttpServletResponseWrapper;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.session.web.http.CookieHttpSessionIdResolver;
 import org.springframework.session.web.http.CookieSerializer;
 import org.springframework.session.web.http.HttpSessionIdResolver;
@@ -20,11 +24,20 @@ final class SessionIdResolver implements HttpSessionIdResolver {
     private final HttpSessionIdResolver configured;
 
     SessionIdResolver(BeanFactory beans) {
-        configured = beans.getBeanProvider(HttpSessionIdResolver.class).getIfAvailable(() -> {
-            CookieHttpSessionIdResolver cookies = new CookieHttpSessionIdResolver();
-            beans.getBeanProvider(CookieSerializer.class).ifAvailable(cookies::setCookieSerializer);
-            return cookies;
-        });
+        configured = find(beans, HttpSessionIdResolver.class, "httpSessionIdResolver")
+                .orElseGet(() -> {
+                    CookieHttpSessionIdResolver cookies = new CookieHttpSessionIdResolver();
+                    find(beans, CookieSerializer.class, "cookieSerializer").ifPresent(cookies::setCookieSerializer);
+                    return cookies;
+                });
+    }
+
+    /** Chooses among several beans by name, as the injection into Spring Session's configuration does. */
+    private static <T> Optional<T> find(BeanFactory beans, Class<T> type, String name) {
+        ObjectProvider<T> candidates = beans.getBeanProvider(type);
+        return candidates.getIfUnique() == null && beans.containsBean(name) && beans.isTypeMatch(name, type)
+                ? Optional.of(beans.getBean(name, type))
+                : Optional.ofNullable(candidates.getIfAvailable());
     }
 
     /**
@@ -49,8 +62,16 @@ final class SessionIdResolver implements HttpSessionIdResolver {
     @Override
     public void setSessionId(HttpServletRequest request, HttpServletResponse response, String sessionId) {
         synchronized (request) {
-            configured.setSessionId(request, response, sessionId);
+            configured.setSessionId(request, acceptingHeaders(request, response), sessionId);
         }
+    }
+
+    /** During an include, the container's wrapper drops all headers. The Servlet API exempts the session cookie. */
+    private static HttpServletResponse acceptingHeaders(HttpServletRequest request, HttpServletResponse response) {
+        return request.getDispatcherType() == DispatcherType.INCLUDE
+                        && response instanceof HttpServletResponseWrapper wrapper
+                ? acceptingHeaders(request, (HttpServletResponse) wrapper.getResponse())
+                : response;
     }
 
     @Override

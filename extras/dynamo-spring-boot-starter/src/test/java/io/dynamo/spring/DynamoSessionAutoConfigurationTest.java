@@ -8,7 +8,9 @@ import io.dynamo.api.document.Document;
 import jakarta.servlet.http.HttpServletRequest;
 import java.awt.Point;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -26,9 +28,12 @@ import org.springframework.security.core.session.SessionRegistryImpl;
 import org.springframework.session.MapSessionRepository;
 import org.springframework.session.SessionIdGenerator;
 import org.springframework.session.SessionRepository;
+import org.springframework.session.web.http.CookieSerializer;
+import org.springframework.session.web.http.DefaultCookieSerializer;
 import org.springframework.session.web.http.HeaderHttpSessionIdResolver;
 import org.springframework.session.web.http.HttpSessionIdResolver;
 import org.springframework.session.web.http.SessionRepositoryFilter;
+import org.springframework.web.util.HttpSessionMutexListener;
 
 @Tag("deep")
 class DynamoSessionAutoConfigurationTest {
@@ -68,6 +73,54 @@ class DynamoSessionAutoConfigurationTest {
         named.withBean(HttpSessionIdResolver.class, HeaderHttpSessionIdResolver::xAuthToken)
                 .run(context ->
                         assertThat(firstResponse(context).getHeaderNames()).containsExactly("X-Auth-Token"));
+    }
+
+    @Test
+    void severalResolversOrSerializers_areChosenByName_asSpringSessionDoes() {
+        DefaultCookieSerializer visit = new DefaultCookieSerializer();
+        visit.setCookieName("VISIT");
+
+        application
+                .withBean("other", CookieSerializer.class, DefaultCookieSerializer::new)
+                .withBean("cookieSerializer", CookieSerializer.class, () -> visit)
+                .run(context ->
+                        assertThat(firstResponse(context).getCookie("VISIT")).isNotNull());
+        application
+                .withBean("other", HttpSessionIdResolver.class, HeaderHttpSessionIdResolver::authenticationInfo)
+                .withBean("httpSessionIdResolver", HttpSessionIdResolver.class, HeaderHttpSessionIdResolver::xAuthToken)
+                .run(context ->
+                        assertThat(firstResponse(context).getHeaderNames()).containsExactly("X-Auth-Token"));
+    }
+
+    @Test
+    void springsMutexListener_mayStoreItsAttribute() {
+        application
+                .withBean(HttpSessionMutexListener.class)
+                .run(context ->
+                        assertThat(firstResponse(context).getCookie("SESSION")).isNotNull());
+    }
+
+    /** An application may have its own limit on idle time, for example for the pages of an administrator. */
+    @Test
+    void lastAccessedTime_isThatOfThePreviousRequest() {
+        Instant previous = Instant.now().minusSeconds(600);
+        application
+                .withBean(HttpSessionIdResolver.class, HeaderHttpSessionIdResolver::xAuthToken)
+                .run(context -> {
+                    DynamoSessionRepository sessions = context.getBean(DynamoSessionRepository.class);
+                    DynamoSession session = sessions.createSession();
+                    session.setLastAccessedTime(previous);
+                    sessions.save(session);
+                    MockHttpServletRequest request = new MockHttpServletRequest();
+                    request.addHeader("X-Auth-Token", session.getId());
+                    AtomicLong seen = new AtomicLong();
+
+                    context.getBean(SessionRepositoryFilter.class)
+                            .doFilter(request, new MockHttpServletResponse(), (wrapped, unused) -> seen.set(
+                                    ((HttpServletRequest) wrapped).getSession().getLastAccessedTime()));
+
+                    assertThat(seen).hasValue(previous.toEpochMilli());
+                });
     }
 
     private static MockHttpServletResponse firstResponse(ApplicationContext context) throws Exception {

@@ -3,6 +3,7 @@ package io.dynamo.spring;
 import jakarta.annotation.PreDestroy;
 import jakarta.servlet.AsyncContext;
 import jakarta.servlet.Filter;
+import jakarta.servlet.ServletException;
 import jakarta.servlet.ServletRequestAttributeEvent;
 import jakarta.servlet.ServletRequestAttributeListener;
 import jakarta.servlet.http.HttpServletRequest;
@@ -111,6 +112,9 @@ class ScriptedApplication {
         FilterRegistrationBean<Filter> registration = new FilterRegistrationBean<>((request, response, chain) -> {
             CompletableFuture<Boolean> dispatched = new CompletableFuture<>();
             request.setAttribute(DISPATCHED, dispatched);
+            if (request.getParameter("meet") != null) { // before anything has read the session
+                meetOtherRequest();
+            }
             chain.doFilter(request, response);
             dispatched.complete(true);
         });
@@ -237,6 +241,9 @@ class ScriptedApplication {
                     flush(request, response);
                 }
                 case "write" -> write(response, " ".repeat(Integer.parseInt(value)));
+                case "include", "forward", "sized", "moved", "formatted" ->
+                    respond(words[0], name, request, response);
+                case "valid" -> seen.add("valid " + request.isRequestedSessionIdValid());
                 case "try" -> seen.add(attempt(name, request, response));
                 case "events" -> seen.add(RecordingListener.takeEvents().toString());
                 case "forget" -> RecordingListener.takeEvents();
@@ -261,6 +268,25 @@ class ScriptedApplication {
             return run(verb + ":a:1", request, response);
         } catch (IllegalStateException e) {
             return "refused";
+        }
+    }
+
+    /** Responds in one of the ways that Spring Session does not watch. */
+    private static void respond(String way, String verb, HttpServletRequest request, HttpServletResponse response) {
+        String target = verb.isEmpty() ? "/empty?steps=" : "/chunked?steps=" + verb + ":a:1";
+        try {
+            switch (way) {
+                case "include" -> request.getRequestDispatcher(target).include(request, response);
+                case "forward" -> request.getRequestDispatcher(target).forward(request, response);
+                case "moved" -> response.sendRedirect("/text", HttpServletResponse.SC_SEE_OTHER);
+                case "formatted" -> response.getWriter().printf("%40000s", "");
+                default -> {
+                    response.setIntHeader("Content-Length", 1);
+                    response.getOutputStream().write('.');
+                }
+            }
+        } catch (IOException | ServletException e) {
+            throw new IllegalArgumentException(way, e);
         }
     }
 
