@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.examples.dashboard.ApiClient.Answer;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -53,9 +54,27 @@ class QuorumApiTest {
         Answer cluster = api.get("/api/cluster");
         assertThat(cluster.text("/members/change")).isEqualTo("The ring is changing");
         assertThat(cluster.text("/members/news")).doesNotContain("N = 4");
+        assertThat(api.post("/api/cluster/config", "{\"w\": 1}").status())
+                .as("it would undo the waiting change")
+                .isEqualTo(409);
+        assertThat(log()).doesNotContain("N is now 4");
         api.post("/api/nodes/C/revive", "");
         eventually()
                 .untilAsserted(() ->
                         assertThat(api.get("/api/cluster").at("/config")).hasToString("{\"n\":4,\"r\":1,\"w\":2}"));
+        eventually().untilAsserted(() -> assertThat(log()).containsOnlyOnce("N is now 4, R 1 and W 2"));
+    }
+
+    @Test
+    void change_withoutAMajority_isLoggedAsFailed() {
+        List.of("C", "D", "E").forEach(id -> api.post("/api/nodes/" + id + "/kill", ""));
+
+        assertThat(api.post("/api/cluster/config", "{\"r\": 3}").status()).isEqualTo(503);
+
+        assertThat(log()).contains("The change to N = 3, R = 3, W = 2 failed").doesNotContain("R 3");
+    }
+
+    private String log() {
+        return api.get("/api/events").json().toString();
     }
 }

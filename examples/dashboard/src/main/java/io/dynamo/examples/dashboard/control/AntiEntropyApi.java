@@ -4,6 +4,7 @@ import io.dynamo.api.inspect.NodeInspector.PlacedKey;
 import io.dynamo.dashboard.backend.ClusterBackend;
 import io.dynamo.dashboard.http.HttpCall;
 import io.dynamo.dashboard.http.Input;
+import io.dynamo.dashboard.http.Problem;
 import io.dynamo.dashboard.model.EventLog;
 import io.dynamo.dashboard.page.RingApi;
 import java.time.Duration;
@@ -17,6 +18,7 @@ import tools.jackson.databind.JsonNode;
 final class AntiEntropyApi {
 
     private static final int EXCHANGE_SECONDS_MAX = 20;
+    private static final long TIMED_OUT = -1;
     private static final Duration HOLD = Duration.ofMinutes(10);
 
     /** From 1,025 keys on, a tree has two levels below its root. */
@@ -46,9 +48,13 @@ final class AntiEntropyApi {
                 .inspect()
                 .compareNow(place.partition())
                 .toCompletableFuture()
-                .completeOnTimeout(0L, EXCHANGE_SECONDS_MAX, TimeUnit.SECONDS)
+                .completeOnTimeout(TIMED_OUT, EXCHANGE_SECONDS_MAX, TimeUnit.SECONDS)
                 .join();
         release(place.partition());
+        if (repaired == TIMED_OUT) {
+            throw Problem.of(503, "Not confirmed", "the comparison did not end within " + EXCHANGE_SECONDS_MAX + " s")
+                    .exception();
+        }
         return new Exchanged(place.partition(), repaired);
     }
 

@@ -28,7 +28,8 @@ public final class Controls implements AutoCloseable {
                 .append("keys", Map.of("written", ring.placeKeys(keys.written()), "deleted", keys.deleted()));
         Workload writes = new Workload(backend, watch, page.journal(), chaos::isRunning, report);
         WritesApi data = new WritesApi(backend, page.histories(), page.data(), ring, writes);
-        FaultsApi faults = new FaultsApi(backend, watch, log, ring, injector, store);
+        FaultsApi faults = new FaultsApi(backend, ring, injector);
+        QuorumApi quorum = new QuorumApi(backend, watch, log, store);
         AntiEntropyApi merkle = new AntiEntropyApi(backend, ring, log);
         GossipApi gossip = new GossipApi(backend, watch, log, ring, store);
         this.routes = page.routes();
@@ -40,7 +41,7 @@ public final class Controls implements AutoCloseable {
         change("PUT", "/api/data/{key}", data::put);
         change("DELETE", "/api/data/{key}", data::delete);
         change("GET", "/api/unused/{key}", data::unused);
-        change("POST", "/api/cluster/config", faults::configure);
+        change("POST", "/api/cluster/config", quorum::configure);
         change("POST", "/api/gossip", gossip::start);
         change("POST", "/api/merkle/compare", merkle::compareNow);
         change("POST", "/api/merkle/hold", merkle::hold);
