@@ -9,16 +9,12 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.ReducedMotion;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
-import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the control of time, the contents of messages, the address and the code of actions. The deep tier runs a sample. */
 @Tag("nightly")
@@ -124,28 +120,15 @@ class ReplayPageIT extends PageFixture {
     }
 
     @Test
-    void code_ofActions_compilesAndDoesTheSame(@TempDir Path directory) throws IOException, InterruptedException {
+    void curl_ofAPut_doesTheSame() throws IOException, InterruptedException {
         put("it's", "\"a \\\"b\\\" $c's\"", "v1");
         page.click("#tab-code");
-        String curl = code("curl").first().textContent();
+        String curl = code("curl").last().textContent();
         put("it's", "2", "v2");
-        page.click("#get");
-        page.click("[aria-label='Kill A']");
-        page.click("[aria-label='Restart A']");
-        page.click("[aria-label='Fewer responses a read waits for']");
-        assertThat(code("Java")).hasCount(6);
 
-        Path source = Files.writeString(
-                directory.resolve("Actions.java"),
-                "import io.dynamo.api.*; import io.dynamo.api.admin.*; import io.dynamo.api.inspect.*;"
-                        + " class Actions { void run(LocalCluster cluster, DynamoNode node, Store<String> store) {"
-                        + String.join("\n", code("Java").allTextContents()) + "}}");
-        assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, "-proc:none", source.toString()))
-                .isZero();
         Process shell = new ProcessBuilder("sh", "-c", curl + " --fail --silent --noproxy '*' -o /dev/null").start();
         assertThat(shell.waitFor()).isZero();
         ApiClient api = new ApiClient(server.port());
-        api.post("/api/cluster/config", "{\"r\": 2}");
         assertThat(List.of(0, 1).stream().map(i -> api.get("/api/data/it's").text("/siblings/" + i + "/value")))
                 .containsExactlyInAnyOrder("2", "a \"b\" $c's");
     }

@@ -144,7 +144,7 @@ class TruthfulPageIT extends PageFixture {
             List<Route> held = new ArrayList<>();
             page.route("**/api/data/first", held::add);
             page.fill("#key", "first");
-            page.fill("#value", "1");
+            String example = page.inputValue("#value");
             page.click("#put");
             page.waitForCondition(() -> !held.isEmpty());
             page.fill("#key", "second");
@@ -153,7 +153,7 @@ class TruthfulPageIT extends PageFixture {
 
             held.get(0).resume();
 
-            assertThat(page.locator("#value")).not().hasValue("1"); // the page has handled the response
+            assertThat(page.locator("#value")).not().hasValue(example); // the page has handled the response
             assertThat(page.textContent("#said h2")).contains("will store second");
         }
         assertThat(faults).isEmpty();

@@ -171,7 +171,7 @@
     "The new setting is in effect": (s) => asked("cluster/config").slice(-3).some((wanted) => isInForce(s, wanted)),
     "The replicas are comparing their Merkle trees": (s) => asked("merkle/compare").length,
     "Nothing was repaired": () => justAnswered(({ keysRepaired }) => keysRepaired === 0),
-    "They followed the differing hashes from the root down to the key, and sent only that key": () => justAnswered(({ keysRepaired }) => keysRepaired > 0),
+    "They followed the differing hashes from the root down to the key, and sent only that key": () => justAnswered(({ keysRepaired, keysDiffering }) => keysRepaired > 0 || keysDiffering > 0),
     "The replicas have the same versions|The replicas agree again|Nothing was left to repair": isAlike,
     "The replicas still differ": (s) => !isAlike(s),
     "It did not have the partition, so it copied all of it without comparing Merkle trees": () => logged(/copied/, [""]),

@@ -25,8 +25,13 @@ export class Refused extends Error {
 /** Called for each request that the user has caused, so that the Code tab can list it. */
 let onAction = (_) => {};
 
-async function callApi(method, path, body) {
-  if (method !== "GET") onAction({ method, path, body });
+function callApi(method, path, body, isAction = method !== "GET") {
+  const answer = fetchAnswer(method, path, body);
+  if (isAction) onAction({ method, path, body, answer });
+  return answer;
+}
+
+async function fetchAnswer(method, path, body) {
   let response;
   try {
     response = await fetch(`api/${path}`, { method, body: body === undefined ? undefined : JSON.stringify(body), headers: body === undefined ? {} : { "Content-Type": "application/json" } });
@@ -316,10 +321,11 @@ export class Cluster {
     if (!dots.length) return undefined;
     const one = dots.length === 1 && this.versionsOf(key, dots)[0]?.context;
     if (one) return one;
-    const known = (this.versions.get(key) ?? []).map(({ name }) => name);
+    const spared = this.heads(key).filter(({ dot }) => !dots.includes(dot));
+    const known = (this.versions.get(key) ?? []).filter((version) => !spared.includes(version)).map(({ name }) => name);
     const { context, siblings = [] } = await this.trackOwnRequest(callApi("GET", `data/${path(key)}`)).catch(acceptNotFound);
     if (siblings.every(({ version }) => known.includes(version))) return context;
-    throw new Refused({ title: "The key has changed meanwhile", detail: "Nothing was written: it would have replaced a version that you had not seen." });
+    throw new Refused({ title: "The key has changed meanwhile", detail: "Nothing was written: it would have replaced a version that you had not chosen." });
   }
 
   async put(key, value, dots, via) {
@@ -336,9 +342,8 @@ export class Cluster {
   async unusedKey(key) { return (await callApi("GET", `unused/${path(key)}`)).key; }
 
   get(key, via) {
-    const call = { method: "GET", path: `data/${path(key)}${via ? `?node=${via}` : ""}` };
-    onAction(call); // a user's read is listed in the Code tab, unlike the page's internal reads
-    return this.completeRequest("get", key, this.trackOwnRequest(callApi(call.method, call.path)), via);
+    // A user's read is listed in the Code tab, unlike the page's internal reads.
+    return this.completeRequest("get", key, this.trackOwnRequest(callApi("GET", `data/${path(key)}${via ? `?node=${via}` : ""}`, undefined, true)), via);
   }
 
   /** Combines a request's response and its trace into a story, and emits that story. */

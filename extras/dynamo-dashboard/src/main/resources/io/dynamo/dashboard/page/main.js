@@ -5,7 +5,8 @@ import { Cluster, Refused, and } from "./cluster.js";
 import { createRing } from "./ring.js";
 import { createTrace } from "./trace.js";
 import { drawValues, drawVersions } from "./versions.js";
-import { reconcile } from "./merge.js";
+import { canReplace, createConsole } from "./console.js";
+import { ignoreRepeatedPresses, once } from "./once.js";
 import { outlook, waitingWords } from "./outlook.js";
 import { drawTrees } from "./trees.js";
 import { drawHints } from "./hints.js";
@@ -24,7 +25,6 @@ import { h, isStill, lesson, sentences, whenReleased } from "./draw.js";
 import { millis } from "./requests.js";
 
 const $ = (/** @type {string} */ id) => /** @type {any} */ (document.getElementById(id));
-const EXAMPLES = ["laptop", "mouse", "phone", "screen", "cable", "lamp"];
 let TABS = { versions: "Versions", hints: "Hints", trees: "Trees", gossip: "Gossip", quorum: "Quorum", log: "Log", code: "Code" };
 /** The paper's term and section for each tab. */
 const TERMS = { versions: "Vector clocks, §4.4", hints: "Hinted handoff, §4.6", trees: "Merkle trees, §4.7", gossip: "Gossip, §4.8", quorum: "N, R and W, §4.5", log: "" };
@@ -37,8 +37,9 @@ const tall = matchMedia("(min-height: 940px) and (min-width: 1000px)");
 const cluster = new Cluster();
 // The page's state. `chosen`: the ids (dots) of the versions that the next put replaces. `via`: the node that gets
 // requests, or "" for any. `history`: the inputs of the last drawn version graph. `pair`: the nodes in the Trees tab.
-// `pendingStory`: another client's request whose result is shown without a replay.
-const page = { key: "cart_42", chosen: /** @type {string[]} */ ([]), tab: "versions", panel: "", history: [], gossipRounds: 0, pair: null, via: "", example: 0, playing: Promise.resolve(), opening: /** @type {Promise<any>} */ (Promise.resolve()), lastForeignRequestAt: 0, foreignReplays: 0, pendingStory: null, shownPrimaries: "" };
+// `pendingStory`: another client's request whose result is shown without a replay. `shownStory`: the story in the
+// headline, if any. `lastRepair`: the latest story in which anti-entropy repaired the partition of the open key.
+const page = { key: "cart_42", chosen: /** @type {string[]} */ ([]), tab: "versions", panel: "", history: [], gossipRounds: 0, pair: null, via: "", playing: Promise.resolve(), opening: /** @type {Promise<any>} */ (Promise.resolve()), lastForeignRequestAt: 0, foreignReplays: 0, pendingStory: null, shownStory: null, lastRepair: null, shownPrimaries: "" };
 let player, ring, trace, guide, members;
 
 // --- user actions
@@ -55,11 +56,17 @@ async function attempt(run) {
   }
 }
 
-const openKey = (key) => (page.opening = attempt(async () => {
+function openKey(key) {
+  $("key").value = key;
+  return loadKey(key);
+}
+
+/** Shows a key, but leaves the key field alone, in which the user may be typing. */
+const loadKey = (key) => (page.opening = attempt(async () => {
   ring.stop();
   address.set({ key });
+  if (key !== page.key) page.chosen = [];
   page.key = key;
-  $("key").value = key;
   page.isUnplaced = false;
   await cluster.open(key).catch((e) => { page.isUnplaced = e.problem?.status === 503; throw e; });
   if (page.key !== key) return;
@@ -91,39 +98,7 @@ function showLegend() {
     sign(h("span", { class: "stripes" }), `the ring: ${cluster.partitions} partitions, coloured by node; each dot is a key`)));
 }
 
-/** Writes the given value. Without one, it writes the typed value, and then suggests another example. */
-const put = (given) => attempt(async () => {
-  const value = given ?? $("value").value;
-  await page.opening; // the versions to replace are known only once the key is open
-  const done = await cluster.put(page.key, value, page.chosen, page.via);
-  if (!done.ok) return done;
-  if (done.key === page.key) page.chosen = done.version ? [done.version.dot] : cluster.heads(page.key).map(({ dot }) => dot);
-  page.example++;
-  $("value").value = given ?? JSON.stringify({ item: EXAMPLES[page.example % EXAMPLES.length] });
-  render();
-  return done;
-});
-
-const get = () => attempt(async () => {
-  const done = await cluster.get(page.key, page.via);
-  if (done.ok && done.key === page.key) page.chosen = done.seen.map(({ dot }) => dot);
-  render();
-  return done;
-});
-
-const erase = () => attempt(async () => {
-  await page.opening;
-  const done = await cluster.delete(page.key, page.chosen, page.via);
-  if (done.version && done.key === page.key) page.chosen = [done.version.dot];
-  render();
-  return done;
-});
-
-/** Writes one value that replaces all siblings. */
-function merge(value = reconcile(cluster.heads(page.key))) {
-  page.chosen = cluster.latest(page.key).map(({ dot }) => dot);
-  return put(value);
-}
+const form = createConsole({ cluster, page, attempt, pickKey: (key) => pickKey(key), render });
 
 const kill = (id) => attempt(async () => {
   await cluster.kill(id);
@@ -157,15 +132,24 @@ function describeLoss(id) {
   return cluster.config.n === 1 ? `It was the only replica of ${page.key}.` : `It was one of the ${cluster.config.n} replicas of ${page.key}.`;
 }
 
-const compare = () => attempt(async () => {
-  if ($("compare")) $("compare").disabled = true;
+/** Compares the Merkle trees now. A background comparison may be faster, so any repair in the meantime counts. */
+const compare = () => once(["compare", page.key], () => attempt(async () => {
+  const { key } = page;
+  const didDiffer = differs();
+  const earlier = page.playingStory === page.lastRepair ? null : page.lastRepair;
+  const repair = () => page.lastRepair !== earlier && page.lastRepair;
   say("The replicas are comparing their Merkle trees", lesson("They first wait a few seconds for writes in flight."));
-  const { keysRepaired } = await cluster.exchange(page.key);
-  if (keysRepaired) await until(() => !differs(), 3);
-  else say("Nothing was repaired", ...(differs() ? ["The replicas still differ.", lesson("They can compare their trees only while they can reach each other.")] : ["The replicas have the same versions."]));
+  const { keysRepaired } = await cluster.exchange(key);
+  // The events of a repair may arrive after the response.
+  if (keysRepaired || didDiffer) await until(() => repair() && !differs(), keysRepaired ? 3 : 1);
+  if (key !== page.key) return { keysRepaired };
+  if (repair()) {
+    if (!page.shownStory) replay(repair());
+  } else if (differs()) say(keysRepaired ? "The replicas still differ" : "Nothing was repaired", !keysRepaired && "The replicas still differ.", lesson("They can compare their trees only while they can reach each other."));
+  else say(keysRepaired || didDiffer ? "The replicas agree again" : "Nothing was left to repair", "The replicas have the same versions.");
   render();
-  return { keysRepaired };
-});
+  return { keysRepaired: keysRepaired || (repair()?.count ?? 0) };
+}));
 
 /** Redraws the ring. While a replay is running or expected, the nodes show their old versions until it updates them. */
 const refresh = () => (page.playingStory || cluster.ownRequestCount || cluster.isDelivering ? ring.draw() : ring.sync());
@@ -212,12 +196,13 @@ const heal = () => attempt(async () => {
 function handleClusterEvent(event) {
   if (event.type === "trace" && event.trace.key === page.key) replay(event.trace);
   if (event.type === "foreign" && event.trace.key === page.key) handleForeignRequest(event.trace);
+  if (event.type === "movement" && event.movement.partition === cluster.partitionOf(page.key)) page.lastRepair = event.movement;
   if (event.type === "movement" && concernsOpenKey(event.movement) && !player.isPaused) replay(event.movement);
   if (event.type === "gossip" && (page.tab === "gossip" || cluster.workload.running)) animateGossip();
   if (event.type === "written" && cluster.workload.running) ring.flow(cluster.written);
-  if (event.type === "action") { recordAction(event.call, cluster); scheduleRender(); }
+  if (event.type === "action") { recordAction(event.call, cluster).then(scheduleRender); scheduleRender(); }
   if (event.type === "change") scheduleRender();
-  if (event.type === "reload") openKey(page.key);
+  if (event.type === "reload") loadKey(page.key);
 }
 
 /** Replays the first two of a burst of other clients' requests. For the others, only the result is shown. */
@@ -253,7 +238,7 @@ function scheduleRender() {
 
 /** Shows a story in the sequence diagram, and returns the arguments of `headline` that describe its result. */
 function selectStory(story) {
-  page.lastStory = story;
+  page.lastStory = page.shownStory = story;
   closeMessage();
   trace.show({ ok: true, list: cluster.ids, outcome: {}, ...story });
   return story.summary ? [story.summary.title, story.summary.text, story.summary.values] : movementWords(story);
@@ -299,7 +284,7 @@ function movementWords({ kind, messages, count }) {
 
 /** Shows a headline that has no replay. It also ends the current replay, and shows the legend in its place. */
 function say(title, ...text) {
-  page.playingStory = null;
+  page.playingStory = page.shownStory = null;
   document.body.classList.remove("replaying");
   ring.stop();
   showLegend();
@@ -326,7 +311,7 @@ function render() {
   const history = [page.key, cluster.versions.get(page.key), cluster.details.get(page.key), page.chosen, $("panel").clientWidth];
   const isNew = history.some((part, i) => part !== page.history[i]);
   page.history = history;
-  if (isNew) renderReplacesSelect();
+  if (isNew) form.renderReplaces();
   if (isNew || page.tab !== "versions" || page.panel !== page.tab) renderPanel();
   $("so-far").hidden = page.tab === "log";
   if (tall.matches && page.tab !== "log") drawLog($("so-far"), { cluster, replayLogLine, plain: true });
@@ -401,17 +386,6 @@ function renderWorkload() {
   $("score").replaceChildren(h("span", {}, h("b", {}, count(acknowledged)), " writes accepted"), " ", h("span", {}, h("b", {}, isUnknown ? "?" : count(lost)), isUnknown ? " lost: not checked yet" : " lost"));
 }
 
-/** Whether a put can replace just this version: the page knows its context, or it is the only current one. */
-const canReplace = (version, heads) => !!version.context || (heads.length === 1 && heads[0] === version);
-
-function renderReplacesSelect() {
-  const history = cluster.versions.get(page.key) ?? [];
-  const heads = cluster.latest(page.key);
-  const options = [...(heads.length > 1 ? [{ dots: heads.map(({ dot }) => dot), text: heads.length === 2 ? "both" : "all" }] : []), ...[...history].reverse().filter((version) => canReplace(version, heads)).map(({ dot, name }) => ({ dots: [dot], text: name })), { dots: [], text: "nothing" }];
-  $("after-box").hidden = !history.length;
-  $("after").replaceChildren(...options.map(({ dots, text }) => h("option", { value: dots.join(), selected: dots.join() === page.chosen.join() }, text)));
-}
-
 /** Whether the primary replicas of the key hold different versions of it. */
 const differs = () => cluster.primaries(page.key).filter((id) => !cluster.isUnseen(id)).some((id, _, all) => cluster.compare(page.key, all[0], id).differs);
 
@@ -457,7 +431,8 @@ function drawPanel() {
   page.panel = page.tab;
   const focused = [...panel.querySelectorAll("button, input")].indexOf(document.activeElement);
   const common = { cluster, key: page.key };
-  if (page.tab === "versions") drawVersions(panel, { ...common, chosen: page.chosen, choose: (dots) => { page.chosen = dots; render(); }, merge, canReplace });
+  const siblings = cluster.latest(page.key);
+  if (page.tab === "versions") drawVersions(panel, { ...common, chosen: page.chosen, choose: (dots) => { page.chosen = dots; render(); }, merge: (value) => form.merge(value, siblings), canReplace });
   if (page.tab === "tour" && panel.firstChild !== guide.contents) panel.replaceChildren(guide.contents);
   if (page.tab === "hints") drawHints(panel, common);
   if (page.tab === "trees") drawTrees(panel, { ...common, pair: page.pair, choose: (pair) => { page.pair = pair; render(); }, compare });
@@ -500,7 +475,7 @@ function tick() {
     if (!isUnresponsive) render();
   }
   // A key that was opened while no node was running has no preference list yet.
-  if (page.isUnplaced && cluster.ids.some((id) => cluster.isUp(id) && !cluster.isLeaving(id))) openKey(page.key);
+  if (page.isUnplaced && cluster.ids.some((id) => cluster.isUp(id) && !cluster.isLeaving(id))) loadKey(page.key);
   if (!isUnresponsive && !document.hidden) compareAll();
   if (!isUnresponsive && !document.hidden && (page.tab === "hints" || page.tab === "gossip")) renderPanel();
 }
@@ -531,12 +506,12 @@ const ui = {
     render();
   },
   via(id) { page.via = id; ring.enter(id); },
-  put: (value) => put(value),
-  get,
+  put: form.put,
+  get: form.get,
   configure,
   work,
   slow: (id, from, delayMillis) => attempt(() => cluster.change("POST", "network", { from, to: id, delayMillis })),
-  merge,
+  merge: form.merge,
   attempt,
   /** Whether the user has left the running step of a tour. If so, `until` returns at once. */
   isAbandoned: false,
@@ -591,12 +566,10 @@ function showStore() {
   document.title = `${store} · Dynamo`;
   $("place").replaceChildren(h("a", { href: "../../" }, "Cluster"), " / ", h("b", {}, store));
   $("place").hidden = false;
-  $("key").maxLength = 1024;
 }
 
 async function start() {
   const [isFirstVisit, tab] = [!location.hash, address.get("tab")];
-  $("value").value ||= JSON.stringify({ item: EXAMPLES[0] });
   try {
     await cluster.connect();
   } catch (e) {
@@ -620,13 +593,8 @@ async function start() {
   }
   cluster.on(handleClusterEvent);
   tall.onchange = render;
-  $("console").onsubmit = async (event) => { event.preventDefault(); if ($("key").value !== page.key) await pickKey($("key").value); await (cluster.isDemo ? put() : get()); };
-  $("key").onchange = (event) => { if (event.target.value.trim()) pickKey(event.target.value.trim()); };
-  $("after").onchange = (event) => { page.chosen = event.target.value.split(",").filter(Boolean); render(); };
-  // On a narrow screen, the result of a request is below the ring.
-  $("console").onclick = ({ target }) => { if (target.closest("button")) $("said").scrollIntoView({ block: "nearest" }); };
-  $("get").onclick = get;
-  $("delete").onclick = erase;
+  ignoreRepeatedPresses();
+  form.listen();
   $("heal").onclick = heal;
   $("writing").onchange = () => work($("writing").checked, false);
   $("chaos").onchange = () => work(true, $("chaos").checked);
@@ -635,7 +603,7 @@ async function start() {
   const usualKey = cluster.isDemo ? page.key : cluster.keys.keys().next().value ?? "any-key";
   if (!cluster.isDemo) showStore();
   // A key that was typed while the page was loading overrides the key of the URL and of a tour.
-  if ($("key").value.trim()) address.set({ key: $("key").value.trim(), step: "" });
+  if ($("key").value) address.set({ key: $("key").value, step: "" });
   await followAddress(usualKey);
   address.onChange(() => followAddress(usualKey));
   setInterval(tick, 1000);

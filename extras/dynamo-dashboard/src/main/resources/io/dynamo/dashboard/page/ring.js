@@ -32,7 +32,7 @@ export function createRing(root, cluster, act, player, regions) {
   new ResizeObserver(() => draw()).observe(root);
 
   function draw() {
-    view.size = geometry(root, cluster.ids, regions?.turn);
+    view.size = geometry(root, seating(cluster), regions?.turn);
     root.style.setProperty("--middle", `${view.size.middle[0]}px ${view.size.middle[1]}px`);
     root.classList.toggle("small", view.size.radius < 200);
     if (regions) layers.map.replaceChildren(regions.draw(view.size));
@@ -340,6 +340,13 @@ export function createRing(root, cluster, act, player, regions) {
 }
 
 const chipLabels = (versions) => (versions.length > CHIPS_MAX ? [`${versions.length} versions`] : versions.map(({ name }) => name));
+
+/** Returns the nodes in clockwise order: by id, unless that would interleave the sides of a network partition. */
+function seating({ ids, sides }) {
+  const sideOf = (id) => sides.find((side) => side.includes(id));
+  const borders = ids.filter((id, i) => sideOf(id) !== sideOf(ids.at(i - 1))).length;
+  return borders > sides.length ? sides.flat() : ids;
+}
 
 /** Returns the layout: the ring's centre and radius, a node's radius (`disc`), and each node's position (`at`). */
 function geometry(root, ids, turn = (id) => ids.indexOf(id) / ids.length) {
