@@ -1,5 +1,8 @@
 package io.dynamo.spring;
 
+import org.springframework.web.context.request.RequestContextHolder;
+import org.springframework.web.context.request.RequestAttributes;
+import java.util.Optional;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -72,6 +75,11 @@ final class BackChannelLogout implements OidcSessionRegistry {
                 repository.get().deleteById(session.getSessionId());
             }
         }
+        // Those requests report success even if they find no session, as with a logout URI of the application's own.
+        Runnable endKnown = () -> known.forEach(session -> repository.get().deleteById(session.getSessionId()));
+        Optional.ofNullable(RequestContextHolder.getRequestAttributes())
+                .ifPresent(request -> request.registerDestructionCallback(
+                        BackChannelLogout.class.getName(), endKnown, RequestAttributes.SCOPE_REQUEST));
         return known;
     }
 

@@ -55,7 +55,11 @@ final class DynamoSessionFilter extends SessionRepositoryFilter<DynamoSession> {
                 HttpServletRequest spring = (HttpServletRequest) springRequest;
                 Consumer<String> sendId = id -> resolver.setSessionId(spring, response, id);
                 Response ours = new Response((HttpServletResponse) springResponse, exchange, sendId);
-                chain.doFilter(new Request(spring, ours, exchange, sendId), ours);
+                try {
+                    chain.doFilter(new Request(spring, ours, exchange, sendId), ours);
+                } finally {
+                    exchange.touch();
+                }
             });
         } finally {
             exchange.endDispatch();

@@ -145,6 +145,14 @@ final class ServletSession implements HttpSession {
     }
 
     @Override
+    public Accessor getAccessor() {
+        return action -> {
+            change(current(), DynamoSession::touch);
+            action.accept(this);
+        };
+    }
+
+    @Override
     public ServletContext getServletContext() {
         return listeners.servletContext();
     }

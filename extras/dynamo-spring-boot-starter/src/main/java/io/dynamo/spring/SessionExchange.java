@@ -75,6 +75,7 @@ final class SessionExchange {
             @Override
             public void onComplete(AsyncEvent event) {
                 isAsync = false;
+                touch();
                 save();
             }
 
@@ -105,6 +106,14 @@ final class SessionExchange {
     void saveIfLate() {
         if (isResponding && !isAsync) {
             save();
+        }
+    }
+
+    /** Restarts the session's idle time, which counts from the end of a request. */
+    void touch() {
+        Attached current = attached;
+        if (current != null) {
+            current.stored.touch();
         }
     }
 

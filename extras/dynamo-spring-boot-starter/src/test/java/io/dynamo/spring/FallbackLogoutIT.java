@@ -106,7 +106,7 @@ class FallbackLogoutIT {
     @ValueSource(strings = {"cross-site", "same-site", "none"})
     void logout_fromElsewhere_fails(String site) {
         isolate();
-        assertFailed(alice.post(port, "/logout", logoutForm, SITE, site));
+        assertFailed(postWithoutBody("/logout", SITE, site));
         assertStillLoggedIn();
     }
 
@@ -114,8 +114,8 @@ class FallbackLogoutIT {
     void otherRequests_fail_ratherThanCountAsAuthenticatedOrAnonymous() {
         isolate();
         assertFailed(alice.get(port, "/me"));
-        assertFailed(alice.post(port, "/logout", logoutForm));
-        assertFailed(alice.post(port, "/logout/other", logoutForm, SITE, "same-origin"));
+        assertFailed(postWithoutBody("/logout"));
+        assertFailed(postWithoutBody("/logout/other", SITE, "same-origin"));
         assertStillLoggedIn();
     }
 
@@ -136,6 +136,11 @@ class FallbackLogoutIT {
 
         assertThat(target(alice.post(port, "/logout", logoutForm, SITE, "same-origin")))
                 .endsWith("/login?logout");
+    }
+
+    /** After an error, Tomcat closes the connection. A body that it has not read would reset that before the response. */
+    private HttpResponse<String> postWithoutBody(String path, String... headers) {
+        return alice.post(port, path + "?" + logoutForm, "", headers);
     }
 
     private static void assertFailed(HttpResponse<String> response) {

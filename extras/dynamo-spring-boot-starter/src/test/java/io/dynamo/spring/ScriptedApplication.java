@@ -251,6 +251,8 @@ class ScriptedApplication {
                 case "kept-get" ->
                     seen.add(String.valueOf(RecordingListener.LATEST.get().getAttribute("a")));
                 case "kept-invalidate" -> RecordingListener.LATEST.get().invalidate();
+                case "seconds" -> request.getSession().setMaxInactiveInterval(Integer.parseInt(value));
+                case "kept-access" -> RecordingListener.LATEST.get().getAccessor().access(kept -> kept.removeAttribute("a"));
                 case "settle" -> ((CompletableFuture<?>) request.getAttribute(DISPATCHED)).join();
                 case "intrude" -> request.setAttribute(INTRUDED, request);
                 case "meet" -> meetOtherRequest();

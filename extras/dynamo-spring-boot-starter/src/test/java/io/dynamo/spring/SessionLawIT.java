@@ -129,12 +129,22 @@ class SessionLawIT {
                 "/text?steps=forget,set:a:1 /login?password=secret&username=al /logout /text?steps=events",
                 // A session that the application keeps after its request
                 "/text?steps=set:a:1 /text?steps=set:a:2 /text?steps=kept-get,kept-set",
+                "/text?steps=set:a:1 /text?steps=kept-access",
                 "/text?steps=set:a:1 /text?steps=renew /text?steps=forget,kept-invalidate,events,try:kept-get",
             })
     void history_looksAsWithTomcatsSessions(String requests) {
         List<String> history = List.of(requests.split(" "));
 
         assertThat(play(history, dynamo)).isEqualTo(play(history, tomcat)).noneMatch(seen -> seen.contains("-> 500"));
+    }
+
+    @Test
+    void idleTime_countsFromTheEndOfARequest() {
+        Visitor visitor = new Visitor();
+
+        send(visitor, dynamo.get(0), "/text?steps=set:a:1,seconds::3,work::11000"); // takes 3.3 s
+
+        assertThat(send(visitor, dynamo.get(1), "/text?steps=get:a")).endsWith("[[1]]");
     }
 
     /** The second request overlaps the first. The manual lists this. */
