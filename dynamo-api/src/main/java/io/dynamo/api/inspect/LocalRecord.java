@@ -59,19 +59,27 @@ public record LocalRecord(
      * @param value the encoded value; empty for a tombstone, or if it is withheld
      * @param withheldBytes the size of a value that was withheld from a remote dashboard, because it is too large or
      *     was not requested; always empty in the node's own process
+     * @param expiresAt when reads stop returning the value; empty for never. A tombstone has it only if it stands for
+     *     an expired value
+     * @param isOverruled whether a concurrent version wins in a last-write-wins store, so that reads omit this one
      */
     public record LocalVersion(
-            ClockEntry writtenBy, Instant writtenAt, Optional<byte[]> value, Optional<Integer> withheldBytes) {
+            ClockEntry writtenBy,
+            Instant writtenAt,
+            Optional<byte[]> value,
+            Optional<Integer> withheldBytes,
+            Optional<Instant> expiresAt,
+            boolean isOverruled) {
 
         /**
-         * Creates a version whose value is not withheld.
+         * Creates a version that is not withheld or overruled, and never expires.
          *
          * @param writtenBy the write that created it
          * @param writtenAt when it was written
          * @param value the encoded value; empty for a tombstone
          */
         public LocalVersion(ClockEntry writtenBy, Instant writtenAt, Optional<byte[]> value) {
-            this(writtenBy, writtenAt, value, Optional.empty());
+            this(writtenBy, writtenAt, value, Optional.empty(), Optional.empty(), false);
         }
     }
 }

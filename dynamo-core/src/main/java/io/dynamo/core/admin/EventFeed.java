@@ -43,7 +43,7 @@ final class EventFeed {
     private final AtomicInteger waitingBytes = new AtomicInteger();
     private final AtomicLong droppedEvents = new AtomicLong();
 
-    /** The keys whose latest {@code RecordChanged} event was dropped. */
+    /** The keys whose latest change has not been reported. */
     private final Set<String> outdated = new ConcurrentSkipListSet<>();
 
     private List<String> watched = List.of();
@@ -51,6 +51,7 @@ final class EventFeed {
     // The number of the batch sent last; 0 before the first fetch.
     private long batchNumber;
     private long fetchedNanos;
+    private long storeGeneration;
 
     EventFeed(NodeCore core, String store, boolean withValues) {
         this.core = core;
@@ -141,6 +142,12 @@ final class EventFeed {
 
     /** Sets the watched keys. Outdated keys are watched again, because that emits their current record. */
     private void updateWatchedKeys(List<String> keys) {
+        long generation = core.stores().generation(store);
+        if (generation != storeGeneration) {
+            // Dropping a store deletes its records without an event for each.
+            storeGeneration = generation;
+            outdated.addAll(watched);
+        }
         watched.stream().filter(key -> !keys.contains(key)).forEach(key -> subscription.unwatch(store, key));
         keys.stream()
                 .filter(key -> outdated.remove(key) || !watched.contains(key))

@@ -1,14 +1,17 @@
 package io.dynamo.core.replica;
 
+import io.dynamo.api.admin.StoreMode;
 import io.dynamo.api.inspect.LocalRecord;
 import io.dynamo.api.inspect.LocalRecord.ClockEntry;
 import io.dynamo.api.inspect.LocalRecord.LocalVersion;
 import io.dynamo.api.inspect.NodeEvent.RecordChanged;
+import io.dynamo.core.datadir.StoreDefinitions;
 import io.dynamo.core.events.EventSink;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.Actor;
 import io.dynamo.core.versioning.Dot;
 import io.dynamo.core.versioning.HybridClock;
+import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -22,11 +25,13 @@ import java.util.function.Function;
 public final class RecordEvents {
 
     private final EventSink sink;
+    private final StoreDefinitions stores;
     // Maps an actor to the id of the member that created it.
     private final Function<Actor, String> members;
 
-    RecordEvents(EventSink sink, Function<Actor, String> members) {
+    RecordEvents(EventSink sink, StoreDefinitions stores, Function<Actor, String> members) {
         this.sink = sink;
+        this.stores = stores;
         this.members = members;
     }
 
@@ -52,19 +57,40 @@ public final class RecordEvents {
         List<ClockEntry> detached = new ArrayList<>();
         set.context().vector().forEach(dot -> clock.add(entry(dot)));
         set.context().detached().forEach(dot -> detached.add(entry(dot)));
-        List<LocalVersion> versions = set.versions().stream()
-                .map(version -> new LocalVersion(
-                        entry(version.dot()),
-                        Instant.ofEpochMilli(HybridClock.millis(version.timestamp())),
-                        Optional.ofNullable(version.value()).map(byte[]::clone)))
-                .toList();
         return new LocalRecord(
                 key.store(),
                 keyText(key),
-                versions,
+                localVersions(set, stores.of(key.store()).mode() == StoreMode.LWW),
                 clock,
                 detached,
                 record.hint().targets());
+    }
+
+    private List<LocalVersion> localVersions(VersionSet set, boolean isLastWriteOnly) {
+        List<Version> visible = (isLastWriteOnly ? set.lastWriteOnly() : set).versions();
+        long[] endMillis = set.dropMillis(isLastWriteOnly);
+        List<LocalVersion> versions = new ArrayList<>();
+        for (Version version : set.versions()) {
+            versions.add(new LocalVersion(
+                    entry(version.dot()),
+                    Instant.ofEpochMilli(HybridClock.millis(version.timestamp())),
+                    Optional.ofNullable(version.value()).map(byte[]::clone),
+                    /* withheldBytes= */ Optional.empty(),
+                    expiry(version, endMillis[versions.size()]),
+                    /* isOverruled= */ !visible.contains(version)));
+        }
+        return versions;
+    }
+
+    private static Optional<Instant> expiry(Version version, long endMillis) {
+        if (version.isExpiryTombstone()) {
+            // An inherited expiry is not stored, and the time of the write is the only known bound.
+            return Optional.of(
+                    Instant.ofEpochMilli(Math.max(version.expiresAtMillis(), HybridClock.millis(version.timestamp()))));
+        }
+        return version.isTombstone() || endMillis == Long.MAX_VALUE
+                ? Optional.empty()
+                : Optional.of(Instant.ofEpochMilli(endMillis));
     }
 
     private ClockEntry entry(Dot dot) {

@@ -358,7 +358,7 @@ public final class VersionSet {
      * Returns when each version can be dropped (replaced by a tombstone); 0 for a tombstone. In a last-write-wins store,
      * that is once both the winner and the version itself have expired.
      */
-    private long[] dropMillis(boolean isLastWriteOnly) {
+    public long[] dropMillis(boolean isLastWriteOnly) {
         if (!isLastWriteOnly) {
             return endsOf(versions(), distinctWrites());
         }

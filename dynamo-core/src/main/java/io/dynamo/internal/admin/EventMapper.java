@@ -163,7 +163,9 @@ public final class EventMapper {
         for (LocalVersion version : record.versions()) {
             Event.Version.Builder added = out.addVersionsBuilder()
                     .setWrittenBy(toDot(version.writtenBy()))
-                    .setWrittenMillis(version.writtenAt().toEpochMilli());
+                    .setWrittenMillis(version.writtenAt().toEpochMilli())
+                    .setOverruled(version.isOverruled());
+            version.expiresAt().map(Instant::toEpochMilli).ifPresent(added::setExpiresMillis);
             version.value().map(UnsafeByteOperations::unsafeWrap).ifPresent(added::setValue);
             version.withheldBytes().ifPresent(added::setWithheldBytes);
         }
@@ -184,7 +186,12 @@ public final class EventMapper {
         Optional<byte[]> value = in.hasValue() ? Optional.of(in.getValue().toByteArray()) : Optional.empty();
         Optional<Integer> withheld = in.hasWithheldBytes() ? Optional.of(in.getWithheldBytes()) : Optional.empty();
         return new LocalVersion(
-                toEntry(in.getWrittenBy()), Instant.ofEpochMilli(in.getWrittenMillis()), value, withheld);
+                toEntry(in.getWrittenBy()),
+                Instant.ofEpochMilli(in.getWrittenMillis()),
+                value,
+                withheld,
+                in.hasExpiresMillis() ? Optional.of(Instant.ofEpochMilli(in.getExpiresMillis())) : Optional.empty(),
+                in.getOverruled());
     }
 
     /** Converts a vector clock entry, which protobuf calls a dot: a writer (node and actor) and its counter. */

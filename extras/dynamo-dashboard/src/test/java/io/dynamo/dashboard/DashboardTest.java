@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -250,7 +251,8 @@ class DashboardTest {
 
     private static JsonNode json(String path) throws IOException {
         String answer = get(path);
-        return Json.value(answer.substring(answer.indexOf("\r\n\r\n")));
+        return Objects.requireNonNull(
+                Json.read(answer.substring(answer.indexOf("\r\n\r\n")).getBytes(StandardCharsets.UTF_8)));
     }
 
     private static String get(String path) throws IOException {

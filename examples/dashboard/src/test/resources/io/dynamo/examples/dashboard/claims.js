@@ -81,7 +81,7 @@
   /** What the others believe of a node, and it of them. */
   const beliefsAbout = (s, id) => s.all.filter((other) => other !== id).flatMap((other) => [s.node(id).beliefs[other]?.state, s.node(other).beliefs[id]?.state]);
   const isInForce = (s, wanted) => Object.entries(wanted).every(([name, value]) => s[name] === value);
-  const text = (s, name) => JSON.stringify(s.versions.find((version) => version.name === name).value ?? "");
+  const text = (s, name) => s.versions.find((version) => version.name === name).text ?? "";
   const additions = (value) => ["pen", "mug"].filter((thing) => value.includes(thing));
   const latest = (s) => s.versions.filter(({ name }) => s.live(s.heads).includes(name)).reduce((a, b) => (b.at >= a.at ? b : a)).name;
   const dropped = (s) => additions(s.live(s.heads).map((name) => text(s, name)).join()).filter((thing) => !text(s, latest(s)).includes(thing));
@@ -150,7 +150,7 @@
     "This is slow motion: the request took {n} ms": (s, millis) => traced((trace) => took(trace, millis)),
     "The read found {versions}(?:, which are concurrent|: the key is deleted)?": (s, names) => read((found) => same(found, names)),
     "The read found {versions}, and missed {versions}": (s, names, missed) => read((found) => same(found, names) && !missed.some((name) => found.includes(name))),
-    "Value {versions} {key}": (s, [name], value) => read((_, { siblings }) => siblings.some((one) => one.version === name && JSON.stringify(one.value) === value)),
+    "Value {versions} {key}": (s, [name], value) => read((_, { siblings }) => siblings.some((one) => one.version === name && one.text === value)),
     "An earlier {key}, at [\\d:]+": (s, kind) => traced(({ operation }) => operation === kind),
     "{nodes} responded(?:, .+ fallback nodes?)?": (s, ids) => traced((trace) => trace.operation === "get" && replied(trace, ids)),
     "Read repair updates {nodes}": (s, ids) => read((_, { repaired }) => same(ids, repaired)),
@@ -380,7 +380,7 @@
     "This happened {n} times": (s, n) => traced(({ messages }) => messages.filter(({ lost }) => lost).length >= n),
     "The page does not know {n} of its versions": (s, n) => traced(({ messages }) => messages.some(({ versions }) => versions.length >= n)),
     "Carries {versions} {key}": (s, [name], value) =>
-      answered(({ versions }) => versions.some((one) => one.name === name && ("value" in one ? JSON.stringify(one.value) : "a tombstone") === value)),
+      answered(({ versions }) => versions.some((one) => one.name === name && ("value" in one ? one.text : "a tombstone") === value)),
 
     // The log.
     "Log: {key}": (s, line) => events.some((event) => event.text === line),

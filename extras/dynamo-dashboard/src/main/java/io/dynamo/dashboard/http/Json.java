@@ -1,13 +1,12 @@
 package io.dynamo.dashboard.http;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Writes responses and events as JSON, and parses request bodies. */
+/** Writes responses and events as JSON, and parses request bodies. Stored values use {@link JsonText}. */
 public final class Json {
 
     private static final JsonMapper MAPPER = JsonMapper.builder()
@@ -33,16 +32,5 @@ public final class Json {
         } catch (JacksonException e) {
             return null;
         }
-    }
-
-    /** Parses a text as JSON; any other text becomes a JSON string. */
-    public static JsonNode value(String text) {
-        JsonNode read = read(text.getBytes(StandardCharsets.UTF_8));
-        return read == null ? MAPPER.getNodeFactory().stringNode(text) : read;
-    }
-
-    /** Returns the JSON text of {@link #value}, on one line. */
-    public static String normalized(String text) {
-        return value(text).toString();
     }
 }

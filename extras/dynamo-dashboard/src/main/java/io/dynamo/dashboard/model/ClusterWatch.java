@@ -99,6 +99,11 @@ public final class ClusterWatch implements AutoCloseable {
         var unused = timer.scheduleWithFixedDelay(this::poll, PERIOD_MILLIS, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
     }
 
+    /** Runs a task as often as the state is polled, until this watch is closed. */
+    public void repeat(Runnable task) {
+        var unused = timer.scheduleWithFixedDelay(task, PERIOD_MILLIS, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
     /** Sets the listener that is called after partitions have moved to new owners. */
     public void whenMoved(Runnable listener) {
         moveListener = listener;

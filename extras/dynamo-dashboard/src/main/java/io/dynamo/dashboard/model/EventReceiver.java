@@ -91,7 +91,8 @@ public final class EventReceiver implements Consumer<NodeEvent> {
     private void onRecordChanged(NodeEvent.RecordChanged changed) {
         if (store.equals(changed.record().store())
                 && keys.isWatched(changed.record().key())) {
-            keys.recordCopy(changed.node(), changed.record());
+            keys.recordCopy(
+                    changed.node(), changed.record(), id -> backend.node(id).isPresent());
         }
     }
 

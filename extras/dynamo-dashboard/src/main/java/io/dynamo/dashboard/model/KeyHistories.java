@@ -4,7 +4,7 @@ import io.dynamo.api.Context;
 import io.dynamo.api.inspect.LocalRecord;
 import io.dynamo.api.inspect.NodeInspector.PlacedKey;
 import io.dynamo.dashboard.backend.WatchedKeys;
-import io.dynamo.dashboard.http.Json;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -12,13 +12,19 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps a {@link KeyHistory} for each watched key, which is a key whose changes the nodes report. Thread-safe. */
+/**
+ * Keeps a {@link KeyHistory} for each watched key, which is a key whose changes the nodes report. Thread-safe.
+ *
+ * <p>Only the demo keeps old values. For a real cluster, a value is discarded as soon as no read can return it, and
+ * events carry no values, because the {@link Journal} replays them to any client.
+ */
 public final class KeyHistories {
 
     /**
@@ -36,12 +42,17 @@ public final class KeyHistories {
 
     private final Journal journal;
     private final int keysMax;
+    private final boolean keepsOldValues;
+    private final InstantSource clock;
     private final Function<byte[], String> valueToText;
     private final Map<String, KeyHistory> keys = new LinkedHashMap<>();
     private final Map<String, Long> charsByKey = new HashMap<>();
 
     /** Keeps at most {@code keysMax} histories, which is the number of keys that the nodes can watch. */
-    public KeyHistories(Journal journal, Function<byte[], String> text, int keysMax) {
+    public KeyHistories(
+            Journal journal, Function<byte[], String> text, int keysMax, boolean keepsOldValues, InstantSource clock) {
+        this.keepsOldValues = keepsOldValues;
+        this.clock = clock;
         this.keysMax = keysMax;
         this.journal = journal;
         this.valueToText = text;
@@ -52,11 +63,42 @@ public final class KeyHistories {
     }
 
     /** Records what a node stores for a key, and publishes the change. */
-    synchronized void recordCopy(String node, LocalRecord record) {
+    synchronized void recordCopy(String node, LocalRecord record, Predicate<String> isReachable) {
         KeyHistory history = historyOf(record.key());
-        List<Version> changed = history.recordCopy(node, record);
-        keepWithinLimit(record.key());
-        journal.append("key", new View(record.key(), changed, history.heads(), history.holdings()));
+        if (!keepsOldValues) {
+            history.forgetIfVanished(node, record, isReachable);
+        }
+        List<Version> changed = new ArrayList<>(history.recordCopy(node, record));
+        if (!keepsOldValues) {
+            changed.addAll(history.restoreValues(record, clock.millis()));
+        }
+        publish(record.key(), changed);
+    }
+
+    /** Publishes a change of a key, after discarding the values that it has made unreadable. */
+    private void publish(String key, List<Version> changed) {
+        KeyHistory history = historyOf(key);
+        Map<String, Version> latest = new LinkedHashMap<>();
+        Stream.concat(changed.stream(), discardUnreadableValues(history).stream())
+                .forEach(version -> latest.put(version.id(), keepsOldValues ? version : version.withoutText()));
+        keepWithinLimit(key);
+        journal.append("key", new View(key, List.copyOf(latest.values()), history.heads(), history.holdings()));
+    }
+
+    private List<Version> discardUnreadableValues(KeyHistory history) {
+        return keepsOldValues ? List.of() : history.discardUnreadableValues(clock.millis());
+    }
+
+    /** Discards the values that have expired, and publishes that. Nodes emit no event at the moment of expiry. */
+    public synchronized void discardExpiredValues() {
+        watchedKeys().forEach(this::discardExpiredValues);
+    }
+
+    private void discardExpiredValues(String key) {
+        List<Version> expired = keys.containsKey(key) ? discardUnreadableValues(historyOf(key)) : List.of();
+        if (!expired.isEmpty()) {
+            publish(key, expired);
+        }
     }
 
     /**
@@ -77,7 +119,7 @@ public final class KeyHistories {
     private synchronized void forgetFormerPrimaries(String key, PlacedKey place) {
         KeyHistory history = historyOf(key);
         if (history.forgetFormerPrimaries(place.preferenceList().subList(0, place.n()))) {
-            journal.append("key", new View(key, /* versions= */ List.of(), history.heads(), history.holdings()));
+            publish(key, List.of());
         }
     }
 
@@ -91,7 +133,7 @@ public final class KeyHistories {
         CompletableFuture<Version> version =
                 history.recordWrite(coordinator, value, requestContext.toToken(), responseContext.toToken());
         if (version.isDone()) {
-            journal.append("key", new View(key, List.of(version.join()), history.heads(), history.holdings()));
+            publish(key, List.of(version.join()));
         }
         return version;
     }
@@ -103,9 +145,8 @@ public final class KeyHistories {
         // A read returns only values. Match each to the newest version with that value, preferring a current version.
         List<Version> found = new ArrayList<>();
         for (String sibling : siblings) {
-            String value = Json.normalized(sibling);
             history.versions().stream()
-                    .filter(version -> Objects.equals(version.value(), value) && !found.contains(version))
+                    .filter(version -> sibling.equals(version.text()) && !found.contains(version))
                     .reduce((older, newer) -> heads.contains(older.id()) && !heads.contains(newer.id()) ? older : newer)
                     .ifPresent(found::add);
         }
@@ -128,6 +169,7 @@ public final class KeyHistories {
 
     /** Returns the history of a key; empty if no version is known. */
     public synchronized Optional<View> view(String key) {
+        discardExpiredValues(key);
         return Optional.ofNullable(keys.get(key))
                 .filter(history -> !history.versions().isEmpty())
                 .map(history -> new View(key, history.versions(), history.heads(), history.holdings()));

@@ -1,11 +1,14 @@
 package io.dynamo.dashboard.model;
 
+import io.dynamo.api.Context;
 import io.dynamo.api.inspect.LocalRecord;
 import io.dynamo.api.inspect.LocalRecord.ClockEntry;
 import io.dynamo.api.inspect.LocalRecord.LocalVersion;
 import io.dynamo.dashboard.backend.NodeIds;
 import io.dynamo.dashboard.backend.ShownValues;
-import io.dynamo.dashboard.http.Json;
+import io.dynamo.dashboard.model.Version.Absence;
+import io.dynamo.dashboard.model.Version.Content;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -17,6 +20,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>A write through the dashboard carries a context, and the versions that this context covers are its parents. The
  *       write is matched to a reported version by coordinator and value; either of the two may arrive first.
  * </ul>
+ *
+ * <p>A record has one clock for all its siblings. So the clock of a version is known only if some node has stored it
+ * without siblings, or if it was written through the dashboard.
  *
  * <p>A version is identified by its <em>dot</em>, {@code actor:counter}. The <em>actor</em> is the id under which a
  * node writes, and changes when the node restarts. A <em>detached</em> dot is a write that a record knows but its clock
@@ -54,11 +61,12 @@ public final class KeyHistory {
      */
     public record Holding(List<String> versions, boolean old, List<String> hintFor) {}
 
-    /** A write through the dashboard, with the context of its response. {@code value} is null for a delete. */
+    /** A write through the dashboard, with the context of its response. {@code value} is null for a delete, and
+     * {@code parents} if the context of its request is unknown. */
     private record Write(
             String coordinator,
             @Nullable String value,
-            List<String> parents,
+            @Nullable List<String> parents,
             String context,
             CompletableFuture<Version> version) {}
 
@@ -85,25 +93,112 @@ public final class KeyHistory {
                 oldDots.stream().filter(dot -> !dots(record).contains(dot)).toList();
         List<Version> changed = new ArrayList<>();
         record.versions().stream()
-                .filter(version -> !oldDots.contains(dot(version.writtenBy())))
                 .sorted(Comparator.comparing(LocalVersion::writtenAt))
                 .forEach(version -> {
+                    String dot = dot(version.writtenBy());
+                    Version known = versions.get(dot);
+                    boolean isArrival = !oldDots.contains(dot);
+                    if (known == null && !isArrival) {
+                        return; // It was evicted.
+                    }
+                    Version found = known == null ? newVersion(version) : known;
                     // A replica may receive several siblings at once, and then the parents of each are unknown.
-                    boolean isWriter = version.writtenBy().node().equals(node);
-                    boolean areParentsKnown = isWriter || record.versions().size() == 1;
-                    Version known = versions.get(dot(version.writtenBy()));
-                    if (known == null || isWriter) {
-                        Version found = known == null ? newVersion(version, record) : known;
-                        changed.add(add(withParents(found, areParentsKnown ? replaced : List.of(), found.context())));
+                    boolean isAlone = record.versions().size() == 1;
+                    if (isArrival && (version.writtenBy().node().equals(node) || (known == null && isAlone))) {
+                        found = withParents(found, replaced, found.context());
+                    }
+                    if (isAlone && !found.ancestry().isComplete()) {
+                        found = found.withCompleteAncestry(otherWrites(record, found.dot()));
+                    }
+                    if (!found.equals(known)) {
+                        changed.add(add(found));
                     }
                 });
         return changed;
     }
 
+    /** Restores the values that are readable again, such as one whose expiry a sibling has extended. */
+    List<Version> restoreValues(LocalRecord record, long nowMillis) {
+        List<String> heads = heads();
+        List<Version> changed = new ArrayList<>();
+        for (LocalVersion reported : record.versions()) {
+            Version known = versions.get(dot(reported.writtenBy()));
+            if (known != null && known.text() == null && heads.contains(known.id())) {
+                update(known, currentContent(known.withContent(content(reported)), nowMillis), changed);
+            }
+        }
+        return changed;
+    }
+
+    /** Discards the values that no read can return any more, and returns the versions that have changed. */
+    List<Version> discardUnreadableValues(long nowMillis) {
+        List<String> heads = heads();
+        List<Version> changed = new ArrayList<>();
+        for (Version version : versions()) {
+            if (version.text() != null) {
+                update(
+                        version,
+                        heads.contains(version.id())
+                                ? currentContent(version, nowMillis)
+                                : Content.absent(Absence.REPLACED),
+                        changed);
+            }
+        }
+        return changed;
+    }
+
+    private void update(Version version, Content content, List<Version> changed) {
+        if (!content.equals(version.content())) {
+            versions.put(version.id(), version.withContent(content));
+            changed.add(version.withContent(content));
+        }
+    }
+
+    /** Siblings affect each other's expiry, so this trusts the node that has most of the current versions. */
+    private Content currentContent(Version head, long nowMillis) {
+        List<String> heads = heads();
+        LocalVersion stored = records.values().stream()
+                .sorted(Comparator.comparingLong(
+                        record -> -dots(record).stream().filter(heads::contains).count()))
+                .flatMap(record -> record.versions().stream())
+                .filter(version -> dot(version.writtenBy()).equals(head.id()))
+                .findFirst()
+                .orElseThrow();
+        Long expiresAt = stored.expiresAt().map(Instant::toEpochMilli).orElse(null);
+        if (head.text() == null) {
+            return head.content();
+        } else if (stored.isOverruled()) {
+            return Content.absent(Absence.OVERRULED);
+        }
+        return expiresAt != null && expiresAt <= nowMillis
+                ? Content.absent(Absence.EXPIRED)
+                : new Content(head.text(), /* absence= */ null, expiresAt);
+    }
+
+    /**
+     * Forgets all copies if the key has vanished from the last reachable node that had it. It was purged, or its store
+     * dropped, and unreachable nodes cannot report that.
+     */
+    void forgetIfVanished(String node, LocalRecord record, Predicate<String> isReachable) {
+        LocalRecord before = records.get(node);
+        if (record.versions().isEmpty()
+                && before != null
+                && before.hintFor().isEmpty()
+                && records.keySet().stream().allMatch(other -> other.equals(node) || !isReachable.test(other))) {
+            records.clear();
+        }
+    }
+
     /** Strips the values from a record, because {@code versions} already has one copy of each. */
     private static LocalRecord withoutValues(LocalRecord record) {
         List<LocalVersion> bare = record.versions().stream()
-                .map(version -> new LocalVersion(version.writtenBy(), version.writtenAt(), Optional.empty()))
+                .map(version -> new LocalVersion(
+                        version.writtenBy(),
+                        version.writtenAt(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        version.expiresAt(),
+                        version.isOverruled()))
                 .toList();
         return new LocalRecord(record.store(), record.key(), bare, record.clock(), record.detached(), record.hintFor());
     }
@@ -111,8 +206,9 @@ public final class KeyHistory {
     /** Estimates the memory of the versions and contexts, in characters. */
     long estimatedChars() {
         return versions.values().stream()
-                        .mapToLong(version -> ITEM_CHARS * (1L + version.seen().size())
-                                + Objects.toString(version.value(), "").length())
+                        .mapToLong(version ->
+                                ITEM_CHARS * (1L + version.ancestry().seen().size())
+                                        + Objects.toString(version.text(), "").length())
                         .sum()
                 + dotsByContext.keySet().stream()
                         .mapToLong(context -> ITEM_CHARS + (long) context.length())
@@ -125,27 +221,37 @@ public final class KeyHistory {
         dotsByContext.keySet().stream().findFirst().ifPresent(dotsByContext::remove);
     }
 
-    private Version newVersion(LocalVersion version, LocalRecord record) {
+    private Version newVersion(LocalVersion version) {
         Version.Entry dot = toPageEntry(version.writtenBy());
-        // A version without siblings has seen all other writes that its record knows. With siblings, assume none.
-        List<Version.Entry> seen = knownWrites(record)
-                .filter(ignored -> record.versions().size() == 1)
-                .flatMap(writes -> writes.without(dot).stream())
-                .toList();
         return new Version(
                 dot(version.writtenBy()),
                 "v" + ++lastVersionNumber,
-                version.value()
-                        .map(valueToText)
-                        .or(() -> version.withheldBytes().map(ShownValues::size))
-                        .map(Json::normalized)
-                        .orElse(null),
+                content(version),
                 dot.node(),
                 dot,
-                seen,
+                new Version.Ancestry(List.of(), /* isComplete= */ false),
                 /* parents= */ List.of(),
                 version.writtenAt().toEpochMilli(),
                 /* context= */ null);
+    }
+
+    private Content content(LocalVersion version) {
+        Optional<Long> expiresAt = version.expiresAt().map(Instant::toEpochMilli);
+        return version.value()
+                .map(valueToText)
+                .or(() -> version.withheldBytes().map(ShownValues::size))
+                .map(text -> new Content(text, /* absence= */ null, expiresAt.orElse(null)))
+                .orElseGet(() -> Content.absent(
+                        version.isOverruled()
+                                ? Absence.OVERRULED
+                                : expiresAt.isPresent() ? Absence.EXPIRED : Absence.DELETED));
+    }
+
+    /** Returns the writes that a record knows besides one. Its only version has seen them all. */
+    private List<Version.Entry> otherWrites(LocalRecord record, Version.Entry own) {
+        return knownWrites(record)
+                .flatMap(writes -> writes.without(own).stream())
+                .toList();
     }
 
     /** Returns the writes that a record knows, whether it still has their versions or not. */
@@ -185,8 +291,8 @@ public final class KeyHistory {
             String coordinator, @Nullable String value, String requestContext, String responseContext) {
         Write write = new Write(
                 NodeIds.format(coordinator),
-                value == null ? null : Json.normalized(value),
-                dotsByContext.getOrDefault(requestContext, List.of()),
+                value,
+                requestContext.equals(Context.none().toToken()) ? List.of() : dotsByContext.get(requestContext),
                 responseContext,
                 new CompletableFuture<>());
         unmatchedWrites.removeIf(known -> known.version().isDone());
@@ -203,12 +309,17 @@ public final class KeyHistory {
     private static boolean isVersionOf(Write write, Version version) {
         return version.context() == null
                 && (version.coordinator().isEmpty() || write.coordinator().equals(version.coordinator()))
-                && Objects.equals(write.value(), version.value());
+                && Objects.equals(write.value(), version.text());
     }
 
     private Version linkWriteToVersion(Write write, Version version) {
         unmatchedWrites.remove(write);
-        Version known = withParents(version.withCoordinator(write.coordinator()), write.parents(), write.context());
+        List<String> parents = Objects.requireNonNullElse(write.parents(), List.of());
+        Version known = withParents(version.withCoordinator(write.coordinator()), parents, write.context());
+        if (write.parents() != null
+                && parents.stream().map(versions::get).allMatch(parent -> parent != null && parent.seen() != null)) {
+            known = known.withCompleteAncestry(List.of());
+        }
         versions.put(version.id(), known);
         rememberContext(write.context(), List.of(version.id()));
         write.version().complete(known);

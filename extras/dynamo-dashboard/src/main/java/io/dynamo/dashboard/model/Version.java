@@ -3,6 +3,7 @@ package io.dynamo.dashboard.model;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonRawValue;
+import io.dynamo.dashboard.http.JsonText;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
@@ -16,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id the dot as text, {@code actor:counter}
  * @param name {@code v1} for the key's first observed version, and so on
- * @param value its JSON, kept as text to save memory; null for a tombstone
+ * @param content its value, or the reason why it has none
  * @param dot the unique id of the write: its coordinator and that node's counter
- * @param seen the writes that its writer had seen
+ * @param ancestry the writes that its writer is known to have seen
  * @param parents the ids of the versions that it replaced
  * @param at when it was written, in milliseconds since 1970
  * @param context the context for a put that replaces it; null if it was not written through the dashboard
@@ -26,13 +27,43 @@ import org.jspecify.annotations.Nullable;
 public record Version(
         String id,
         String name,
-        @JsonRawValue @Nullable String value,
+        @JsonIgnore Content content,
         String coordinator,
         Entry dot,
-        List<Entry> seen,
+        @JsonIgnore Ancestry ancestry,
         List<String> parents,
         long at,
         @Nullable String context) {
+
+    /** The reason why a version has no value. */
+    public enum Absence {
+        /** It is a tombstone. */
+        DELETED,
+        EXPIRED,
+        /** It is no longer a current version. */
+        REPLACED,
+        /** A concurrent version wins in a last-write-wins store. */
+        OVERRULED
+    }
+
+    /**
+     * The value of a version.
+     *
+     * @param text the value as it is stored; null if it is absent, or left out of an event
+     * @param expiresAt in milliseconds since 1970; null if there is no value, or it never expires
+     */
+    public record Content(
+            @Nullable String text,
+            @Nullable Absence absence,
+            @Nullable Long expiresAt) {
+
+        static Content absent(Absence reason) {
+            return new Content(/* text= */ null, reason, /* expiresAt= */ null);
+        }
+    }
+
+    /** The writes that a writer had seen. Unless {@code isComplete}, it may have seen more. */
+    public record Ancestry(List<Entry> seen, boolean isComplete) {}
 
     /**
      * A range of consecutive writes of one node, ending at {@code counter}. As a dot, it means only the last write.
@@ -70,22 +101,67 @@ public record Version(
         }
     }
 
+    @JsonProperty
+    public @Nullable String text() {
+        return content.text();
+    }
+
+    /** Returns the value as JSON, for clients that prefer it to {@link #text}. */
+    @JsonProperty
+    @JsonRawValue
+    public @Nullable String value() {
+        String text = content.text();
+        return text == null ? null : JsonText.compact(text);
+    }
+
+    @JsonProperty
+    public @Nullable Absence absence() {
+        return content.absence();
+    }
+
+    @JsonProperty
+    public @Nullable Long expiresAt() {
+        return content.expiresAt();
+    }
+
+    /** Returns the writes that its writer had seen; null if they are unknown. */
+    @JsonProperty
+    public @Nullable List<Entry> seen() {
+        return ancestry.isComplete() ? ancestry.seen() : null;
+    }
+
     /**
-     * Returns the paper's vector clock: the highest counter per actor. If a node wrote counters 1 and 2 concurrently,
-     * these clocks wrongly suggest that 2 replaces 1; only {@code seen} shows that they are siblings.
+     * Returns the paper's vector clock, the highest counter per actor; null if it is unknown. If a node wrote counters 1
+     * and 2 concurrently, these clocks wrongly suggest that 2 replaces 1; only {@link #seen} shows that they are
+     * siblings.
      */
     @JsonProperty
-    public List<Entry> clock() {
-        return union(seenAndOwnWrites().map(entry -> entry.range(1, entry.counter())));
+    public @Nullable List<Entry> clock() {
+        return ancestry.isComplete() ? union(seenAndOwnWrites().map(entry -> entry.range(1, entry.counter()))) : null;
     }
 
     Version withCoordinator(String node) {
-        return new Version(id, name, value, node, dot, seen, parents, at, context);
+        return new Version(id, name, content, node, dot, ancestry, parents, at, context);
+    }
+
+    Version withContent(Content other) {
+        return new Version(id, name, other, coordinator, dot, ancestry, parents, at, context);
+    }
+
+    Version withoutText() {
+        return withContent(new Content(/* text= */ null, content.absence(), content.expiresAt()));
+    }
+
+    /** Returns a copy whose writer has seen the given writes too, and no others. */
+    Version withCompleteAncestry(List<Entry> more) {
+        Ancestry all =
+                new Ancestry(union(Stream.concat(ancestry.seen().stream(), more.stream())), /* isComplete= */ true);
+        return new Version(id, name, content, coordinator, dot, all, parents, at, context);
     }
 
     boolean hasSeen(Version other) {
         Entry write = other.dot();
-        return seen.stream()
+        return ancestry.seen().stream()
                 .anyMatch(entry -> entry.actor().equals(write.actor())
                         && entry.first() <= write.counter()
                         && write.counter() <= entry.counter());
@@ -101,12 +177,14 @@ public record Version(
                 .map(Version::id)
                 .distinct()
                 .toList();
-        List<Entry> all = union(Stream.concat(seen.stream(), read.stream().flatMap(Version::seenAndOwnWrites)));
-        return new Version(id, name, value, coordinator, dot, all, newest, at, newContext);
+        List<Entry> all =
+                union(Stream.concat(ancestry.seen().stream(), read.stream().flatMap(Version::seenAndOwnWrites)));
+        return new Version(
+                id, name, content, coordinator, dot, new Ancestry(all, ancestry.isComplete()), newest, at, newContext);
     }
 
     private Stream<Entry> seenAndOwnWrites() {
-        return Stream.concat(seen.stream(), Stream.of(dot.lastWrite()));
+        return Stream.concat(ancestry.seen().stream(), Stream.of(dot.lastWrite()));
     }
 
     /** Sorts ranges, and joins those that overlap or touch. */

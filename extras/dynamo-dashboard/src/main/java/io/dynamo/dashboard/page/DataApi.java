@@ -1,5 +1,6 @@
 package io.dynamo.dashboard.page;
 
+import com.fasterxml.jackson.annotation.JsonRawValue;
 import io.dynamo.api.QuorumException;
 import io.dynamo.api.inspect.NodeEvent.Operation;
 import io.dynamo.api.inspect.NodeInspector.PlacedKey;
@@ -9,7 +10,7 @@ import io.dynamo.dashboard.backend.NodeIds;
 import io.dynamo.dashboard.http.Failures;
 import io.dynamo.dashboard.http.HttpCall;
 import io.dynamo.dashboard.http.Input;
-import io.dynamo.dashboard.http.Json;
+import io.dynamo.dashboard.http.JsonText;
 import io.dynamo.dashboard.http.Problem;
 import io.dynamo.dashboard.http.ProblemException;
 import io.dynamo.dashboard.model.KeyHistories;
@@ -25,7 +26,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
 
 /**
  * Serves the list of keys and the read of one key. The response to a read also reports what each replica did. That
@@ -61,15 +61,18 @@ public final class DataApi {
             @Nullable Long traceId) {}
 
     /**
-     * One of the versions that were read. If the key's history does not have it, all but the value are null.
+     * One of the versions that were read. If the key's history does not have it, only the value and its text are set.
      *
+     * @param value the value as JSON
+     * @param text the value exactly as it is stored
      * @param dot the unique id of the write: its coordinator and that node's counter
      * @param seen the writes that its writer had seen
      * @param timestamp when it was written, in milliseconds since 1970
      * @param version its name in the key's history
      */
     record Sibling(
-            JsonNode value,
+            @JsonRawValue String value,
+            String text,
             @Nullable List<Version.Entry> clock,
             Version.@Nullable Entry dot,
             @Nullable List<Version.Entry> seen,
@@ -116,7 +119,7 @@ public final class DataApi {
         }
         List<Version> versions = new ArrayList<>(histories.recordRead(key, found.siblings(), found.context()));
         List<Sibling> siblings = found.siblings().stream()
-                .map(sibling -> sibling(Json.value(sibling), versions))
+                .map(sibling -> sibling(sibling, versions))
                 .toList();
         PlacedKey place = ring.place(key);
         Optional<RequestTrace> trace = done.trace();
@@ -134,14 +137,14 @@ public final class DataApi {
     }
 
     /** Describes a value by its version, which is removed from the list because two siblings may have equal values. */
-    private static Sibling sibling(JsonNode value, List<Version> versions) {
-        Optional<Version> match = versions.stream()
-                .filter(version -> value.toString().equals(version.value()))
-                .findFirst();
+    private static Sibling sibling(String text, List<Version> versions) {
+        String value = JsonText.compact(text);
+        Optional<Version> match =
+                versions.stream().filter(version -> text.equals(version.text())).findFirst();
         match.ifPresent(versions::remove);
         return match.map(version -> new Sibling(
-                        value, version.clock(), version.dot(), version.seen(), version.at(), version.name()))
-                .orElseGet(() -> new Sibling(value, null, null, null, null, null));
+                        value, text, version.clock(), version.dot(), version.seen(), version.at(), version.name()))
+                .orElseGet(() -> new Sibling(value, text, null, null, null, null, null));
     }
 
     /** Makes the nodes emit events for a key, from which its history and the traces of its requests are built. */

@@ -39,7 +39,12 @@ public final class StorePage implements AutoCloseable {
         // Event numbers start at the time in microseconds, so that they exceed those of the server's earlier runs.
         Journal journal = new Journal(Clock.systemUTC().millis() * 1_000);
         EventLog log = new EventLog(journal);
-        KeyHistories histories = new KeyHistories(journal, text, backend.watchedMax());
+        KeyHistories histories = new KeyHistories(
+                journal,
+                text,
+                backend.watchedMax(),
+                /* keepsOldValues= */ backend.description().isDemo(),
+                Clock.systemUTC());
         EventReceiver.Parts events =
                 new EventReceiver.Parts(new Traces(), new HintTable(), new Comparisons(), new GossipNews(journal));
         ClusterWatch watch = new ClusterWatch(backend, journal, events, store);
@@ -50,6 +55,7 @@ public final class StorePage implements AutoCloseable {
         this.parts = new Parts(routes, journal, log, watch, histories, ring, data);
         watch.whenMoved(
                 () -> histories.forgetFormerPrimaries(keys -> backend.anyNode().places(keys)));
+        watch.repeat(histories::discardExpiredValues);
         backend.listen(new EventReceiver(store, journal, log, histories, events, backend));
 
         addJsonRoute("/api/cluster", insight::cluster);

@@ -2,6 +2,7 @@
 // The page's model of the cluster, and its client for the HTTP API. It loads the state once, keeps it current from
 // the server's event stream, and notifies its listeners. A "story" is a request or a data transfer prepared for replay.
 // A "turn" is a position on the ring, from 0 to 1. A "dot" is the unique id of a version, and its "name" is v1, v2, ….
+import { JsonText, stringify } from "./json-text.js";
 import { and, handoffStory, withResponse, storyOf, repairStory } from "./requests.js";
 
 const KEYS_MAX = 60; // details are cached for this many opened keys, and as many keys of other clients
@@ -12,7 +13,7 @@ const GRACE = 1000; // milliseconds for which a healthy replica's lag behind bac
 const SPOTS = 1000; // the number of positions on the drawn ring at which keys can be distinguished
 
 /** @typedef {{node: string, from?: number, counter: number, incarnation?: number}} Entry in a vector clock */
-/** @typedef {{dot: string, name: string, value: string, deleted: boolean, coordinator: string, write: Entry, seen: Entry[], parents: string[], at: number, context?: string}} Version */
+/** @typedef {{dot: string, name: string, value?: string, absence?: string, expiresAt?: number, deleted: boolean, coordinator: string, write: Entry, seen?: Entry[], parents: string[], at: number, context?: string}} Version */
 
 /** A failed API call. `problem` is the server's error body, or has status 0 if there was no readable response. */
 export class Refused extends Error {
@@ -34,7 +35,7 @@ function callApi(method, path, body, isAction = method !== "GET") {
 async function fetchAnswer(method, path, body) {
   let response;
   try {
-    response = await fetch(`api/${path}`, { method, body: body === undefined ? undefined : JSON.stringify(body), headers: body === undefined ? {} : { "Content-Type": "application/json" } });
+    response = await fetch(`api/${path}`, { method, body: body === undefined ? undefined : stringify(body), headers: body === undefined ? {} : { "Content-Type": "application/json" } });
   } catch {
     throw new Refused({ status: 0, detail: "The dashboard does not respond." });
   }
@@ -78,6 +79,7 @@ export class Cluster {
     this.places = new Map();
     /** @type {Map<string, Version[]>} */
     this.versions = new Map();
+    this.loadingValues = new Set(); // the keys whose values are being fetched
     this.details = new Map(); // by key: the dots of its current versions (`heads`), and each node's `holdings`
     this.events = []; // the log lines, newest first
     this.talks = []; // the messages of the latest gossip round
@@ -175,7 +177,7 @@ export class Cluster {
 
   handleEvent({ number, type, data }) {
     if (type === "cluster") this.applyState(data, number);
-    if (type === "key") this.applyKeyDetails(data);
+    if (type === "key") { this.applyKeyDetails(data); this.loadMissingValues(data.key); }
     if (type === "log") { this.events.unshift(data); this.events.length = Math.min(this.events.length, LINES_MAX); }
     if (type === "workload" && data.revision >= this.workload.revision) this.workload = data;
     if (type === "keys") this.applyBackgroundWrites(data);
@@ -246,8 +248,11 @@ export class Cluster {
       try {
         const before = this.details.get(key);
         const answer = await this.trackOwnRequest(callApi("GET", url));
-        const streamed = this.details.get(key) === before ? {} : this.details.get(key); // may be newer than the response
-        if (answer.versions) this.applyKeyDetails({ ...answer, ...streamed });
+        if (!answer.versions) continue;
+        // What the stream has delivered meanwhile may be newer than the response.
+        const isKnown = ({ id }) => this.versionsOf(key, [id]).length > 0;
+        this.applyKeyDetails(this.details.get(key) === before ? answer : { key, versions: answer.versions.filter((version) => !isKnown(version)), ...this.details.get(key) });
+        await this.loadMissingValues(key);
       } catch (e) {
         if (!(e instanceof Refused)) throw e;
       }
@@ -256,12 +261,29 @@ export class Cluster {
 
   applyKeyDetails({ key, versions, heads, holdings }) {
     const known = new Map((this.versions.get(key) ?? []).map((version) => [version.dot, version]));
-    for (const version of versions) known.set(version.id, toVersion(version));
+    const hasLostValue = versions.some(({ id, absence }) => (absence === "DELETED" || absence === "EXPIRED") && known.get(id)?.absence !== absence);
+    // Stories refer to these objects, so they are updated in place: a discarded value then leaves the stories too.
+    for (const version of versions) known.set(version.id, Object.assign(known.get(version.id) ?? {}, toVersion(version, known.get(version.id))));
     this.versions.set(key, [...known.values()].sort((a, b) => Number(a.name.slice(1)) - Number(b.name.slice(1))).slice(-200));
     this.details.set(key, { heads, holdings });
     if (!this.keys.has(key) && this.places.has(key)) this.keys.set(key, this.places.get(key).turn);
     if (!this.isDemo && !this.heads(key).length) this.keys.delete(key);
+    if (!this.isDemo && (hasLostValue || !heads.length)) this.emit({ type: "withdrawn", key });
     this.evictOldKeys();
+  }
+
+  /** Fetches the values of an opened key, which the events of a real cluster leave out. One request runs per key. */
+  async loadMissingValues(key) {
+    const missing = () => this.heads(key).filter(({ value }) => value === undefined);
+    if (!this.places.has(key) || !missing().length || this.loadingValues.has(key)) return;
+    this.loadingValues.add(key);
+    const before = this.details.get(key);
+    const { versions } = await callApi("GET", `versions/${path(key)}`).catch(() => ({}));
+    // Only the text is taken, because the stream may be ahead of this response.
+    for (const version of missing()) version.value = versions?.find(({ id }) => id === version.dot)?.text;
+    if (this.versions.has(key)) this.versions.set(key, [...this.versions.get(key)]);
+    this.emit({ type: "change" });
+    setTimeout(() => { this.loadingValues.delete(key); if (this.details.get(key) !== before) this.loadMissingValues(key); }, POLL);
   }
 
   turnOf(key) { return this.places.get(key)?.turn ?? this.keys.get(key) ?? 0; }
@@ -270,9 +292,9 @@ export class Cluster {
   preferenceListOf(key) { return this.places.get(key)?.list.filter((id) => this.nodes.has(id)) ?? this.ids; }
   primaries(key) { return this.preferenceListOf(key).slice(0, this.config.n); }
   versionsOf(key, dots) { return (this.versions.get(key) ?? []).filter(({ dot }) => dots.includes(dot)); }
-  /** The versions that no other version has replaced. `latest` includes tombstones, and `heads` omits them. */
+  /** The versions that no other version has replaced. `heads` omits those without a value, such as tombstones. */
   latest(key) { return this.versionsOf(key, this.details.get(key)?.heads ?? []); }
-  heads(key) { return this.latest(key).filter(({ deleted }) => !deleted); }
+  heads(key) { return this.latest(key).filter(({ absence }) => !absence); }
 
   /** Returns, by node, its versions of a key as a replica (`own`), whether they are stale (`old`), and its hint. */
   holdings(key) {
@@ -329,7 +351,7 @@ export class Cluster {
   }
 
   async put(key, value, dots, via) {
-    const body = { value: parse(value), context: await this.contextOf(key, dots), node: via || undefined };
+    const body = { value: new JsonText(value), context: await this.contextOf(key, dots), node: via || undefined };
     return this.completeRequest("put", key, this.trackOwnRequest(callApi("PUT", `data/${path(key)}`, body)), via);
   }
 
@@ -524,13 +546,9 @@ export class Cluster {
   exchange(key) { return callApi("POST", "merkle/compare", { key }); }
 }
 
-/** @returns {Version} */
-function toVersion({ id, name, value, coordinator, dot, seen, parents, at, context }) {
-  return { dot: id, name, value: value === undefined ? "" : JSON.stringify(value), deleted: value === undefined, coordinator, write: dot, seen, parents, at, context };
-}
-
-function parse(text) {
-  try { return JSON.parse(text); } catch { return text; }
+/** Converts a version of the API. An event without its text keeps that of the `known` version. @returns {Version} */
+function toVersion({ id, name, text, absence, expiresAt, coordinator, dot, seen, parents, at, context }, known) {
+  return { dot: id, name, value: absence ? "" : text ?? (known?.absence ? undefined : known?.value), absence, expiresAt, deleted: absence === "DELETED", coordinator, write: dot, seen, parents, at, context };
 }
 
 export { and };

@@ -2,6 +2,7 @@
 // The Code tab: shows each user action as Java and as curl, both generated from the HTTP request that was sent.
 import { h, lesson } from "./draw.js";
 import { HOME, STORE, createProgram, sourceOf } from "./java.js";
+import { stringify } from "./json-text.js";
 import { and } from "./requests.js";
 
 const KEPT_MAX = 500;
@@ -19,7 +20,7 @@ const shellQuote = (text) => (/^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.re
 /** @param {Call} call */
 function curl({ method, path, body }) {
   const url = new URL(`api/${path}`, location.href).href;
-  return ["curl", ...(method === "GET" ? [] : ["-X", method]), url, ...(body ? ["-d", JSON.stringify(body)] : [])].map(shellQuote).join(" ");
+  return ["curl", ...(method === "GET" ? [] : ["-X", method]), url, ...(body ? ["-d", stringify(body)] : [])].map(shellQuote).join(" ");
 }
 
 /** Adds an action to the list, and returns when its line is final. @param {Call} call @param {import("./cluster.js").Cluster} cluster */

@@ -2,6 +2,7 @@
 // Translates the demo's HTTP requests into one Java program for a LocalCluster. A context token is valid only in the
 // cluster that issued it, so the program takes each context from one of its own reads or writes.
 import { fromPath } from "./cluster.js";
+import { stringify } from "./json-text.js";
 
 /** @typedef {import("./cluster.js").Version} Version */
 /** @typedef {{method: string, path: string, body?: any, answer: Promise<any>}} Call */
@@ -52,7 +53,7 @@ export function createProgram(cluster) {
     const store = node(given.node) === "node" ? "store" : `${node(given.node)}.${STORE}`;
     const seen = given.context && context(store, key, given.context);
     if (method === "GET") return `${store}.get(${literal(key)}).siblings();`;
-    if (method === "PUT") return `${store}.put(${literal(key)}, ${literal(JSON.stringify(given.value))}, ${seen || "Context.none()"});`;
+    if (method === "PUT") return `${store}.put(${literal(key)}, ${literal(stringify(given.value))}, ${seen || "Context.none()"});`;
     return `${store}.delete(${literal(key)}${seen ? `, ${seen}` : ""});`;
   }
 

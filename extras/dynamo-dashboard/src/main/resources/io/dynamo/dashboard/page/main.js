@@ -4,7 +4,8 @@
 import { Cluster, Refused, and } from "./cluster.js";
 import { createRing } from "./ring.js";
 import { createTrace } from "./trace.js";
-import { drawValues, drawVersions } from "./versions.js";
+import { drawVersions } from "./versions.js";
+import { closeWholeValue, drawValues } from "./values.js";
 import { canReplace, createConsole } from "./console.js";
 import { ignoreRepeatedPresses, once } from "./once.js";
 import { outlook, waitingWords } from "./outlook.js";
@@ -202,7 +203,18 @@ function handleClusterEvent(event) {
   if (event.type === "written" && cluster.workload.running) ring.flow(cluster.written);
   if (event.type === "action") { recordAction(event.call, cluster).then(scheduleRender); scheduleRender(); }
   if (event.type === "change") scheduleRender();
+  if (event.type === "withdrawn" && event.key === page.key) withdrawValues();
+  if (event.type === "reload") closeWholeValue();
   if (event.type === "reload") loadKey(page.key);
+}
+
+/** Removes the values that a read or a popover still shows, after they were deleted or have expired. */
+function withdrawValues() {
+  closeWholeValue();
+  closeMessage();
+  $("message").replaceChildren();
+  $("live").textContent = "";
+  if (page.lastStory?.summary?.values?.splice(0).length) sayPrimaries();
 }
 
 /** Replays the first two of a burst of other clients' requests. For the others, only the result is shown. */

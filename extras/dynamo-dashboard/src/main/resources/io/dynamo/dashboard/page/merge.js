@@ -1,19 +1,19 @@
 // @ts-check
 // The form that reconciles siblings into one value, with three strategies. It shows the result before writing it.
 import { h, lesson } from "./draw.js";
+import { compareNumbers, format, isNumber, parse } from "./json-text.js";
 import { and } from "./requests.js";
 
-const isObject = (value) => value !== null && typeof value === "object" && !Array.isArray(value);
-const distinct = (values) => [...new Map(values.map((value) => [JSON.stringify(value), value])).values()];
+const distinct = (values) => [...new Map(values.map((value) => [format(value), value])).values()];
 
 /** Merges objects field by field, and numbers to their maximum. Other differing values become a list of all items. */
 function join(all) {
   const values = distinct(all);
   if (values.length === 1) return values[0];
-  if (values.every((value) => typeof value === "number")) return Math.max(...values);
-  if (!values.every(isObject)) return distinct(values.flat());
-  const field = (name) => join(values.filter((value) => Object.hasOwn(value, name)).map((value) => value[name]));
-  return Object.fromEntries(distinct(values.flatMap(Object.keys)).map((name) => [name, field(name)]));
+  if (values.every(isNumber)) return values.sort(compareNumbers).at(-1);
+  if (!values.every((value) => value instanceof Map)) return distinct(values.flat());
+  const field = (name) => join(values.filter((value) => value.has(name)).map((value) => value.get(name)));
+  return new Map([...new Set(values.flatMap((value) => [...value.keys()]))].map((name) => [name, field(name)]));
 }
 
 const lastOf = (siblings) => siblings.reduce((a, b) => (b.at >= a.at ? b : a));
@@ -34,7 +34,7 @@ const STRATEGIES = {
   },
   merge: {
     name: "Merge",
-    value: (siblings) => JSON.stringify(join(siblings.map(({ value }) => JSON.parse(value)))),
+    value: (siblings) => format(join(siblings.map(({ value }) => parse(value)))),
     words: () => lesson("Combines all items. If two numbers differ, it keeps the larger."),
   },
 };

@@ -3,6 +3,7 @@
 // `sent` is the message as it was traced. It is missing for messages of the user ("you") and of background transfers.
 import { h, token } from "./draw.js";
 import { millis } from "./requests.js";
+import { drawValue } from "./values.js";
 import { drawClock } from "./versions.js";
 
 /** Returns the sender and the receiver as text. */
@@ -45,7 +46,7 @@ export function openMessage(cluster, story, message, anchor) {
     h("h3", { "aria-label": route(message) }, who(message.from), " → ", who(message.to)),
     h("p", { class: "purpose" }, purpose(story, message)),
     ...versions.map((version) => h("div", { class: "carried" }, h("span", { class: "chip" }, version.name),
-      h("div", {}, h("div", {}, version.deleted ? "a tombstone" : h("code", {}, version.value)), drawClock(version, cluster.versions.get(story.key) ?? [version])))),
+      h("div", {}, h("div", {}, version.deleted ? "a tombstone" : drawValue(version)), drawClock(version, cluster.versions.get(story.key) ?? [version])))),
     h("p", {}, unknown > 0 && `The page does not know ${unknown} of its versions. `, timing(message)));
   card.togglePopover(true);
   const box = anchor.getBoundingClientRect();

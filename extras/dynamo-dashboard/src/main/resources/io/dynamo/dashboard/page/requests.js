@@ -107,9 +107,9 @@ export function withResponse(story, answer, problem, versions, latest) {
   }
   if (story.kind === "get") {
     const found = answer.siblings.map(({ version }) => byName(version)).filter(Boolean);
-    // A read returns no tombstones. Assume that it saw them, unless it returned a version that has been replaced.
+    // A read returns no tombstones or expired versions. Assume that it saw them, unless it returned a version that has been replaced.
     const isOld = found.some((version) => !latest.includes(version));
-    const seen = [...found, ...latest.filter(({ deleted }) => deleted && !isOld)];
+    const seen = [...found, ...latest.filter(({ absence }) => absence && !isOld)];
     const missed = latest.filter((version) => !seen.includes(version));
     return { ...story, found, seen, context: answer.context, summary: { title: readTitle(answer.siblings.length, found, seen, missed), ...readWords(story, answer) } };
   }
@@ -117,13 +117,15 @@ export function withResponse(story, answer, problem, versions, latest) {
 }
 
 const names = (versions) => and(versions.map(({ name }) => name));
+/** Completes "the key …", given current versions that have no value. */
+export const whyNoValue = (versions) => (versions.some(({ absence }) => absence === "EXPIRED") ? "has expired" : "is deleted");
 const distinct = (words) => [...new Set(words)];
 
 /** Returns the nodes that had responded when the request succeeded. They can be more than R or W. */
 export const quorum = ({ acks, micros }) => distinct(acks.filter((ack) => ack.micros <= micros).map(({ id }) => id));
 
 function readWords(story, { siblings, repaired }) {
-  const values = siblings.map(({ version, value }) => ({ name: version, value: JSON.stringify(value) }));
+  const values = siblings.map(({ version, text }) => ({ name: version, value: text }));
   const answered = quorum(story);
   const others = answered.filter((id) => !story.list.slice(0, story.config.n).includes(id));
   const role = others.length === 1 ? "a fallback node" : "fallback nodes";
@@ -136,7 +138,7 @@ function readWords(story, { siblings, repaired }) {
 function readTitle(count, found, seen, missed) {
   if (found.length < count) return `The read found ${count === 1 ? "one version" : `${count} versions`}`;
   if (missed.length) return `The read found ${names(found) || "nothing"}, and missed ${names(missed)}`;
-  if (!count) return `The read found nothing${seen.length ? ": the key is deleted" : ""}`;
+  if (!count) return `The read found nothing${seen.length ? `: the key ${whyNoValue(seen)}` : ""}`;
   return `The read found ${names(found)}${count > 1 ? ", which are concurrent" : ""}`;
 }
 

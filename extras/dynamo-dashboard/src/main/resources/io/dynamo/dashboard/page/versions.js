@@ -1,27 +1,27 @@
 // @ts-check
 // The Versions tab: draws a key's history as a graph of versions with their vector clocks, and explains conflicts.
-// A version has a unique id (`dot`), the clock entry of its own write (`write`), and the entries that it has `seen`.
+// A version has a unique id (`dot`), the clock entry of its own write (`write`), and the entries that it has `seen`, if known.
 // An entry covers the counters `from` (by default 1) to `counter` of an "actor": one run (incarnation) of one node.
 import { h, initials, lesson, s } from "./draw.js";
 import { mergeForm } from "./merge.js";
-import { and } from "./requests.js";
+import { and, whyNoValue } from "./requests.js";
+import { drawGraphValue } from "./values.js";
 
 const COLUMN = 132; // the minimum width of a version in the graph, in pixels, except on a phone
 const LANE = 72; // the height of a row of the graph, in pixels
 
-const VALUE_MAX = 300; // characters
-
 const names = (versions) => and(versions.map(({ name }) => name));
 const subscript = (number) => [...String(number)].map((digit) => String.fromCharCode(0x2080 + Number(digit))).join("");
 const actor = ({ node, incarnation = 1 }) => `${node} ${incarnation}`;
-const hasSeen = ({ seen }, { write }) => seen.some((entry) => actor(entry) === actor(write) && (entry.from ?? 1) <= write.counter && write.counter <= entry.counter);
-const entriesOf = (history) => history.flatMap(({ write, seen }) => [...seen, write]);
+const hasSeen = ({ seen = [] }, { write }) => seen.some((entry) => actor(entry) === actor(write) && (entry.from ?? 1) <= write.counter && write.counter <= entry.counter);
+const entriesOf = (history) => history.flatMap(({ write, seen = [] }) => [...seen, write]);
 /** Whether the history has several incarnations of this entry's node, so that its label needs a subscript. */
 const isRestarted = (entry, history) => !!entry.incarnation && entriesOf(history).some((other) => other.node === entry.node && actor(other) !== actor(entry));
 const label = (entry, history) => `${initials(entry.node || "↻")}${isRestarted(entry, history) ? subscript(entry.incarnation) : ""}`;
 
 /** Formats a version's vector clock in the paper's notation. Writes after a gap in a counter follow as "+ (A,3)". */
 export function clockOf({ write, seen }, history) {
+  if (!seen) return `(${label(write, history)},${write.counter}), clock unknown`;
   const before = seen.find((entry) => actor(entry) === actor(write) && entry.counter === write.counter - 1);
   const entries = [...seen.filter((entry) => entry !== before), { ...write, from: before ? before.from : write.counter }]
     .sort((a, b) => actor(a).localeCompare(actor(b)) || a.counter - b.counter);
@@ -31,10 +31,6 @@ export function clockOf({ write, seen }, history) {
 }
 
 export const drawClock = (version, history) => h("span", { class: "clock" }, clockOf(version, history));
-
-/** Draws the values that a read has returned. */
-export const drawValues = (values) => values.map(({ name, value }) => h("span", { class: "found" },
-  name && h("span", { class: `chip ${values.length > 1 ? "sibling" : ""}` }, name), " ", h("code", {}, value.length > VALUE_MAX ? `${value.slice(0, VALUE_MAX)}…` : value), " "));
 
 /** `chosen` has the dots of the versions that the next put replaces. @param {HTMLElement} root */
 export function drawVersions(root, { cluster, key, chosen, choose, merge, canReplace }) {
@@ -70,9 +66,9 @@ export function drawVersions(root, { cluster, key, chosen, choose, merge, canRep
     if (v === next) return h("span", { class: "version next", style: `left:${x(v)}px;top:${y(v)}px` }, "next put");
     const live = heads.includes(v);
     const isReplaceable = canReplace(v, heads);
-    const button = h("button", { type: "button", disabled: !isReplaceable, class: `version ${live ? "live" : ""} ${live && heads.length > 1 ? "sibling" : ""}`, "aria-pressed": String(chosen.includes(v.dot)), onclick: () => choose([v.dot]), style: `left:${x(v)}px;top:${y(v)}px`, title: v.value, "data-dot": v.dot }, v.name);
+    const button = h("button", { type: "button", disabled: !isReplaceable, class: `version ${live ? "live" : ""} ${live && heads.length > 1 ? "sibling" : ""}`, "aria-pressed": String(chosen.includes(v.dot)), onclick: () => choose([v.dot]), style: `left:${x(v)}px;top:${y(v)}px`, "data-dot": v.dot }, v.name);
     const about = h("div", { class: `about ${live ? "live" : ""}`, style: `left:${x(v)}px;top:${y(v) + 17}px;width:${column - 8}px` },
-      h("span", { class: "value" }, v.deleted ? h("i", {}, "deleted") : v.value.split(/(?<=,)/).map((part) => [part, h("wbr", {})])),
+      drawGraphValue(v),
       drawClock(v, written));
     return [button, about];
   });
@@ -83,17 +79,26 @@ export function drawVersions(root, { cluster, key, chosen, choose, merge, canRep
   const fork = isNarrow && written.slice(-4).find(({ dot }) => written.filter(({ parents }) => parents.includes(dot)).length > 1);
   const scrollPosition = before?.dataset.of === `${key} ${written.length}` ? before.scrollLeft : fork ? x(fork) - column / 2 : 1e6;
   const scroller = h("div", { class: "graph-scroll", "data-of": `${key} ${written.length}` }, graph);
-  const values = heads.filter(({ deleted }) => !deleted);
-  const verdict = h("p", { class: "verdict" }, values.length && heads.length > 1 ? explainConflict(heads, values) : explainSingleVersion(heads, written, cluster.isDemo && chosen));
+  const values = cluster.heads(key);
+  const verdict = h("p", { class: "verdict" }, explain(heads, values, written, cluster.isDemo && chosen), expiryWords(values));
   root.replaceChildren(scroller, verdict, ...(cluster.isDemo && values.length > 1 ? [mergeForm(values, merge)] : []), ...footnotes(written));
   scroller.scrollLeft = scrollPosition;
 }
 
-/** @param {string[] | false} chosen the dots that the next put replaces, or false if the page is read-only */
-function explainSingleVersion(heads, history, chosen) {
-  const [head] = heads;
-  if (!head) return "No node is known to hold any of these versions now.";
-  if (head.deleted) return `The key is deleted. The tombstone ${head.name} stays for a while, so that no stale replica brings the key back.`;
+/**
+ * Explains the current versions (`heads`), of which a read returns `values`.
+ * @param {string[] | false} chosen the dots that the next put replaces, or false if the page is read-only
+ */
+function explain(heads, values, history, chosen) {
+  if (!heads.length) return "No node is known to hold any of these versions now.";
+  const tombstone = heads.find(({ deleted }) => deleted);
+  if (!values.length) return `The key ${whyNoValue(heads)}. ${tombstone ? `The tombstone ${tombstone.name} stays for a while, so that no stale replica brings the key back.` : "Reads find nothing."}`;
+  return heads.length > 1 ? explainConflict(heads, values) : explainSingleVersion(heads[0], history, chosen);
+}
+
+const expiryWords = (values) => values.filter(({ expiresAt }) => expiresAt).map(({ name, expiresAt }) => ` ${name} expires at ${new Date(expiresAt).toLocaleString("en-GB")}.`);
+
+function explainSingleVersion(head, history, chosen) {
   if (chosen && !chosen.includes(head.dot)) {
     const from = names(history.filter(({ dot }) => chosen.includes(dot)));
     return [`The next put ${from ? `descends from ${from}, and has` : "is a blind write: it has"} not seen ${head.name}. `, lesson("That will create a conflict.")];
@@ -106,7 +111,10 @@ function explainSingleVersion(heads, history, chosen) {
 
 /** Explains why the current versions are siblings. */
 function explainConflict(heads, values) {
-  const outcome = values.length < heads.length ? `A delete removes only the versions that it has seen, so ${names(values)} ${values.length === 1 ? "stays" : "stay"}.`
+  const staying = `${names(values)} ${values.length === 1 ? "stays" : "stay"}`;
+  const outcome = heads.some(({ absence }) => absence === "OVERRULED") ? `The last write wins in this store, so only ${staying}.`
+    : heads.some(({ deleted }) => deleted) ? `A delete removes only the versions that it has seen, so ${staying}.`
+    : values.length < heads.length ? `Only ${staying}, because the rest have expired.`
     : lesson(heads.length > 2 ? "No vector clock includes another, so Dynamo keeps them all." : "Neither vector clock includes the other, so Dynamo keeps both.");
   return [`${names(heads)} are concurrent. `, outcome];
 }
@@ -117,6 +125,7 @@ function footnotes(history) {
   const retried = entriesOf(history).findLast(({ node }) => !node);
   return [
     history.some((version) => clockOf(version, history).includes("+")) && lesson("A pair after + is a *dot*: a write that has not seen all earlier writes of its coordinator."),
+    history.some(({ seen }) => !seen) && lesson("Nodes keep one clock for all siblings of a key. So the clock of a version is unknown if the dashboard has only seen it beside a sibling."),
     restarted && `${label(restarted, history)} is ${restarted.node} with a new counter, as after a restart, so that no number is used twice.`,
     retried && `${label(retried, history)} is a write that was retried at another node, and has a counter of its own.`,
   ].filter(Boolean).map((text) => h("p", { class: "verdict footnote" }, text));

@@ -7,6 +7,8 @@ import io.dynamo.api.inspect.LocalRecord;
 import io.dynamo.api.inspect.LocalRecord.ClockEntry;
 import io.dynamo.api.inspect.LocalRecord.LocalVersion;
 import io.dynamo.dashboard.backend.WatchedKeys;
+import io.dynamo.dashboard.model.Version.Absence;
+import io.dynamo.dashboard.model.Version.Content;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
@@ -17,8 +19,83 @@ import org.junit.jupiter.api.Test;
 
 class KeyHistoriesTest {
 
-    private final KeyHistories histories =
-            new KeyHistories(new Journal(0), value -> new String(value, StandardCharsets.UTF_8), WatchedKeys.KEYS_MAX);
+    private final KeyHistories histories = histories(/* keepsOldValues= */ true);
+    private final KeyHistories operators = histories(/* keepsOldValues= */ false);
+    private Instant now = Instant.EPOCH;
+
+    private KeyHistories histories(boolean keepsOldValues) {
+        return new KeyHistories(
+                new Journal(0),
+                value -> new String(value, StandardCharsets.UTF_8),
+                WatchedKeys.KEYS_MAX,
+                keepsOldValues,
+                () -> now);
+    }
+
+    /** The dashboard cannot reach the node "down". */
+    private static void report(KeyHistories to, String node, LocalRecord record) {
+        to.recordCopy(node, record, id -> !id.equals("down"));
+    }
+
+    @Test
+    void expiredValue_isDiscarded_untilANodeReportsALaterExpiry() {
+        report(operators, "a", expiring(10, /* isOverruled= */ false));
+        now = Instant.ofEpochMilli(9);
+        assertThat(onlyContent()).isEqualTo(new Content("0", null, 10L));
+
+        now = Instant.ofEpochMilli(10);
+        assertThat(onlyContent()).isEqualTo(Content.absent(Absence.EXPIRED));
+        report(operators, "b", expiring(10, /* isOverruled= */ false));
+        assertThat(onlyContent()).isEqualTo(Content.absent(Absence.EXPIRED));
+
+        report(operators, "a", expiring(20, /* isOverruled= */ false));
+        assertThat(onlyContent()).isEqualTo(new Content("0", null, 20L));
+    }
+
+    @Test
+    void loserOfLastWriteWins_hasNoValue() {
+        report(operators, "a", expiring(10, /* isOverruled= */ true));
+
+        assertThat(onlyContent()).isEqualTo(Content.absent(Absence.OVERRULED));
+    }
+
+    @Test
+    void keyThatHasVanished_keepsNoValueForAnUnreachableNode() {
+        report(operators, "a", record("0"));
+        report(operators, "down", record("0"));
+
+        report(operators, "a", record());
+
+        assertThat(onlyContent()).isEqualTo(Content.absent(Absence.REPLACED));
+    }
+
+    @Test
+    void clockOfASibling_isUnknown_untilANodeReportsItAlone() {
+        report(operators, "b", record("1", "2"));
+        report(operators, "c", record("1"));
+
+        assertThat(operators.view("k").orElseThrow().versions())
+                .extracting(Version::seen)
+                .containsExactly(List.of(), null);
+    }
+
+    private Content onlyContent() {
+        List<Version> versions = operators.view("k").orElseThrow().versions();
+        assertThat(versions).hasSize(1);
+        return versions.get(0).content();
+    }
+
+    private static LocalRecord expiring(long atMillis, boolean isOverruled) {
+        ClockEntry dot = new ClockEntry("a", "a1", 1);
+        LocalVersion version = new LocalVersion(
+                dot,
+                Instant.EPOCH,
+                Optional.of(new byte[] {'0'}),
+                Optional.empty(),
+                Optional.of(Instant.ofEpochMilli(atMillis)),
+                isOverruled);
+        return new LocalRecord("data", "k", List.of(version), List.of(dot), List.of(), List.of());
+    }
 
     @Test
     void recentlyWatchedKey_outlivesOlderKeys() {
@@ -37,20 +114,22 @@ class KeyHistoriesTest {
     @Tag("deep")
     void largeValues_ofTwoKeys_stayWithinTheLimit_andLeaveSmallHistoriesAlone() {
         histories.watch("k");
-        histories.recordCopy("a", record("1", "2"));
+        report(histories, "a", record("1", "2"));
         List<String> large = List.of("one", "two");
         for (int counter = 1; counter <= 30; counter++) {
             ClockEntry dot = new ClockEntry("a", "a1", counter);
             LocalVersion version = new LocalVersion(
                     dot, Instant.EPOCH, Optional.of("x".repeat(100_000).getBytes(StandardCharsets.UTF_8)));
-            large.forEach(key -> histories.recordCopy(
-                    "a", new LocalRecord("data", key, List.of(version), List.of(dot), List.of(), List.of())));
+            large.forEach(key -> report(
+                    histories,
+                    "a",
+                    new LocalRecord("data", key, List.of(version), List.of(dot), List.of(), List.of())));
         }
 
         List<Version> kept = large.stream()
                 .flatMap(key -> histories.view(key).orElseThrow().versions().stream())
                 .toList();
-        assertThat(kept.stream().mapToLong(version -> version.value().length()).sum())
+        assertThat(kept.stream().mapToLong(version -> version.text().length()).sum())
                 .isBetween(KeyHistories.CHARS_MAX / 2, KeyHistories.CHARS_MAX);
         assertThat(kept).filteredOn(version -> version.name().equals("v30")).hasSize(2);
         assertThat(histories.view("k").orElseThrow().versions()).hasSize(2);
@@ -60,13 +139,13 @@ class KeyHistoriesTest {
     @Test
     void cancelledWrite_isNotMatchedToALaterVersionWithItsValue() {
         histories.watch("k");
-        histories.recordCopy("a", record("\"old\""));
+        report(histories, "a", record("\"old\""));
         histories.recordRead("k", List.of("\"old\""), Context.none());
         histories
                 .recordWrite("k", "a", "\"new\"", Context.none(), Context.none())
                 .cancel(false);
 
-        histories.recordCopy("a", record("\"old\"", "\"new\""));
+        report(histories, "a", record("\"old\"", "\"new\""));
 
         List<Version> versions = histories.view("k").orElseThrow().versions();
         assertThat(versions).extracting(Version::name).containsExactly("v1", "v2");
@@ -77,10 +156,12 @@ class KeyHistoriesTest {
     @Test
     void versionInAGapOfTheClock_isNeitherSeenNorReplaced() {
         histories.watch("k");
-        histories.recordCopy("a", record("1", "2", "3"));
+        report(histories, "a", record("1", "2", "3"));
         ClockEntry dot = new ClockEntry("c", "c1", 1);
-        histories.recordCopy(
-                "c", single(dot, List.of(new ClockEntry("a", "a1", 1), dot), List.of(new ClockEntry("a", "a1", 3))));
+        report(
+                histories,
+                "c",
+                single(dot, List.of(new ClockEntry("a", "a1", 1), dot), List.of(new ClockEntry("a", "a1", 3))));
 
         KeyHistories.View view = histories.view("k").orElseThrow();
         assertThat(view.heads()).containsExactly("a1:2", "c1:1");
@@ -94,7 +175,7 @@ class KeyHistoriesTest {
     void retriedWrite_whoseDotNamesNoNode_isMatchedToItsVersion() {
         histories.watch("k");
         ClockEntry dot = new ClockEntry("", "r1", 1);
-        histories.recordCopy("c", single(dot, List.of(dot), List.of()));
+        report(histories, "c", single(dot, List.of(dot), List.of()));
 
         assertThat(histories.recordWrite("k", "c", "0", Context.none(), Context.none()))
                 .isCompletedWithValueMatching(version -> version.coordinator().equals("C"));

@@ -6,12 +6,14 @@ import io.dynamo.dashboard.http.Json;
 import io.dynamo.dashboard.model.ClusterOverview.Config;
 import io.dynamo.dashboard.model.ClusterWatch;
 import io.dynamo.dashboard.model.Journal;
+import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -181,7 +183,10 @@ final class Workload implements AutoCloseable {
 
     private static Set<Long> writesIn(Found found) {
         Set<Long> writes = new TreeSet<>();
-        found.siblings().forEach(sibling -> Json.value(sibling).forEach(write -> writes.add(write.asLong(0))));
+        found.siblings().stream()
+                .map(sibling -> Json.read(sibling.getBytes(StandardCharsets.UTF_8)))
+                .filter(Objects::nonNull)
+                .forEach(sibling -> sibling.forEach(write -> writes.add(write.asLong(0))));
         return writes;
     }
 

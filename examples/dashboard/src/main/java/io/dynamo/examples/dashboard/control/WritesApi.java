@@ -8,13 +8,15 @@ import io.dynamo.dashboard.backend.NodeAccess;
 import io.dynamo.dashboard.backend.NodeIds;
 import io.dynamo.dashboard.http.HttpCall;
 import io.dynamo.dashboard.http.Input;
-import io.dynamo.dashboard.http.Json;
+import io.dynamo.dashboard.http.JsonText;
 import io.dynamo.dashboard.http.Problem;
 import io.dynamo.dashboard.model.KeyHistories;
 import io.dynamo.dashboard.model.RequestTrace;
 import io.dynamo.dashboard.model.Version;
 import io.dynamo.dashboard.page.DataApi;
 import io.dynamo.dashboard.page.RingApi;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -68,20 +70,23 @@ final class WritesApi {
     /** {@code PUT /api/data/{key}}. The body is the value, or an object with the value and the writer's context. */
     Object put(HttpCall call) {
         String key = Input.key(call);
-        JsonNode body = Json.read(call.bodyAsBytes());
         if (call.bodyAsBytes().length == 0) {
             throw Problem.badInput("value", "(no body)", "a JSON value, or an object with the field value");
         }
-        JsonNode value = body == null ? Json.value(call.body()) : body;
+        if (!Arrays.equals(call.body().getBytes(StandardCharsets.UTF_8), call.bodyAsBytes())) {
+            throw Problem.badInput("value", call.body(), "text in UTF-8");
+        }
+        String body = JsonText.of(call.body());
+        Optional<String> wrapped = JsonText.member(body, "value");
         Optional<String> context = Optional.ofNullable(call.queryParam("context"));
         Optional<String> node = Optional.ofNullable(call.queryParam("node"));
-        if (value.isObject() && value.has("value")) {
-            Input.onlyFields(value, PUT_FIELDS);
-            context = Input.text(value, "context").or(() -> Optional.ofNullable(call.queryParam("context")));
-            node = Input.text(value, "node").or(() -> Optional.ofNullable(call.queryParam("node")));
-            value = value.get("value");
+        if (wrapped.isPresent()) {
+            JsonNode fields = Input.object(call);
+            Input.onlyFields(fields, PUT_FIELDS);
+            context = Input.text(fields, "context").or(() -> Optional.ofNullable(call.queryParam("context")));
+            node = Input.text(fields, "node").or(() -> Optional.ofNullable(call.queryParam("node")));
         }
-        return write(key, value.toString(), Input.context(context), node);
+        return write(key, wrapped.orElse(body), Input.context(context), node);
     }
 
     /** {@code DELETE /api/data/{key}}. Without a context it deletes the current versions. */
