@@ -6,6 +6,8 @@ import io.dynamo.api.Context;
 import io.dynamo.api.admin.ClusterChange;
 import io.dynamo.api.admin.MembershipChange;
 import io.dynamo.api.admin.StoreQuorum;
+import io.dynamo.api.inspect.LocalRecord.ClockEntry;
+import io.dynamo.api.inspect.LocalRecord.LocalVersion;
 import io.dynamo.proto.NodeStatus;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,6 +17,19 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 class ApiJsonTest {
+
+    @Test
+    void version_keepsItsExpiryAndItsFlag() {
+        LocalVersion sent = new LocalVersion(
+                new ClockEntry("a", "a1", 1),
+                Instant.EPOCH,
+                Optional.empty(),
+                Optional.of(6),
+                Optional.of(Instant.ofEpochMilli(5)),
+                /* isOverruled= */ true);
+
+        assertThat(ApiJson.read(ApiJson.line(sent), LocalVersion.class)).isEqualTo(sent);
+    }
 
     record Sample(Instant at, Duration took, Optional<Instant> some, Optional<String> none, Context context) {}
 

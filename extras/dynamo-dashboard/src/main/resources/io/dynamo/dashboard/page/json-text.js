@@ -1,7 +1,7 @@
 // @ts-check
 // Handles values as JSON text. JSON.parse would round large numbers, drop trailing zeros and reorder numeric names.
 
-/** @typedef {string | Tree[] | Map<string, Tree>} Tree parsed JSON, in which each string, number and literal keeps its text */
+/** @typedef {string | any[] | Map<string, any>} Tree parsed JSON, in which each string, number and literal keeps its text */
 
 /** Returns the text itself if it is JSON, and otherwise a JSON string that contains it. @param {string} text */
 export function asJson(text) {
