@@ -38,6 +38,7 @@ class CodeTabPageIT extends PageFixture {
         try (BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
             Page page = open(context);
             writeAndRead(page);
+            writeWithoutAContext(page);
             changeTheCluster(page);
             page.click("#tab-code");
             lines = page.locator(".code li span:text-is('Java') + code").allTextContents();
@@ -55,12 +56,15 @@ class CodeTabPageIT extends PageFixture {
             assertThat(store.get("forked").siblings()).as(program).containsExactlyInAnyOrder("2", "3");
             assertThat(store.get("merged").siblings()).as(program).containsExactly("3");
             assertThat(store.get("deleted").siblings()).as(program).isEmpty();
+            assertThat(store.get("cleared").siblings()).as(program).isEmpty();
+            assertThat(store.get("foreign").siblings()).as(program).containsExactly("3");
             assertThat(store.get("outage").siblings()).as(program).containsExactly("2");
             assertThat(cluster.nodes()).extracting(DynamoNode::id).containsExactly("a", "c", "d", "e", "f");
-            assertThat(cluster.node("a").admin().members().quorum("data")).isEqualTo(new StoreQuorum("data", 3, 3, 3));
+            assertThat(cluster.node("a").admin().members().quorum("data")).isEqualTo(new StoreQuorum("data", 4, 3, 3));
         }
         assertThat(program).contains(".siblings();", ".compareNow(", "cluster.kill(", "cluster.node(\"c\").store(");
-        assertThat(faults).isEmpty();
+        assertThat(program).contains("no line wrote v1", "// This call failed");
+        assertThat(faults).allMatch(fault -> fault.contains("status of 400"));
     }
 
     private static void writeAndRead(Page page) {
@@ -81,6 +85,22 @@ class CodeTabPageIT extends PageFixture {
         choose(page, "C", "Send requests to any node");
     }
 
+    /** No line of the program has written the first versions of this key. */
+    private void writeWithoutAContext(Page page) {
+        String first = api.put("/api/data/foreign", "1").text("/context");
+        api.put("/api/data/foreign?context=" + first, "2");
+        page.fill("#key", "foreign");
+        page.press("#key", "Tab");
+        page.click(".version >> text=v1");
+        put(page, "foreign", 3);
+        put(page, "cleared", 1);
+        page.selectOption("#after", "");
+        page.click("#delete");
+        assertThat(page.locator("#said h2")).containsText("The tombstone v2");
+        page.fill("#key", "k".repeat(1_025));
+        page.waitForResponse(response -> response.request().method().equals("PUT"), () -> page.click("#put"));
+    }
+
     private void changeTheCluster(Page page) {
         Locator health = page.locator("#health");
         page.getByLabel("Kill A").click();
@@ -90,8 +110,12 @@ class CodeTabPageIT extends PageFixture {
         assertThat(health).hasText("All 5 nodes are up");
         put(page, "outage", 2);
         page.getByLabel("Kill D").click();
+        page.waitForResponse(
+                response -> response.status() == 202,
+                () -> page.getByLabel("More replicas of each key").click());
         page.click("#heal");
-        assertThat(page.locator("#said h2")).hasText("Everything works again");
+        assertThat(page.locator("[data-name=n] output")).hasText("4");
+        assertThat(health).hasText("All 5 nodes are up");
         page.click("#tab-trees");
         page.waitForResponse("**/api/merkle/compare", () -> page.click("#compare"));
         page.click("#add");
