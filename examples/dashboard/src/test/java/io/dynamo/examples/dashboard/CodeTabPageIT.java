@@ -145,7 +145,8 @@ class CodeTabPageIT extends PageFixture {
         assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, "-proc:none", source.toString()))
                 .as(program)
                 .isZero();
-        try (URLClassLoader loader = new URLClassLoader(new URL[] {directory.toUri().toURL()})) {
+        try (URLClassLoader loader =
+                new URLClassLoader(new URL[] {directory.toUri().toURL()})) {
             loader.loadClass("Actions")
                     .getMethod("run", LocalCluster.class, DynamoNode.class, Store.class)
                     .invoke(null, cluster, cluster.node("a"), store(cluster.node("a")));

@@ -97,8 +97,7 @@ final class QuorumApi {
                 .admin()
                 .change(wanted)
                 .toCompletableFuture()
-                .handle((done, why) ->
-                        Optional.ofNullable(why).map(e -> Objects.requireNonNullElse(e.getCause(), e)));
+                .handle((done, why) -> Optional.ofNullable(why).map(e -> Objects.requireNonNullElse(e.getCause(), e)));
         latest = change.thenApply(failure -> {
             String result = failure.map(why -> "The change to " + settings + describe(why))
                     .orElse("N is now " + wanted.n() + ", R " + wanted.r() + " and W " + wanted.w());
