@@ -1,4 +1,5 @@
 // The entry point of the cart page: sends the shoppers' requests, and subscribes to the cart at each shopper's node.
+import { ignoreRepeatedClicks } from "./clicks.js";
 import { createStory } from "./story.js";
 import { byId, createView, logRequest } from "./view.js";
 
@@ -14,7 +15,7 @@ const state = {
   cluster: { hasControls: false, isolated: [], nodes: [] },
   isOffline: false,
   problem: "",
-  // `events` is a shopper's event stream, or null. `status` is its state: "connecting", "current" or "stale".
+  // `events` is a shopper's event stream, or null. `status` is its state: "connecting", "current", "incomplete" or "stale".
   shoppers: [query.get("node") ?? "a", "c"].map((node, i) => ({ number: i + 1, node, cart: null, events: null, status: "connecting", problem: "" })),
 };
 
@@ -24,19 +25,26 @@ async function call(method, path, body) {
   const headers = { "Content-Type": "application/json", "X-Requested-With": "fetch" };
   const response = await fetch(path, { method, body: json, headers }).catch(() => null);
   if (method !== "GET") logRequest(`${method.padEnd(6)} ${path} ${json ?? ""}`, response);
-  if (!response) throw new Error("The service does not answer.");
-  const text = await response.text();
-  const answer = text && JSON.parse(text);
-  if (response.ok) return answer;
+  // A response can break off, and the error page of a proxy is not JSON.
+  const answer = await response?.json().catch(() => null);
+  if (response?.ok) return answer;
+  if (!answer) throw new Error(`The service does not answer.${method === "GET" ? "" : " The change may still have been made."}`);
   throw new Error(response.status === 503 && path.startsWith("/carts/") ? OUTCOMES[answer.outcome] : answer.error, { cause: response.status });
 }
 
 const cartPath = (shopper, rest = "") => `/carts/${encodeURIComponent(state.cartId)}${rest}?node=${shopper.node}`;
 
+/** Changes the open cart, unless the field shows another one. */
+async function change(method, path, body) {
+  const typed = byId("cart-id").value;
+  if (typed !== state.cartId) throw new Error(`Nothing was changed: the open cart is "${state.cartId}", not "${typed}". Press Open first.`);
+  await call(method, path, body);
+}
+
 // Only the streams update the carts on the page, because the response to a write may arrive after a newer event.
 const shop = {
-  add: (shopper, sku) => call("POST", cartPath(shopper, "/items"), { sku, quantity: 1 }),
-  remove: (shopper, sku) => call("DELETE", cartPath(shopper, `/items/${encodeURIComponent(sku)}`)),
+  add: (shopper, sku) => change("POST", cartPath(shopper, "/items"), { sku, quantity: 1 }),
+  remove: (shopper, sku) => change("DELETE", cartPath(shopper, `/items/${encodeURIComponent(sku)}`)),
   control: (path) => call("POST", path).then(refresh),
   connect(shopper, node) {
     unsubscribe(shopper);
@@ -55,9 +63,9 @@ const shop = {
 
 function subscribe(shopper) {
   if (!state.cartId || shopper.events || document.hidden || !state.cluster.nodes.some(({ id, serving }) => id === shopper.node && serving)) return;
-  const show = (change) => { Object.assign(shopper, change); render(); };
+  const show = (news) => { Object.assign(shopper, news); render(); };
   shopper.events = new EventSource(`/events${cartPath(shopper)}`);
-  shopper.events.onmessage = ({ data }) => show({ cart: JSON.parse(data), status: "current" });
+  shopper.events.onmessage = ({ data }) => show({ cart: JSON.parse(data) });
   shopper.events.addEventListener("status", ({ data }) => shopper.cart && show({ status: data }));
   // EventSource gives up after a 503, so the next poll reconnects instead.
   shopper.events.onerror = () => { unsubscribe(shopper); render(); };
@@ -105,6 +113,7 @@ async function attempt(owner, action) {
 
 const story = createStory(state, shop);
 const render = createView(state, shop, story, attempt);
+ignoreRepeatedClicks();
 document.addEventListener("visibilitychange", () => state.shoppers.forEach(document.hidden ? unsubscribe : subscribe));
 await refresh();
 attempt(state, () => shop.open(query.get("cart") || "alice"));

@@ -43,7 +43,7 @@ export function createStory(state, shop) {
       title: "Two siblings merge into one cart",
       text: "The store keeps both versions as siblings, and every read merges them. The pen and the book are there, and the lamp stays removed.",
       actions: [() => shop.control("/network/heal")],
-      isShown: () => bothSee(({ items }) => items.pen && items.book),
+      isShown: () => bothSee(({ items, siblings }) => items.pen && items.book && siblings.length === 2),
     },
     {
       button: "Shopper 1 adds coffee",

@@ -37,10 +37,15 @@ function updateChildren(parent, ...children) {
 
 const placeholder = (text) => [element("li", { className: "empty" }, text)];
 
-function itemRows(cart, button) {
-  const rows = Object.entries(cart?.items ?? {}).map(([sku, quantity]) =>
-    element("li", {}, icon(sku), span("sku", sku), span("amount", `× ${quantity}`), button?.(sku)));
-  return rows.length ? rows : placeholder(cart ? "empty" : "unknown");
+/** Lists the items of a cart. Only a live cart is known to be empty. */
+function itemRows(cart, isLive, button) {
+  const rows = Object.entries(cart?.items ?? {}).map(([sku, quantity]) => {
+    const name = sku.endsWith(" ") ? `"${sku}"` : sku;
+    const row = element("li", {}, icon(sku), span("sku", name), span("amount", `× ${quantity}`), button?.(sku));
+    row.dataset.sku = sku; // so that a row is never reused for another item, which would inherit its focus
+    return row;
+  });
+  return rows.length ? rows : placeholder(!cart ? "unknown" : isLive ? "empty" : "no items found");
 }
 
 export function logRequest(request, response) {
@@ -62,13 +67,25 @@ export function createView(state, shop, story, attempt) {
   };
   const button = (ariaLabel, owner, action, ...children) => element("button", { ariaLabel, onclick: handler(owner, action) }, ...children);
 
-  /** Explains why a shopper's cart may be out of date. The text is empty if the cart is live. */
-  function warning({ node, status }) {
+  /** Explains why a shopper gets no updates of the cart. The text is empty if they arrive. */
+  function outage({ node, status }) {
     if (state.isOffline) return "The service does not answer";
     if (nodeOf(node)?.running === false) return `Node ${node} is stopped`;
     if (nodeOf(node)?.serving === false) return `No quorum: node ${node} reaches too few nodes`;
-    return { connecting: `Waiting for node ${node}…`, stale: `Node ${node} cannot read the cart`, current: "" }[status];
+    return { connecting: `Waiting for node ${node}…`, stale: `Node ${node} cannot read the cart` }[status] ?? "";
   }
+
+  /** Explains why a shopper's cart may be out of date. The text is empty if the cart is live. */
+  function warning(shopper) {
+    if (outage(shopper)) return outage(shopper);
+    // A node takes a moment to notice what the controls have done.
+    const isCutOff = (id) => nodeOf(id)?.running === false || isIsolated(id) !== isIsolated(shopper.node);
+    const missing = nodeOf(shopper.node).others.filter(({ id, reachable }) => !reachable || isCutOff(id)).map(({ id }) => id);
+    if (missing.length) return `May be out of date: ${missing.sort().join(", ")} unreachable`;
+    return shopper.status === "current" ? "" : "May be out of date: nodes not in sync";
+  }
+
+  const isLive = (shopper) => !warning(shopper);
 
   function renderStory() {
     const { title, text, button, progress } = story.current();
@@ -108,9 +125,9 @@ export function createView(state, shop, story, attempt) {
     updateChildren(find("h2"), span("who", shopper.number), `Shopper ${shopper.number}`);
     updateChildren(find(".nodes"), ...state.cluster.nodes.map(({ id, serving }) => Object.assign(
       button(`Use node ${id}`, shopper, () => shop.connect(shopper, id), dot(serving && !state.isOffline), id), { ariaPressed: id === shopper.node })));
-    find(".status").classList.toggle("old", warning(shopper) !== "");
+    find(".status").classList.toggle("old", !isLive(shopper));
     updateChildren(find(".status"), warning(shopper) || `Live from node ${shopper.node}`);
-    updateChildren(find(".items"), ...itemRows(shopper.cart, (sku) => button(`Remove ${sku}`, shopper, () => shop.remove(shopper, sku), "Remove")));
+    updateChildren(find(".items"), ...itemRows(shopper.cart, isLive(shopper), (sku) => button(`Remove ${sku}`, shopper, () => shop.remove(shopper, sku), "Remove")));
     updateChildren(find(".products"), ...PRODUCTS.map((sku) => button(`Add ${sku}`, shopper, () => shop.add(shopper, sku), icon(sku), sku)));
     updateChildren(find(".problem"), shopper.problem);
   }
@@ -119,20 +136,23 @@ export function createView(state, shop, story, attempt) {
   function renderStore() {
     const [one, two] = state.shoppers;
     const isApart = isIsolated(one.node) !== isIsolated(two.node);
-    const reader = state.shoppers.find((shopper) => !warning(shopper));
+    const reader = state.shoppers.find(isLive) ?? state.shoppers.find((shopper) => !outage(shopper));
+    const isComplete = reader !== undefined && isLive(reader);
     const siblings = reader?.cart.siblings ?? [];
     const isMerged = !isApart && siblings.length > 1;
-    const card = (title, cart) => element("li", {}, element("h3", {}, title), element("ul", { className: "items" }, ...itemRows(cart)));
-    const cards = isApart ? state.shoppers.map((shopper) => card(`On the side of node ${shopper.node}`, warning(shopper) ? null : shopper.cart))
+    const card = (title, cart) => element("li", {}, element("h3", {}, title), element("ul", { className: "items" }, ...itemRows(cart, isComplete)));
+    const [none, single] = isComplete ? ["Nothing is stored", "The only version"] : ["No version found", "One version, but there may be others"];
+    const cards = isApart ? state.shoppers.map((shopper) => card(`On the side of node ${shopper.node}`, outage(shopper) ? null : shopper.cart))
       : isMerged ? siblings.map((sibling, i) => card(`Sibling ${i + 1}`, sibling))
-      : [card(siblings.length ? "The only version" : reader ? "Nothing is stored" : "No answer", reader?.cart)];
+      : [card(siblings.length ? single : reader ? none : "No answer", reader?.cart)];
     byId("store").classList.toggle("siblings", isMerged);
     updateChildren(byId("versions"), ...cards);
-    updateChildren(byId("version-count"), isApart ? "2 sides" : !reader ? "unknown" : ["no version", "1 version"][siblings.length] ?? `${siblings.length} siblings`);
+    const count = [isComplete ? "no version" : "unknown", "1 version"][siblings.length] ?? `${siblings.length} siblings`;
+    updateChildren(byId("version-count"), isApart ? "2 sides" : count);
     byId("merge-lines").setAttribute("d", isApart ? "" : isMerged ? "M40 0C40 18 100 8 100 28M160 0C160 18 100 8 100 28" : "M100 0V28");
     updateChildren(byId("merge-text"), isApart ? "the network is split" : isMerged ? "merged on every read" : "nothing to merge");
     updateChildren(byId("merged-title"), reader && !isApart ? `The cart, as node ${reader.node} reads it` : "The cart");
-    updateChildren(byId("merged-items"), ...(isApart ? placeholder("The two sides merge when the network heals.") : itemRows(reader?.cart)));
+    updateChildren(byId("merged-items"), ...(isApart ? placeholder("The two sides merge when the network heals.") : itemRows(reader?.cart, isComplete)));
   }
 
   for (const { number } of state.shoppers) byId(`shopper-${number}`).append(byId("shopper-template").content.cloneNode(true));

@@ -5,8 +5,11 @@ import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertTha
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.assertions.LocatorAssertions;
+import com.microsoft.playwright.options.BoundingBox;
 import io.dynamo.api.DynamoConfig;
+import java.net.URI;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +17,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,12 +61,12 @@ class CartPageIT extends ShopInBrowser {
             for (int i = 0; i < 60; i++) {
                 if (random.nextInt(3) == 0) {
                     page.getByLabel(isSplit ? "Heal the network" : "Split the network")
-                            .click();
+                            .press("Enter");
                     isSplit = !isSplit;
                 } else {
                     String node = NODES.get(random.nextInt(NODES.size()));
                     page.getByLabel((stopped.contains(node) ? "Start node " : "Stop node ") + node)
-                            .click();
+                            .press("Enter");
                     if (!stopped.remove(node)) {
                         stopped.add(node);
                     }
@@ -93,6 +97,94 @@ class CartPageIT extends ShopInBrowser {
             two.getByLabel("Use node b").click();
             assertItems(two, "pen");
             assertThat(two.locator(".problem")).isHidden();
+        }
+    }
+
+    @Test
+    @Tag("deep")
+    void cartThatWasWrittenOnStoppedNodes_isNotCalledLiveOrEmpty_untilTheyAreBack() {
+        try (Shop shop = start("memory")) {
+            RestClient client = new RestClient(shop.port());
+            Page page = open(shop);
+            Locator one = shopper(page, 1);
+            List.of("a/stop", "b/stop").forEach(control -> client.post("/nodes/" + control, ""));
+            assertThat(shopper(page, 2).locator(".status")).hasText("May be out of date: a, b unreachable");
+            page.waitForResponse(
+                    response -> response.url().contains("/items"),
+                    shopper(page, 2).getByLabel("Add book")::click);
+            assertItems(shopper(page, 2), "book");
+            List.of("c/stop", "d/stop", "a/start", "b/start").forEach(control -> client.post("/nodes/" + control, ""));
+
+            assertThat(one.locator(".status")).hasText("May be out of date: c, d unreachable");
+            assertThat(one.locator(".items")).hasText("no items found");
+            assertThat(page.locator("#versions h3")).hasText("No version found");
+            assertThat(page.locator("#version-count")).hasText("unknown");
+            screenshot(page, "out-of-date");
+
+            List.of("c/start", "d/start").forEach(control -> client.post("/nodes/" + control, ""));
+            assertThat(page.getByText("Live from")).hasCount(2);
+            assertItems(one, "book");
+            client.delete("/carts/alice");
+            assertThat(page.locator(".board .sku")).hasCount(0);
+            assertThat(page.locator("#versions h3")).hasText("Nothing is stored");
+        }
+    }
+
+    @Test
+    @Tag("deep")
+    void action_appliesOnce_toWhatTheShopperSees() {
+        String longName = "tea  " + "w".repeat(58) + " ";
+        try (Shop shop = start("memory")) {
+            RestClient client = new RestClient(shop.port());
+            List.of("book", "lamp", "pen", "plant").forEach(sku -> client.add("alice", "a", sku, 1));
+            Page page = open(shop);
+            Locator one = shopper(page, 1);
+            List<String> writes = new ArrayList<>();
+            page.onRequest(request -> {
+                if (!request.method().equals("GET")) {
+                    writes.add(URI.create(request.url()).getPath());
+                }
+            });
+            // The page's clock stands still, so that the clicks are a double click on a slow machine too.
+            page.clock().setFixedTime(0);
+
+            // Touch screens may report each tap as a first click.
+            assertItems(one, "book lamp pen plant");
+            BoundingBox remove = one.getByLabel("Remove book").boundingBox();
+            page.mouse().click(remove.x + 9, remove.y + 9);
+            assertItems(one, "lamp pen plant");
+            page.mouse().click(remove.x + 9, remove.y + 9);
+            one.getByLabel("Remove lamp").press("Enter");
+            assertItems(one, "pen plant");
+            page.keyboard().press("Enter");
+            one.getByLabel("Add coffee").dblclick();
+            one.getByLabel("Add book").focus();
+            page.keyboard().down("Enter");
+            page.keyboard().down("Enter");
+            page.keyboard().up("Enter");
+            assertItems(one, "book coffee pen plant");
+
+            page.locator("#cart-id").fill("bob");
+            one.getByLabel("Add laptop").click();
+            assertThat(one.locator(".problem")).containsText("Nothing was changed");
+            page.getByLabel("Stop node d").dblclick();
+            assertThat(page.getByLabel("Start node d")).isVisible();
+            Assertions.assertThat(writes)
+                    .containsExactly(
+                            "/carts/alice/items/book",
+                            "/carts/alice/items/lamp",
+                            "/carts/alice/items",
+                            "/carts/alice/items",
+                            "/nodes/d/stop");
+
+            client.add("eve%20", "a", longName, 1);
+            page.locator("#cart-id").fill("eve ");
+            page.keyboard().press("Enter");
+            assertThat(one.locator(".sku")).containsText("tea");
+            Assertions.assertThat(one.locator(".sku").innerText()).isEqualTo('"' + longName + '"');
+            Assertions.assertThat(one.locator(".sku").evaluate("e => e.scrollWidth - e.clientWidth"))
+                    .isEqualTo(0);
+            screenshot(page, "long-name");
         }
     }
 
@@ -184,8 +276,9 @@ class CartPageIT extends ShopInBrowser {
 
     private static void assertStatus(Locator shopper, String node, List<String> side, Set<String> stopped) {
         boolean hasQuorum = side.stream().filter(id -> !stopped.contains(id)).count() >= 2;
+        String withQuorum = side.equals(NODES) && stopped.isEmpty() ? "Live" : "May be out of date";
         assertThat(shopper.locator(".status"))
-                .containsText(stopped.contains(node) ? "is stopped" : hasQuorum ? "Live" : "No quorum");
+                .containsText(stopped.contains(node) ? "is stopped" : hasQuorum ? withQuorum : "No quorum");
     }
 
     private static void assertItems(Locator cart, String skus) {

@@ -104,6 +104,7 @@ class FailuresIT {
         start(DynamoConfig.empty());
         try (Scanner events = openStream()) {
             client.post("/network/split", "");
+            assertThat(events.findWithinHorizon("incomplete", 0)).isNotNull();
             client.post("/nodes/b/stop", "");
 
             for (String node : List.of("a", "b")) {

@@ -91,8 +91,8 @@ abstract class ShopInBrowser {
 
     /** Saves the page as on a phone, a tablet and a laptop in {@code target/screenshots}, and checks that it fits their width. */
     static void screenshot(Page page, String name) {
-        for (int width : List.of(390, 1024, 1280)) {
-            boolean isPhone = width == 390;
+        for (int width : List.of(375, 1024, 1280)) {
+            boolean isPhone = width == 375;
             page.setViewportSize(width, 720);
             page.emulateMedia(
                     new Page.EmulateMediaOptions().setColorScheme(isPhone ? ColorScheme.DARK : ColorScheme.LIGHT));

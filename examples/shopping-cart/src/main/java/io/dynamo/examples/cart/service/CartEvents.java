@@ -1,5 +1,6 @@
 package io.dynamo.examples.cart.service;
 
+import io.dynamo.api.Dynamo;
 import io.dynamo.api.DynamoException;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.Watch;
@@ -25,30 +26,37 @@ final class CartEvents {
         config.jetty.modifyServer(server -> server.setStopTimeout(10_000));
     }
 
-    void send(Context ctx, Carts carts, String id) {
+    void send(Context ctx, Dynamo dynamo, String id) {
         if (!String.valueOf(ctx.header("Accept")).contains("text/event-stream")) {
             throw new NotAcceptableResponse("send the header Accept: text/event-stream");
         }
-        new SseHandler(browser -> stream(browser, carts, id)).handle(ctx);
+        new SseHandler(browser -> stream(browser, dynamo, id)).handle(ctx);
     }
 
-    private void stream(SseClient browser, Carts carts, String id) {
+    private void stream(SseClient browser, Dynamo dynamo, String id) {
         BlockingQueue<Cart> latest = new ArrayBlockingQueue<>(1);
-        try (Watch watch = carts.watch(id, cart -> replace(latest, cart))) {
+        try (Watch watch = new Carts(dynamo).watch(id, cart -> replace(latest, cart))) {
             for (int i = 0; i < EVENTS_MAX && !isStopping && !browser.terminated() && !isNodeGone(watch); i++) {
                 Cart cart = latest.poll(1, TimeUnit.SECONDS);
                 if (cart != null) {
                     browser.sendData(cart);
-                } else {
-                    // This is also a heartbeat: only a write reveals that the browser has disconnected.
-                    browser.sendEvent("status", watch.problem().isEmpty() ? "current" : "stale");
                 }
+                // This is also a heartbeat: only a write reveals that the browser has disconnected.
+                browser.sendEvent("status", status(watch, dynamo));
             }
         } catch (DynamoException e) {
             browser.sendEvent("status", "stale"); // the first read has failed
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** A read with a sloppy quorum can succeed and yet miss writes, until all nodes are connected and in sync. */
+    private static String status(Watch watch, Dynamo dynamo) {
+        if (watch.problem().isPresent()) {
+            return "stale";
+        }
+        return dynamo.health().ready() ? "current" : "incomplete";
     }
 
     /** A slow browser skips to the latest cart. */

@@ -67,7 +67,7 @@ public final class CartRoutes {
         config.routes.delete("/carts/{id}/items/{sku}", this::removeItem);
         config.routes.post("/carts/{id}/move", this::move);
         config.routes.post("/carts/{id}/checkout", ctx -> ctx.json(carts(ctx).checkOut(name(ctx, "id"))));
-        config.routes.get("/events/carts/{id}", ctx -> events.send(ctx, carts(ctx), name(ctx, "id")));
+        config.routes.get("/events/carts/{id}", ctx -> events.send(ctx, dynamo.apply(ctx), name(ctx, "id")));
         for (HandlerType method : List.of(HandlerType.GET, HandlerType.HEAD)) {
             config.routes.addHttpHandler(method, "/health", ctx -> health(ctx, Health::ready));
             config.routes.addHttpHandler(method, "/health/recovered", ctx -> health(ctx, Health::recovered));
