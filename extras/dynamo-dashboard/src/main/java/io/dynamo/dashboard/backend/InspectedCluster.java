@@ -13,6 +13,7 @@ import io.dynamo.proto.AdminResponse;
 import io.dynamo.proto.AdminResponse.Batch;
 import io.dynamo.proto.NodeStatus;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -77,10 +78,11 @@ public final class InspectedCluster implements ClusterBackend {
         fetch(feeds.values().stream());
         if (feeds.values().stream().allMatch(feed -> feed.view.isEmpty())) {
             close();
-            throw Problem.of(
-                            503,
-                            "No response",
-                            feeds.isEmpty() ? "no node responds" : unreachableReason(feeds.firstKey()))
+            // A refusal says more than the silence of a member that is down.
+            throw feeds.values().stream()
+                    .map(feed -> feed.problem)
+                    .min(Comparator.comparingInt(Problem::status))
+                    .orElse(noResponse("no node responds"))
                     .exception();
         }
         var unusedMembers = threads.scheduleWithFixedDelay(
@@ -122,7 +124,7 @@ public final class InspectedCluster implements ClusterBackend {
         /** The member's latest status; empty while it does not respond, and {@code problem} then has the reason. */
         private volatile Optional<NodeStatus> view = Optional.empty();
 
-        private volatile String problem = "it has not responded yet";
+        private volatile Problem problem = noResponse("it has not responded yet");
         private CompletableFuture<?> lastFetch = CompletableFuture.completedFuture(null);
         private long lastBatchNumber;
         private long answeredNanos;
@@ -156,7 +158,7 @@ public final class InspectedCluster implements ClusterBackend {
             if (batch != null) {
                 handleBatch(batch);
             } else if (view.isEmpty() || System.nanoTime() - answeredNanos > TOLERATED_NANOS) {
-                problem = reason(failure);
+                problem = problemOf(failure);
                 view = Optional.empty();
             }
         }
@@ -166,7 +168,6 @@ public final class InspectedCluster implements ClusterBackend {
             lastBatchNumber = batch.getNumber();
             answeredNanos = System.nanoTime();
             view = Optional.of(batch.getStatus());
-            problem = "";
             if (!isConsecutive) {
                 // A count of 0 means that the number of lost events is unknown.
                 listener.accept(new NodeEvent.EventsLost(member, Instant.now(), 0));
@@ -190,9 +191,15 @@ public final class InspectedCluster implements ClusterBackend {
                 .orTimeout(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
     }
 
-    static String reason(Throwable failure) {
+    /** Describes why a request to a member has failed. */
+    static Problem problemOf(Throwable failure) {
         Throwable cause = Failures.unwrap(failure);
-        return Objects.requireNonNullElse(cause.getMessage(), "it does not respond");
+        String reason = Objects.requireNonNullElse(cause.getMessage(), "it does not respond");
+        return cause instanceof SecurityException ? Problem.of(403, "Refused", reason) : noResponse(reason);
+    }
+
+    private static Problem noResponse(String reason) {
+        return Problem.of(503, "No response", reason);
     }
 
     List<String> watched() {
@@ -227,7 +234,7 @@ public final class InspectedCluster implements ClusterBackend {
     @Override
     public String unreachableReason(String id) {
         Feed feed = feeds.get(id);
-        return feed == null ? "" : feed.problem;
+        return feed == null || feed.view.isPresent() ? "" : feed.problem.detail();
     }
 
     @Override

@@ -8,7 +8,6 @@ import io.dynamo.api.inspect.NodeInspector.PlacedKey;
 import io.dynamo.api.inspect.NodeInspector.Placement;
 import io.dynamo.api.inspect.NodeInspector.Root;
 import io.dynamo.api.inspect.NodeInspector.TreeNode;
-import io.dynamo.dashboard.http.Problem;
 import io.dynamo.internal.admin.MembershipMapper;
 import io.dynamo.proto.AdminRequest;
 import io.dynamo.proto.AdminRequest.Subtree;
@@ -35,11 +34,7 @@ record InspectedNode(InspectedCluster cluster, NodeStatus view) implements NodeA
         try {
             return ask(request).join();
         } catch (CompletionException e) {
-            throw Problem.of(
-                            e.getCause() instanceof SecurityException ? 403 : 503,
-                            "No response",
-                            InspectedCluster.reason(e))
-                    .exception();
+            throw InspectedCluster.problemOf(e).exception();
         }
     }
 
