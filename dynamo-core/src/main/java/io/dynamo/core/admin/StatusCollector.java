@@ -87,7 +87,8 @@ final class StatusCollector {
                 .filter(peer -> peer.isLinked() && core.hasFailedStorage(peer) && !answers.containsKey(peer.id()))
                 .forEach(peer -> status.addProblemsBuilder(0)
                         .setDescription(peer.id() + " refuses writes: its disk hangs or has failed.")
-                        .setAdvice("Repair its disk, or restart it on an empty one."));
+                        .setAdvice("Repair its disk and restart it. If the disk is lost, stop the node, and start it "
+                                + new Remedies(membership, nodes).asReplacement(peer.id()) + "."));
         RestoreLimits limits = core.restoreLimits();
         status.getRestoreLimitsBuilder()
                 .setKeyBytes(limits.keyBytes())

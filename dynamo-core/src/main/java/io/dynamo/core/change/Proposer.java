@@ -101,8 +101,8 @@ public final class Proposer {
             change.result()
                     .completeExceptionally(new UnavailableException(
                             "node " + id + " owns no partitions yet: ask one of " + before.voters()
-                                    + ". If all of them are gone permanently, start an empty node with one of their ids,"
-                                    + " and ask it to remove the others with one forced command",
+                                    + ". If all of them are gone permanently, start an empty node with one of their ids"
+                                    + " and this node in cluster.seeds, and ask it to remove the others with one forced command",
                             outcome,
                             null,
                             null));

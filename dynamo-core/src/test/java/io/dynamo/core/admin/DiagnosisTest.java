@@ -11,6 +11,7 @@ import io.dynamo.proto.ClusterStatus;
 import io.dynamo.proto.Finding;
 import io.dynamo.proto.NodeStatus;
 import io.dynamo.proto.NodeStatus.Hints;
+import io.dynamo.proto.Shortfall;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -117,7 +118,9 @@ class DiagnosisTest {
 
         assertThat(problemsWithBAndCIn("us", cutOff)).singleElement().satisfies(problem -> {
             assertThat(problem.getDescription()).isEqualTo("Zone us is unreachable: b and c are down or unreachable.");
-            assertThat(problem.getAdvice()).contains("(a reports: no route)").endsWith("an empty data directory.");
+            assertThat(problem.getAdvice())
+                    .contains("(a reports: no route)")
+                    .endsWith("an empty data directory and `dynamo.cluster.seeds=\"a:1\"`.");
         });
         assertThat(problemsWithBAndCIn(
                         "us", cutOff.toBuilder().removeDisconnected("b").build(), b))
@@ -178,8 +181,40 @@ class DiagnosisTest {
         assertThat(Diagnosis.diagnose(membership, reports, List.of())
                         .getProblems(0)
                         .getAdvice())
-                .endsWith("the same id and an empty data directory"
-                        + (removed == null ? "." : ", or run: dynamo remove " + removed + "."));
+                .contains("an empty data directory", "`dynamo.cluster.seeds=\"a:1,b:1")
+                .endsWith(removed == null ? "\"`." : ", or run `dynamo --connect a:1 remove " + removed + "`.");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"STABLE, 2, 1, true", "STABLE, 2, 0, false", "STABLE, 1, 1, false", "COPYING, 2, 1, false"})
+    void removal_isNotAdvised_ifItMayBeRefused(Phase phase, int lowestN, int fewestCopies, boolean isAdvised) {
+        List<Member> members = Stream.of("a", "b", "c")
+                .map(id -> new Member(id, id + ":1", "", true, false, 0))
+                .toList();
+        List<StoreQuorum> quorums = List.of(new StoreQuorum("", 2, 1, 1), new StoreQuorum("cache", lowestN, 1, 1));
+        Membership membership = new Membership(1, phase, members, List.of(), quorums, List.of(), List.of());
+        NodeStatus a = A.toBuilder().putDisconnected("c", "no route").build();
+        Shortfall shortfall = Shortfall.newBuilder()
+                .setN(2)
+                .setCopies(fewestCopies)
+                .addPartitions(7)
+                .build();
+
+        ClusterStatus.Builder status = Diagnosis.diagnose(
+                membership, List.of(a, a.toBuilder().setId("b").build()), List.of(shortfall));
+
+        assertThat(status.getProblems(0).getAdvice().contains("remove c")).isEqualTo(isAdvised);
+    }
+
+    @Test
+    void storageProblem_aRestartIsAdvised_onlyIfTheNodeIsNotLive() {
+        NodeStatus full = node("b", "0.1.0", "its storage is full");
+
+        assertThat(status(Phase.STABLE, A, full).getProblems(0).getAdvice()).contains("a restart does not help");
+        assertThat(status(Phase.STABLE, A, full.toBuilder().setLive(false).build())
+                        .getProblems(0)
+                        .getAdvice())
+                .endsWith("restart the node.");
     }
 
     private static List<Finding> problemsWithBAndCIn(String zone, NodeStatus... nodes) {

@@ -52,10 +52,22 @@ final class Processes implements Cluster, AutoCloseable {
         launch(name);
     }
 
+    /** Starts a process that has neither an id nor seeds, unless the given settings have them. */
+    void startWith(String name, List<String> own) {
+        configure(name, own);
+        start(name);
+    }
+
     private void configure(String name, String id, List<String> cluster) {
+        configure(
+                name,
+                Stream.concat(cluster.stream(), Stream.of("node.id=" + id)).toList());
+    }
+
+    private void configure(String name, List<String> own) {
         List<String> all = new ArrayList<>(shared);
-        all.addAll(cluster);
-        all.addAll(List.of("node.id=" + id, "transport.grpc.port=" + port(name), "storage.rocksdb.path=" + data(name)));
+        all.addAll(own);
+        all.addAll(List.of("transport.grpc.port=" + port(name), "storage.rocksdb.path=" + data(name)));
         all.add("transport.grpc.host=" + machines.host(name));
         settings.put(name, all);
     }

@@ -109,8 +109,11 @@ class StatusCommandIT {
             Run status = cluster.run("status");
             assertThat(status.exitCode()).isEqualTo(1);
             assertThat(status.out())
-                    .contains("an empty data directory.", "16 partitions have 2 of 3 copies.")
-                    .doesNotContain("dynamo remove")
+                    .contains(
+                            "`dynamo.node.id=\"c\"`",
+                            "`dynamo.cluster.seeds=\"" + cluster.seed(),
+                            "16 partitions have 2 of 3 copies.")
+                    .doesNotContain("remove c")
                     .containsPattern("\nc +down +\\S+ +- +\\? +\\? ");
             Run impatient = cluster.run("wait-ready --timeout 100ms");
             assertThat(impatient.exitCode()).isEqualTo(1);

@@ -48,6 +48,7 @@ class OverviewPageIT extends PageFixture {
 
                 cluster.kill("c");
                 assertThat(page.locator("#findings")).containsText("c is down");
+                assertThat(page.locator("#findings code").first()).hasText("dynamo.node.id=\"c\"");
                 // Only b can store the hints of these keys.
                 keys().filter(key -> !primaries(a, key).contains("b"))
                         .limit(KEYS)

@@ -91,7 +91,8 @@ function showTiles({ nodes, shortfalls, unresponsive, membership: { members, pha
 }
 
 function showFindings({ problems, notes }) {
-  const item = (kind) => ({ description, advice }) => h("li", { class: kind }, h("span", { class: "visually-hidden" }, `${kind}: `), h("b", {}, description), " ", advice);
+  const withCode = (text) => text.split("`").map((part, at) => (at % 2 ? h("code", {}, part) : part));
+  const item = (kind) => ({ description, advice }) => h("li", { class: kind }, h("span", { class: "visually-hidden" }, `${kind}: `), h("b", {}, description), " ", withCode(advice));
   show("findings", problems.map(item("problem")), notes.map(item("note")));
 }
 

@@ -1,0 +1,289 @@
+package io.dynamo.server;
+
+import static io.dynamo.testsupport.ChildProcess.MAX_WAIT;
+import static io.dynamo.testsupport.ChildProcess.patiently;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dynamo.server.CommandLineCluster.Run;
+import io.grpc.StatusRuntimeException;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Follows the advice of {@code dynamo status} with real processes. A new node gets no id, zone or seeds but those in
+ * the advice, and commands run as they are printed.
+ */
+@Tag("nightly")
+class AdviceIT {
+
+    private static final String CLIENT_TIMEOUT = "dynamo.client.timeout";
+    private static final String NO_FINDING = "(?s)OK [^\n]*\n\nNODE.*";
+
+    @TempDir
+    private Path directory;
+
+    private Processes cluster;
+    private String asked = "a";
+
+    @BeforeEach
+    void allowForABusyMachine() {
+        System.setProperty(CLIENT_TIMEOUT, "10s");
+    }
+
+    @AfterEach
+    void stop() {
+        System.clearProperty(CLIENT_TIMEOUT);
+        if (cluster != null) {
+            cluster.close();
+        }
+    }
+
+    /** The first node has neither seeds nor an id in its settings, so it is the easiest to replace wrongly. */
+    @Test
+    void tooFewMembers_areAdded_andALostOneRejoins() throws IOException {
+        prepare(Machines.LOOPBACK);
+        cluster.startWith("a", List.of());
+        String advice = adviceOn("the cluster has 1 member");
+        startAsAdvised("b", advice, "node.id=b");
+        startAsAdvised("c", advice, "node.id=c");
+        awaitNoFinding();
+        cluster.client("b").add("cart", "book");
+
+        asked = "b";
+        loseWithItsDisk("a");
+        cluster.client("b").add("cart", "pen");
+        startAsAdvised("a", adviceOn("a is down"));
+
+        awaitNoFinding();
+        assertThat(cluster.client("a").get("cart").items()).containsExactly("book", "pen");
+    }
+
+    @Test
+    void expectedMember_isCancelledOrStarted_andADeadOneIsRemoved() {
+        prepare(Machines.LOOPBACK, "quorum.n=2", "node.zone=eu");
+        cluster.bootstrap("a", "b", "c");
+        awaitNoFinding();
+        CompletableFuture<Run> cancelled = meanwhile("replace c d");
+        runAsAdvised(adviceOn("d has not started yet"));
+        assertThat(cancelled).succeedsWithin(MAX_WAIT);
+        awaitNoFinding();
+
+        CompletableFuture<Run> replaced = meanwhile("replace c d");
+        startAsAdvised("d", adviceOn("d has not started yet"));
+        assertThat(replaced).succeedsWithin(MAX_WAIT).extracting(Run::exitCode).isEqualTo(0);
+        awaitNoFinding();
+
+        cluster.kill("b");
+        runAsAdvised(adviceOn("b is down"));
+        awaitNoFinding();
+    }
+
+    @Test
+    void changeThatADeadMemberHoldsUp_continuesWithoutIt() {
+        prepare(Machines.LOOPBACK);
+        cluster.bootstrap("a", "b", "c");
+        awaitNoFinding();
+        cluster.kill("c");
+        adviceOn("c is down");
+        cluster.join("d", "d", "a");
+        cluster.awaitServing("d");
+
+        runAsAdvised(adviceOn("is held up by"));
+
+        awaitNoFinding();
+    }
+
+    /** With N members, the one in the wrong zone cannot leave before another has joined. */
+    @Test
+    void misspeltZone_isCorrected_andALostZoneRejoins() throws IOException {
+        prepare(Machines.LOOPBACK);
+        cluster.startWith("a", List.of("node.zone=eu"));
+        String seeds = adviceOn("the cluster has 1 member");
+        startAsAdvised("b", seeds, "node.id=b", "node.zone=eu");
+        startAsAdvised("c", seeds, "node.id=c", "node.zone=ue");
+        cluster.awaitReady();
+        loseWithItsDisk("c");
+        startAsAdvised("c", adviceOn("Zone ue is unreachable"), "node.zone=ue");
+        cluster.awaitReady();
+
+        String advice = adviceOn("Zone ue has only 1 member");
+        startAsAdvised("d", advice, "node.id=d", "node.zone=eu");
+        runAsAdvised(advice.replace(" ID`", " c`"));
+
+        awaitNoFinding();
+    }
+
+    @Test
+    void lostPartitions_keptDatabases_andAcceptedSnapshots_areCleared() throws IOException {
+        prepare(Machines.LOOPBACK, "quorum.n=1", "quorum.r=1", "quorum.w=1");
+        cluster.bootstrap("a", "b");
+        awaitNoFinding();
+        loseWithItsDisk("b");
+        startAsAdvised("b", adviceOn("b is down"));
+        assertThat(adviceOn("all replicas had lost")).contains("restart the node");
+        cluster.stop("b");
+        Path kept = Files.createDirectory(cluster.data("b").resolve("damaged-20070101T000000Z"));
+        Path file = Files.write(kept.resolve("000001.sst"), new byte[1_000]);
+        cluster.launch("b", "storage.accept-snapshot=true");
+        cluster.awaitServing("b");
+
+        assertThat(adviceOn("from before a repair")).startsWith("Delete them");
+        Files.delete(file);
+        Files.delete(kept);
+        patiently("the end of the note").until(this::status, text -> !text.contains("from before a repair"));
+
+        assertThat(adviceOn("storage.accept-snapshot")).contains("remove the setting and restart");
+        cluster.stop("b");
+        cluster.start("b");
+        awaitNoFinding();
+    }
+
+    @Test
+    void wrongClock_isSet_andAPausedMemberGetsItsHandoffs() {
+        Clocks clocks = new Clocks(directory);
+        Stream.of("a", "b", "c").forEach(id -> clocks.set(id, Duration.ZERO));
+        prepare(clocks);
+        cluster.bootstrap("a", "b", "c");
+        clocks.set("c", Duration.ofHours(1));
+        assertThat(adviceOn("c: its clock")).contains("time synchronization");
+        clocks.set("c", Duration.ZERO);
+        awaitNoFinding();
+
+        cluster.process("c").signal("STOP");
+        adviceOn("c is down");
+        cluster.client("a").add("cart", "book");
+        assertThat(adviceOn("c is waiting for")).contains("delivered when it is back");
+        cluster.process("c").signal("CONT");
+        awaitNoFinding();
+    }
+
+    @Test
+    void fullMemory_isFreedByDeletes() {
+        prepare(Machines.LOOPBACK, "storage.engine=memory", "storage.memory.max-bytes=4MiB", "quorum.n=2");
+        cluster.bootstrap("a", "b");
+        List<String> keys = fillUntilRefused();
+
+        assertThat(adviceOn("a refuses writes")).contains("delete keys");
+        keys.forEach(cluster.client("a")::delete);
+
+        awaitNoFinding();
+        cluster.client("a").add("cart", "book");
+    }
+
+    @Test
+    void fullDisk_isFreed_andItsNodeRestarted() throws IOException {
+        prepare(Machines.LOOPBACK, "quorum.n=1", "quorum.r=1", "quorum.w=1");
+        try (Disks disks = new Disks(directory)) {
+            disks.mount(cluster.data("a"));
+            cluster.startWith("a", List.of());
+            try {
+                Path ballast = cluster.data("a").resolve("ballast");
+                // Fails when it has taken all the space.
+                new Shell(directory).run("! fallocate -l 1G '" + ballast + "'");
+                fillUntilRefused();
+
+                assertThat(adviceOn("a refuses writes")).contains("Free space", "restart the node");
+                Files.delete(ballast);
+                cluster.stop("a");
+                cluster.start("a");
+
+                awaitNoFinding();
+                cluster.client("a").add("cart", "book");
+            } finally {
+                cluster.kill("a");
+            }
+        }
+    }
+
+    private void prepare(Machines machines, String... settings) {
+        Stream<String> all =
+                Stream.concat(Stream.of("request.timeout=10s", "cluster.partitions=16"), Stream.of(settings));
+        cluster = new Processes(directory, machines, all.toArray(String[]::new));
+    }
+
+    private void loseWithItsDisk(String id) throws IOException {
+        cluster.kill(id);
+        Files.move(cluster.data(id), directory.resolve("lost-" + id));
+    }
+
+    private List<String> fillUntilRefused() {
+        List<String> keys = new ArrayList<>();
+        try {
+            while (keys.size() < 5_000) {
+                String key = "key-" + keys.size();
+                keys.add(key);
+                cluster.client("a").add(key, "x".repeat(200_000));
+            }
+        } catch (StatusRuntimeException refused) {
+            return keys;
+        }
+        throw new AssertionError("no write was refused");
+    }
+
+    /** Waits for a finding, and returns the line after it. */
+    private String adviceOn(String finding) {
+        return patiently(finding)
+                .pollInterval(Duration.ofMillis(500))
+                .until(this::status, text -> text.contains(finding))
+                .lines()
+                .dropWhile(line -> !line.contains(finding))
+                .toList()
+                .get(1)
+                .strip();
+    }
+
+    private void awaitNoFinding() {
+        patiently("a status without findings")
+                .pollInterval(Duration.ofMillis(500))
+                .until(this::status, text -> text.matches(NO_FINDING));
+    }
+
+    private void startAsAdvised(String name, String advice, String... chosen) {
+        Stream<String> advised = quoted("dynamo\\.", advice).map(setting -> setting.replace("\"", ""));
+        cluster.startWith(name, Stream.concat(advised, Stream.of(chosen)).toList());
+        assertThat(dynamo("--connect " + cluster.address(name) + " members").out())
+                .as("the cluster of %s after: %s", name, advice)
+                .contains(cluster.address(asked));
+    }
+
+    private static void runAsAdvised(String advice) {
+        assertThat(quoted("dynamo ", advice).map(AdviceIT::dynamo).toList())
+                .as(advice)
+                .isNotEmpty()
+                .allMatch(run -> run.exitCode() == 0);
+    }
+
+    /** Returns the rest of each text in backticks that starts with a prefix. */
+    private static Stream<String> quoted(String prefix, String advice) {
+        return Pattern.compile("`" + prefix + "([^`]+)`")
+                .matcher(advice)
+                .results()
+                .map(match -> match.group(1));
+    }
+
+    private CompletableFuture<Run> meanwhile(String command) {
+        return CompletableFuture.supplyAsync(
+                () -> dynamo("--connect " + cluster.address(asked) + " " + command), task -> new Thread(task).start());
+    }
+
+    private String status() {
+        return dynamo("--connect " + cluster.address(asked) + " status").out();
+    }
+
+    private static Run dynamo(String line) {
+        return CommandLineCluster.dynamo(line, new ByteArrayOutputStream());
+    }
+}
