@@ -148,7 +148,10 @@ class LenientClassTest {
         record Sizes(
                 @JsonFormat(shape = JsonFormat.Shape.NUMBER) Size now, Size past) {}
 
-        assertThat(replace(Sizes.class, "{'now':1,'past':'SMALL'}", old -> new Sizes(/* now= */ old.past, /* past= */ old.now)))
+        assertThat(replace(
+                        Sizes.class,
+                        "{'now':1,'past':'SMALL'}",
+                        old -> new Sizes(/* now= */ old.past, /* past= */ old.now)))
                 .isEqualTo("{'now':0,'past':'LARGE'}");
     }
 

@@ -116,8 +116,12 @@ class DynamoSessionAutoConfigurationTest {
                     AtomicLong seen = new AtomicLong();
 
                     context.getBean(SessionRepositoryFilter.class)
-                            .doFilter(request, new MockHttpServletResponse(), (wrapped, unused) -> seen.set(
-                                    ((HttpServletRequest) wrapped).getSession().getLastAccessedTime()));
+                            .doFilter(
+                                    request,
+                                    new MockHttpServletResponse(),
+                                    (wrapped, unused) -> seen.set(((HttpServletRequest) wrapped)
+                                            .getSession()
+                                            .getLastAccessedTime()));
 
                     assertThat(seen).hasValue(previous.toEpochMilli());
                 });

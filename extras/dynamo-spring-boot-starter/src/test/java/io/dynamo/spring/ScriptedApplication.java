@@ -241,8 +241,7 @@ class ScriptedApplication {
                     flush(request, response);
                 }
                 case "write" -> write(response, " ".repeat(Integer.parseInt(value)));
-                case "include", "forward", "sized", "moved", "formatted" ->
-                    respond(words[0], name, request, response);
+                case "include", "forward", "sized", "moved", "formatted" -> respond(words[0], name, request, response);
                 case "valid" -> seen.add("valid " + request.isRequestedSessionIdValid());
                 case "try" -> seen.add(attempt(name, request, response));
                 case "events" -> seen.add(RecordingListener.takeEvents().toString());
@@ -252,7 +251,8 @@ class ScriptedApplication {
                     seen.add(String.valueOf(RecordingListener.LATEST.get().getAttribute("a")));
                 case "kept-invalidate" -> RecordingListener.LATEST.get().invalidate();
                 case "seconds" -> request.getSession().setMaxInactiveInterval(Integer.parseInt(value));
-                case "kept-access" -> RecordingListener.LATEST.get().getAccessor().access(kept -> kept.removeAttribute("a"));
+                case "kept-access" ->
+                    RecordingListener.LATEST.get().getAccessor().access(kept -> kept.removeAttribute("a"));
                 case "settle" -> ((CompletableFuture<?>) request.getAttribute(DISPATCHED)).join();
                 case "intrude" -> request.setAttribute(INTRUDED, request);
                 case "meet" -> meetOtherRequest();
