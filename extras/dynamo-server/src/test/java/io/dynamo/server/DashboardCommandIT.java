@@ -3,6 +3,7 @@ package io.dynamo.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import tools.jackson.databind.json.JsonMapper;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoConfig;
@@ -12,7 +13,6 @@ import io.dynamo.api.Option;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.api.admin.MembershipChange;
-import io.dynamo.dashboard.http.Json;
 import java.io.ByteArrayOutputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -128,7 +128,7 @@ class DashboardCommandIT {
 
     private JsonNode get(String path) throws Exception {
         URI uri = URI.create(out.toString(StandardCharsets.UTF_8).split(" ", 3)[1] + "stores/carts/api/" + path);
-        return Json.value(http.send(
+        return JsonMapper.shared().readTree(http.send(
                         HttpRequest.newBuilder(uri)
                                 .timeout(Duration.ofSeconds(30))
                                 .build(),
