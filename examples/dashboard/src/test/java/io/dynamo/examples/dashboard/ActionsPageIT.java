@@ -106,6 +106,21 @@ class ActionsPageIT extends PageFixture {
     }
 
     @Test
+    void merge_pressedWhileAnotherKeyIsTyped_doesNotWriteToThatKey() {
+        api.put("/api/data/shown", "1");
+        api.put("/api/data/shown", "2");
+        page.fill("#key", "shown");
+        page.press("#key", "Tab");
+        assertThat(page.locator(".version.live")).hasCount(2);
+
+        page.fill("#key", "other");
+        page.click("#merge", new Page.ClickOptions().setDelay(100));
+
+        page.waitForTimeout(500); // a request that must not be sent cannot be awaited
+        assertThat(changes).isEmpty();
+    }
+
+    @Test
     void moreReplicas_andAtOnceALargerReadQuorum_bothApply() {
         page.getByLabel("More replicas of each key").click();
         page.waitForResponse(

@@ -26,6 +26,9 @@ import org.junit.jupiter.api.Test;
 @Tag("nightly")
 class ValuesPageIT extends PageFixture {
 
+    private static final String HIDDEN_PIXELS_OF_GRAPH =
+            "[...document.querySelectorAll('.graph-scroll')].map(e => e.scrollHeight - e.clientHeight)[0]";
+
     private static DynamoNode node;
     private static Store<String> notes;
     private static Dashboard dashboard;
@@ -93,7 +96,8 @@ class ValuesPageIT extends PageFixture {
             page.click("#get");
             assertThat(page.locator("#said code")).containsText("sesame");
             screenshots(page, "long-value");
-            page.click("#said >> text=Show all");
+            page.dblclick("#said >> text=Show all", new Page.DblclickOptions().setDelay(100));
+            assertThat(page.locator("#whole-value")).isVisible();
             assertThat(page.textContent("#whole-value pre")).isEqualTo(value);
 
             notes.delete("long", written);
@@ -124,13 +128,20 @@ class ValuesPageIT extends PageFixture {
     @Test
     void siblingsOlderThanThePage_claimNoClock() {
         Context first = notes.put("old", "lamp", Context.none()).context();
-        notes.put("old", "pen", first);
-        notes.put("old", "book", first);
+        notes.put("old", "a pen, ".repeat(20), first);
+        notes.put("old", "a book, ".repeat(20), first);
         try (BrowserContext context = context()) {
             Page page = lookUp(context, "old");
             assertThat(page.locator(".about .clock"))
                     .hasText(new String[] {"(A,2), clock unknown", "(A,3), clock unknown"});
             assertThat(page.locator("#panel")).not().containsText("has not seen");
+            assertThat(page.locator(".about .opens-value")).hasCount(2);
+            assertThat(page.evaluate(HIDDEN_PIXELS_OF_GRAPH)).isEqualTo(0);
+            page.click("#get");
+            assertThat(page.locator(".found .chip")).hasCount(2);
+            assertThat(page.locator(".found .chip").last().boundingBox().x)
+                    .as("the name of a long value starts its line")
+                    .isEqualTo(page.locator(".found .chip").first().boundingBox().x);
             screenshots(page, "unknown-clocks");
         }
     }

@@ -444,10 +444,12 @@ function drawPanel() {
   const focused = [...panel.querySelectorAll("button, input")].indexOf(document.activeElement);
   const common = { cluster, key: page.key };
   const siblings = cluster.latest(page.key);
-  if (page.tab === "versions") drawVersions(panel, { ...common, chosen: page.chosen, choose: (dots) => { page.chosen = dots; render(); }, merge: (value) => form.merge(value, siblings), canReplace });
+  // The press on a control of the panel may itself open another key, by taking the focus from the key field.
+  const ifStillOpen = (action) => (argument) => common.key === page.key && action(argument);
+  if (page.tab === "versions") drawVersions(panel, { ...common, chosen: page.chosen, choose: ifStillOpen((dots) => { page.chosen = dots; render(); }), merge: ifStillOpen((value) => form.merge(value, siblings)), canReplace });
   if (page.tab === "tour" && panel.firstChild !== guide.contents) panel.replaceChildren(guide.contents);
   if (page.tab === "hints") drawHints(panel, common);
-  if (page.tab === "trees") drawTrees(panel, { ...common, pair: page.pair, choose: (pair) => { page.pair = pair; render(); }, compare });
+  if (page.tab === "trees") drawTrees(panel, { ...common, pair: page.pair, choose: (pair) => { page.pair = pair; render(); }, compare: ifStillOpen(compare) });
   if (page.tab === "trees") panel.prepend(wholeRing(cluster));
   if (page.tab === "gossip") drawGossip(panel, { ...common, rumour: ui.rumours?.offer() });
   if (page.tab === "quorum") drawQuorum(panel, { cluster, configure, outlook: (config) => outlook(cluster, page.key, config) });

@@ -2,8 +2,8 @@
 // Makes an action apply once, however its control is pressed.
 
 const DOUBLE_TAP = { millis: 350, pixels: 24 };
-/** A node's disc is exempt: the second press closes its menu, which the click must open again. */
-const CONTROLS = "button:not(.disc), label:has([type=checkbox]), .link, .dot";
+/** Buttons that open a popover are exempt: the second press closes it, and the click must open it again. */
+const CONTROLS = "button:not(.disc, .opens-value), label:has([type=checkbox]), .link, .dot";
 
 /**
  * Ignores the second click of a double click, and the repetitions of a held Enter key. By then the first action may

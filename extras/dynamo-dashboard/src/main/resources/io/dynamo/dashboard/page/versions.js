@@ -50,7 +50,7 @@ export function drawVersions(root, { cluster, key, chosen, choose, merge, canRep
   // A phone shows four columns, enough for a fork and its merge. Their text wraps, so their rows are higher.
   const isNarrow = root.clientWidth < 3 * COLUMN;
   const column = isNarrow ? root.clientWidth / 4 : Math.max(COLUMN, Math.min(150, root.clientWidth / Math.max(history.length, 4)));
-  const row = isNarrow ? LANE + 14 : LANE;
+  const row = isNarrow || written.some(({ seen }) => !seen) ? LANE + 14 : LANE; // "clock unknown" wraps too
   const x = (v) => placed.get(v.dot).column * column + column / 2;
   const height = (Math.max(...[...placed.values()].map(({ lane }) => lane)) + 1) * row + 10;
   const y = (v) => 16 + placed.get(v.dot).lane * row;
