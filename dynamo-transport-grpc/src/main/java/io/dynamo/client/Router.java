@@ -1,5 +1,8 @@
 package io.dynamo.client;
 
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Function;
 import io.dynamo.spi.Address;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -44,6 +47,14 @@ final class Router {
     /** Returns {@link #nodesFor} as a route, which also says how many of its first nodes are equally good (or 0). */
     Route route(String store, String key, boolean takesTurns) {
         return followsRing ? preferenceRoute(store, key, takesTurns) : new Route(anyNodes(), 0);
+    }
+
+    /** Returns the {@link #route} of each key of one batch. It is computed once for each preference list. */
+    Function<String, Route> batchRoutes(String store, boolean takesTurns) {
+        ClientRing known = ring.currentRing();
+        Map<List<Address>, Route> routes = new HashMap<>();
+        return key -> routes.computeIfAbsent(
+                followsRing ? known.preferenceList(key) : List.of(), list -> route(store, key, takesTurns));
     }
 
     /** Returns the route along a key's preference list, even if the client otherwise sends its requests to any node. */

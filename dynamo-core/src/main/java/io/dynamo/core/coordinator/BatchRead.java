@@ -20,11 +20,10 @@ import java.util.concurrent.CompletableFuture;
  * result: a quorum read would return the same, and have nothing to repair. Otherwise the result for that key is empty,
  * and the caller falls back to a single-key read.
  */
-final class BatchRead extends BatchRequest<Optional<CoordinatedRead>> {
+final class BatchRead extends BatchPart<Optional<CoordinatedRead>> {
     private static final int RECORD_BYTES_MAX = 16 << 10;
 
     private final boolean asksAll;
-    private final int primariesToAsk;
     // False if the caller needs only the versions' metadata; the results then omit the values.
     private final boolean withValues;
 
@@ -33,37 +32,36 @@ final class BatchRead extends BatchRequest<Optional<CoordinatedRead>> {
             StorePolicy store,
             ReadPlan plan,
             boolean withValues,
+            Batch.Share share,
             CompletableFuture<List<Optional<CoordinatedRead>>> result) {
-        super(coordinator, store, plan.r(), plan.timeoutNanos(), result);
+        super(coordinator, store, terms(plan.r(), plan.askAll(), withValues), plan.timeoutNanos(), share, result);
         this.withValues = withValues;
         this.asksAll = plan.askAll();
-        this.primariesToAsk = plan.askAll() ? Integer.MAX_VALUE : plan.r();
     }
 
-    /** Chooses this node and the fastest other primaries. */
-    @Override
-    List<Peer> choosePrimaries(List<Peer> primaries) {
-        primaries.sort(Comparator.comparingLong(Peer::cost));
-        return primaries.subList(0, Math.min(primariesToAsk, primaries.size()));
+    private static Terms terms(int r, boolean asksAll, boolean withValues) {
+        int asked = asksAll ? Integer.MAX_VALUE : r;
+        return new Terms(Quorum.Kind.READ, r, asked, /* isSynced= */ false, /* isShortcut= */ withValues);
     }
 
     void start(List<StoredKey> keys) {
         for (StoredKey key : keys) {
             // Skips a staged record: a client must not see a version that may be lost.
-            if (isBatchable(key)
+            PreferenceList list = listIfBatchable(key);
+            if (list != null
                     && !coordinator.replica().isStaged(key)
                     && coordinator
-                            .writeHolders(store.name(), key.partition(), required)
+                            .writeHolders(store.name(), key.partition(), terms.required())
                             .isEmpty()
-                    && coordinator.writableNodesToRead(store.name(), key.partition(), required) == 0) {
-                addIfEligible(key);
+                    && coordinator.writableNodesToRead(store.name(), key.partition(), terms.required()) == 0) {
+                addIfEligible(key, list);
             }
             addResult(Optional.empty());
         }
-        sendAll(/* isWrite= */ false, /* sync= */ false);
+        submit();
     }
 
-    private void addIfEligible(StoredKey key) {
+    private void addIfEligible(StoredKey key, PreferenceList list) {
         VersionSet own;
         try {
             own = load(key);
@@ -77,23 +75,15 @@ final class BatchRead extends BatchRequest<Optional<CoordinatedRead>> {
             return;
         }
         VersionSet context = VersionSet.of(own.context(), List.of());
-        addToMessages(
-                key,
-                withValues ? own : own.withoutValues(),
-                new BatchReplicaRequest.Entry(key.key(), context, CausalContext.EMPTY),
-                new ArrayList<>(List.of(self)));
+        var entry = new BatchReplicaRequest.Entry(key.key(), context, CausalContext.EMPTY);
+        addKey(key, list, withValues ? own : own.withoutValues(), entry).isStoredHere = true;
     }
 
     @Override
-    Optional<CoordinatedRead> resultOf(Item item) {
-        if (!item.deniedBy().isEmpty()) {
-            return Optional.empty();
-        }
+    Optional<CoordinatedRead> resultOf(BatchKey key) {
         if (withValues) {
-            coordinator.stats().recordRead(store.name(), item.set().versions().size(), elapsedNanos());
+            coordinator.stats().recordRead(store.name(), key.set.versions().size(), elapsedNanos());
         }
-        List<String> answered =
-                item.confirmedBy().stream().map(call -> call.peer.id()).toList();
-        return Optional.of(new CoordinatedRead(item.set(), answered, true, Trace.EMPTY, false));
+        return Optional.of(new CoordinatedRead(key.set, key.answers.confirmedIds, true, Trace.EMPTY, false));
     }
 }

@@ -1,211 +1,300 @@
 package io.dynamo.core.coordinator;
 
+import io.dynamo.api.ReplicaAnswer.Status;
+import io.dynamo.core.coordinator.BatchKey.Answers;
 import io.dynamo.core.peer.Peer;
+import io.dynamo.core.peer.PendingRequest;
 import io.dynamo.core.peer.RoutingTable;
-import io.dynamo.core.replica.StorePolicy;
-import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.runtime.Lane;
-import io.dynamo.core.runtime.TimeSlice;
-import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaResponse;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
- * Collects a quorum for several keys, with one message per primary replica (ADR 0060). All keys belong to one
- * {@link Lane}. It asks no fallbacks and resends nothing: the caller retries a key without a quorum as a single-key
- * request.
+ * Collects the quorums for all keys of a {@link Batch}, with one message per primary replica (ADR 0060). It asks no
+ * fallbacks and resends nothing: the caller retries a key without a quorum as a single-key request.
  *
- * <p>For each key in turn, a subclass calls {@link #addToMessages} if the key can be batched, and then always {@link
- * #addResult}. So the index of the current key is {@code results.size()}. Finally it calls {@link #sendAll}.
- *
- * @param <R> the result of one key
+ * <p>It sends once all lanes have added their {@linkplain BatchPart parts}, or without the slow ones after the longest
+ * hedge delay. A read asks R primaries, and hedges as a single read does.
  */
-abstract class BatchRequest<R> extends CoordinatedRequest {
+final class BatchRequest extends CoordinatedRequest {
     // Every transport accepts a message of 512 KiB. The margin is for the metadata of the last entry.
-    private static final int MESSAGE_BYTES_MAX = 448 << 10;
-    // Limits the bytes that a batch loads from storage, so that large records do not keep the lane busy.
-    private static final int LOADED_BYTES_MAX = 4 << 20;
-    private static final int ENTRY_BYTES = 16; // the encoding overhead per key
+    static final int MESSAGE_BYTES_MAX = 448 << 10;
 
-    final List<Item> items = new ArrayList<>();
-    final ReplicaCall self;
-    final int required;
+    /** How much longer than a single read a replica may take for each key, before another one is asked. */
+    private static final long HEDGE_NANOS_PER_KEY = TimeUnit.MICROSECONDS.toNanos(20);
 
-    private final RoutingTable routing;
-    private final CompletableFuture<List<R>> result;
-    private final List<R> results = new ArrayList<>();
-    private final Map<Peer, Share> unanswered = new LinkedHashMap<>();
-    private final TimeSlice slice;
-    private long messageBytes;
-    private long loadedBytes;
-    private boolean isFinished;
+    private static final long NEVER = Long.MAX_VALUE;
 
-    /** A key that waits for its quorum, with this node's versions and the answers of its primaries so far. */
-    record Item(int resultIndex, StoredKey key, VersionSet set, List<ReplicaCall> confirmedBy, List<Peer> deniedBy) {}
+    private final Batch batch;
+    private final BatchPart.Terms terms;
+    private final ReplicaCall self;
+    private final List<BatchPart<?>> parts = new ArrayList<>();
+    /** The parts whose own answer has not been counted. */
+    private final List<BatchPart<?>> uncommitted = new ArrayList<>();
 
-    /** One primary's share of the batch: its keys, and their message entries in the same order. */
-    private record Share(ReplicaCall call, List<Item> items, List<BatchReplicaRequest.Entry> entries) {}
+    private final List<Call> unanswered = new ArrayList<>();
+    private final Map<List<Peer>, Answers> answersByPrimaries = new LinkedHashMap<>();
+    private long hedgeDueNanos = NEVER;
+    private boolean isDecided;
+    private volatile boolean isFinished;
 
-    BatchRequest(
-            Coordinator coordinator,
-            StorePolicy store,
-            int required,
-            long timeoutNanos,
-            CompletableFuture<List<R>> result) {
-        super(coordinator, store, timeoutNanos, /* recorder= */ null);
-        this.routing = coordinator.routing();
-        this.required = required;
-        this.result = result;
-        this.slice = coordinator.startSlice();
-        // The argument true marks a call to a primary, as opposed to a fallback.
-        this.self = new ReplicaCall(coordinator.self(), true);
-    }
-
-    /** Returns the result of a key that has its quorum. */
-    abstract R resultOf(Item item);
-
-    /** Returns the primaries to ask. May change the list. */
-    List<Peer> choosePrimaries(List<Peer> primaries) {
-        return primaries;
-    }
-
-    /** Returns whether this node's own answer is outstanding. */
-    boolean awaitsSelf() {
-        return false;
-    }
-
-    /** Runs once, when no more answers are awaited. */
-    void onFinished() {}
-
-    /**
-     * Returns whether a key can be batched: the batch has room and time, this node is a primary, all primaries are up,
-     * and the key is not traced. Its partition must neither be moving to other nodes nor be recovering from data loss.
-     */
-    final boolean isBatchable(StoredKey key) {
-        for (Peer primary : coordinator.primaries().findAll(key)) {
-            if (!primary.isUp()) {
-                return false;
-            }
-        }
-        return loadedBytes < LOADED_BYTES_MAX
-                && hasRoomFor(0)
-                && slice.hasTime()
-                && coordinator.primaries().owns(key)
-                && !coordinator.primaries().isMoving(key)
-                && !coordinator.isRecovering(key.partition())
-                && !coordinator.events().isTraced(key);
-    }
-
-    /** Returns this node's versions of a key, and counts their size. */
-    final VersionSet load(StoredKey key) {
-        VersionSet stored = coordinator.replica().peek(key);
-        loadedBytes += stored.encodedBytes();
-        return stored;
-    }
-
-    final boolean hasRoomFor(long moreBytes) {
-        return messageBytes + moreBytes <= MESSAGE_BYTES_MAX;
-    }
-
-    /** Appends the default result of the current key, which is replaced if the key reaches its quorum. */
-    final void addResult(R withoutQuorum) {
-        results.add(withoutQuorum);
-    }
-
-    /** Adds the current key to the messages for its other primaries. */
-    final void addToMessages(
-            StoredKey key, VersionSet set, BatchReplicaRequest.Entry entry, List<ReplicaCall> confirmedBy) {
-        Item item = new Item(results.size(), key, set, confirmedBy, new ArrayList<>());
-        items.add(item);
-        messageBytes += ENTRY_BYTES + entry.key().length + entry.set().encodedBytes();
-        for (Peer primary : choosePrimaries(coordinator.primaries().findAll(key))) {
-            if (!primary.isSelf()) {
-                Share share = unanswered.computeIfAbsent(
-                        primary, peer -> new Share(new ReplicaCall(peer, true), new ArrayList<>(), new ArrayList<>()));
-                share.items.add(item);
-                share.entries.add(entry);
-            }
+    BatchRequest(Batch batch, BatchPart<?> first) {
+        super(first.coordinator, first.store, first.leftNanos(), /* recorder= */ null);
+        this.batch = batch;
+        this.terms = first.terms;
+        this.self = first.self;
+        if (terms.isShortcut()) {
+            deadlineNanos = Math.min(deadlineNanos, startNanos + failoverNanos());
         }
     }
 
-    final void sendAll(boolean isWrite, boolean sync) {
+    Lane lane() {
+        return requests.lane();
+    }
+
+    boolean isFinished() {
+        return isFinished;
+    }
+
+    void start() {
         requests.add(this);
-        requests.wakeBy(wakeNanos);
-        for (Share share : List.copyOf(unanswered.values())) {
-            share.call.peer.recordRequest(requests.nanoTime());
-            if (!send(share.call.peer, new BatchReplicaRequest(store.name(), isWrite, sync, share.entries))) {
-                unanswered.remove(share.call.peer);
-            }
+        scheduleWake();
+    }
+
+    /** Sends the parts that are ready, and decides what follows. */
+    void advance() {
+        if (isFinished || requests.nanoTime() >= deadlineNanos) {
+            onClose();
+            return;
+        }
+        int firstNew = parts.size();
+        for (BatchPart<?> part = batch.nextPart(); part != null; part = batch.nextPart()) {
+            parts.add(part);
+            uncommitted.add(part);
+            part.keys.forEach(key -> key.answers = noAnswers(key.list));
+        }
+        ask(parts.subList(firstNew, parts.size()), terms.asked(), key -> true);
+        if (requests.nanoTime() >= hedgeDueNanos) {
+            askOneMore();
         }
         evaluate();
     }
 
-    @Override
-    protected final void onResponse(Peer from, Message.Response response) {
-        Share share = unanswered.remove(from);
-        if (share != null
-                && response instanceof BatchReplicaResponse batch
-                && batch.confirmed().size() == share.items.size()) {
-            for (int i = 0; i < share.items.size(); i++) {
-                if (batch.confirmed().get(i)) {
-                    share.items.get(i).confirmedBy.add(share.call);
-                } else {
-                    share.items.get(i).deniedBy.add(from);
+    private Answers noAnswers(PreferenceList list) {
+        return answersByPrimaries.computeIfAbsent(
+                Arrays.asList(list.peers()).subList(0, list.primaryCount()),
+                primaries -> new Answers(
+                        primaries.stream()
+                                .sorted(Comparator.comparingLong(Peer::cost))
+                                .toList(),
+                        List.of()));
+    }
+
+    /** Asks the next primaries of some keys. Returns whether there were any. */
+    private boolean ask(List<BatchPart<?>> ofParts, int howMany, Predicate<BatchKey> needsThem) {
+        Map<Peer, Call> calls = new LinkedHashMap<>();
+        for (BatchPart<?> part : ofParts) {
+            for (BatchKey key : part.keys) {
+                List<Peer> primaries = key.answers.primaries;
+                int end = needsThem.test(key) ? key.asked + Math.min(howMany, primaries.size() - key.asked) : 0;
+                for (; key.asked < end; key.asked++) {
+                    addToCall(calls, primaries.get(key.asked), key);
                 }
             }
         }
-        evaluate();
+        calls.values().forEach(Call::send);
+        if (!calls.isEmpty() && terms.kind() == Quorum.Kind.READ) {
+            hedgeDueNanos = requests.nanoTime()
+                    + calls.values().stream().mapToLong(Call::hedgeNanos).max().orElseThrow();
+        }
+        return !calls.isEmpty();
     }
 
-    /** Ends the request once all have answered. Completes the result earlier if every key has its quorum. */
-    final void evaluate() {
-        if (unanswered.isEmpty() && !awaitsSelf()) {
-            onClose();
-        } else if (!result.isDone() && items.stream().allMatch(this::hasQuorum)) {
-            completeResult();
+    private void addToCall(Map<Peer, Call> calls, Peer primary, BatchKey key) {
+        if (primary.isSelf()) {
+            return;
         }
+        Call call = calls.get(primary);
+        if (call == null || call.bytes + key.messageBytes() > MESSAGE_BYTES_MAX) {
+            if (call != null) {
+                call.send();
+            }
+            call = new Call(primary);
+            calls.put(primary, call);
+        }
+        call.keys.add(key);
+        call.bytes += key.messageBytes();
     }
 
-    private boolean hasQuorum(Item item) {
-        int count = 0;
-        for (ReplicaCall call : item.confirmedBy) {
-            // A confirmation does not count if the replica has lost its data since it was asked.
-            count += call.hasLostData() ? 0 : 1;
-        }
-        // A ring change replaces the routing table. Then no key succeeds, as it would need a quorum of the new
-        // primaries too (traps T17). The quorum size is capped at the number of primaries.
-        return routing == coordinator.routing()
-                && count
-                        >= PreferenceList.of(routing, store.name(), item.key.partition())
-                                .capped(required);
+    private boolean askOneMore() {
+        hedgeDueNanos = NEVER;
+        countOwnAnswers();
+        decide();
+        return ask(parts, /* howMany= */ 1, key -> !key.hasQuorum && !key.isDenied);
     }
 
-    private void completeResult() {
-        if (!result.isDone()) {
-            items.stream().filter(this::hasQuorum).forEach(item -> results.set(item.resultIndex, resultOf(item)));
-            result.complete(results);
+    /** Reports the results once every key is decided, and ends the request once no answer is of use. */
+    private void evaluate() {
+        countOwnAnswers();
+        if (batch.isTaken()) {
+            boolean isReadyNow = !isDecided && decide();
+            while (!isReadyNow && !isDecided && unanswered.isEmpty() && askOneMore()) {
+                // All answers are in, but do not suffice. A message that cannot be sent is answered at once.
+            }
+            if ((unanswered.isEmpty() && uncommitted.isEmpty()) || (isReadyNow && terms.kind() == Quorum.Kind.READ)) {
+                isDecided |= isReadyNow;
+                onClose();
+                return;
+            } else if (isReadyNow) {
+                isDecided = true;
+                parts.forEach(part -> part.report(/* isLast= */ false));
+            }
         }
+        scheduleWake();
+    }
+
+    private void countOwnAnswers() {
+        uncommitted.removeIf(part -> {
+            boolean isCommitted = part.isCommitted();
+            for (int i = 0; isCommitted && i < part.keys.size(); i++) {
+                BatchKey key = part.keys.get(i);
+                key.answers = key.isStoredHere ? key.answers.with(self) : key.answers;
+            }
+            return isCommitted;
+        });
+    }
+
+    /** Marks the keys that have their quorum now. Returns whether no key needs another answer. */
+    private boolean decide() {
+        Map<Answers, Boolean> decisions = new LinkedHashMap<>();
+        RoutingTable routing = coordinator.routing();
+        boolean isEachDecided = true;
+        for (BatchPart<?> part : parts) {
+            for (BatchKey key : part.keys) {
+                // A ring change may treat partitions differently that had the same primaries.
+                Boolean isMet = part.routing == routing ? decisions.get(key.answers) : null;
+                if (isMet == null) {
+                    isMet = isMet(part.routing, key);
+                    if (part.routing == routing) {
+                        decisions.put(key.answers, isMet);
+                    }
+                }
+                key.hasQuorum = isMet && !key.isDenied;
+                isEachDecided &= isMet || key.isDenied;
+            }
+        }
+        return isEachDecided;
+    }
+
+    private boolean isMet(RoutingTable atStart, BatchKey key) {
+        int required = terms.required();
+        Quorum quorum = new Quorum(
+                terms.kind(), coordinator::routing, atStart, store.name(), key.key.partition(), required, required);
+        key.answers.confirmedBy.forEach(quorum::add);
+        var unused = quorum.refreshRouting();
+        return quorum.isMet();
+    }
+
+    private void scheduleWake() {
+        long now = requests.nanoTime();
+        long slowLanesDueNanos = batch.isTaken() ? NEVER : now + coordinator.hedgeNanos(NEVER);
+        wakeIn(Math.min(deadlineNanos, Math.min(hedgeDueNanos, slowLanesDueNanos)) - now);
     }
 
     @Override
-    protected final void onWake(long nowNanos) {
-        onClose();
+    protected void onResponse(Peer from, Message.Response response) {}
+
+    @Override
+    protected void onWake(long nowNanos) {
+        advance();
     }
 
     /** Finishes the request, once. It is also called when all have answered, and at the timeout. */
     @Override
-    public final void onClose() {
-        if (!isFinished) {
-            isFinished = true;
-            requests.remove(this);
-            completeResult();
-            onFinished();
+    public void onClose() {
+        if (isFinished) {
+            return;
         }
+        isFinished = true;
+        requests.remove(this);
+        unanswered.forEach(requests::remove);
+        countOwnAnswers();
+        if (!isDecided) {
+            var unused = decide();
+        }
+        for (BatchPart<?> unsent = batch.nextPart(); unsent != null; unsent = batch.nextPart()) {
+            parts.add(unsent);
+        }
+        parts.forEach(part -> part.report(/* isLast= */ true));
+    }
+
+    /** One message. It has a request id of its own, because a primary may get several from one batch. */
+    private final class Call extends PendingRequest {
+        final List<BatchKey> keys = new ArrayList<>();
+        long bytes;
+        private final ReplicaCall replica;
+
+        Call(Peer primary) {
+            super(BatchRequest.this.requests, BatchRequest.this.leftNanos());
+            this.replica = new ReplicaCall(primary, /* isPrimary= */ true);
+            this.wakeNanos = NEVER; // The request removes its calls when it ends.
+        }
+
+        void send() {
+            if (requests.isFull()) {
+                return;
+            }
+            requests.add(this);
+            replica.peer.recordRequest(requests.nanoTime());
+            boolean isWrite = terms.kind() == Quorum.Kind.WRITE;
+            var entries = keys.stream().map(key -> key.entry).toList();
+            if (send(replica.peer, new BatchReplicaRequest(store.name(), isWrite, terms.isSynced(), entries))) {
+                unanswered.add(this);
+            } else {
+                requests.remove(this);
+            }
+        }
+
+        long hedgeNanos() {
+            long distanceNanos = replica.peer.distanceNanos();
+            long usualNanos = replica.peer.overdueNanos() - distanceNanos + keys.size() * HEDGE_NANOS_PER_KEY;
+            return distanceNanos + coordinator.backlogNanos() + coordinator.hedgeNanos(usualNanos);
+        }
+
+        @Override
+        protected void onResponse(Peer from, Message.Response response) {
+            if (from != replica.peer) {
+                return;
+            }
+            requests.remove(this);
+            unanswered.remove(this);
+            boolean isWrite = terms.kind() == Quorum.Kind.WRITE;
+            if (response instanceof BatchReplicaResponse answer
+                    && answer.confirmed().size() == keys.size()
+                    && !replica.hasLostData()) {
+                replica.status = Status.ACKNOWLEDGED;
+                for (int i = 0; i < keys.size(); i++) {
+                    BatchKey key = keys.get(i);
+                    if (answer.confirmed().get(i)) {
+                        key.answers = key.answers.with(replica);
+                    } else if (!isWrite) {
+                        key.isDenied = true; // A single read merges the versions, and repairs the replicas.
+                    }
+                }
+            }
+            evaluate();
+        }
+
+        @Override
+        protected void onWake(long nowNanos) {}
     }
 }

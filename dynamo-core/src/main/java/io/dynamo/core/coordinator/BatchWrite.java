@@ -22,27 +22,39 @@ import java.util.concurrent.CompletableFuture;
  * Coordinates the first attempts of several puts: {@linkplain Replica#mint mints} their versions, and waits until W
  * primaries have acknowledged each of them (Dynamo §4.5).
  */
-final class BatchWrite extends BatchRequest<Fate> {
-    // A batch shares one sync per replica, so all replicas sync if any has to.
-    private final boolean isSynced;
-    private int uncommitted;
+final class BatchWrite extends BatchPart<Fate> {
+    private final RecordPolicy policy;
+    private volatile int uncommitted; // changed only on the lane
 
-    BatchWrite(Coordinator coordinator, StorePolicy store, WritePlan plan, CompletableFuture<List<Fate>> result) {
-        super(coordinator, store, Math.max(plan.w(), plan.durable()), plan.timeoutNanos(), result);
-        this.isSynced = plan.durable() > 0 || store.syncsOne();
+    BatchWrite(
+            Coordinator coordinator,
+            StorePolicy store,
+            WritePlan plan,
+            Batch.Share share,
+            CompletableFuture<List<Fate>> result) {
+        super(coordinator, store, terms(store, plan), plan.timeoutNanos(), share, result);
+        this.policy = terms.isSynced() ? store.policy().synced() : store.policy();
+    }
+
+    private static Terms terms(StorePolicy store, WritePlan plan) {
+        // A batch shares one sync per replica, so all replicas sync if any has to.
+        boolean isSynced = plan.durable() > 0 || store.syncsOne();
+        int w = Math.max(plan.w(), plan.durable());
+        return new Terms(Quorum.Kind.WRITE, w, /* asked= */ Integer.MAX_VALUE, isSynced, /* isShortcut= */ false);
     }
 
     void start(List<Map.Entry<StoredKey, WriteCommand>> puts) {
         for (Map.Entry<StoredKey, WriteCommand> put : puts) {
-            addResult(isBatchable(put.getKey()) ? mint(put.getKey(), put.getValue()) : Fate.NOT_APPLIED);
+            PreferenceList list = listIfBatchable(put.getKey());
+            addResult(list != null ? mint(put.getKey(), list, put.getValue()) : Fate.NOT_APPLIED);
         }
-        sendAll(true, isSynced);
+        uncommitted = keys.size();
+        submit();
     }
 
     /** Mints and stores a version, and adds it to the batch. Returns the put's fate in case it gets no quorum. */
-    private Fate mint(StoredKey key, WriteCommand command) {
-        List<ReplicaCall> confirmedBy = new ArrayList<>(3);
-        RecordPolicy policy = isSynced ? store.policy().synced() : store.policy();
+    private Fate mint(StoredKey key, PreferenceList list, WriteCommand command) {
+        int index = keys.size();
         Replica.Minted minted;
         try {
             if (coordinator.replica().findEarlierAttempt(key, command.id()) != null) {
@@ -54,60 +66,56 @@ final class BatchWrite extends BatchRequest<Fate> {
                 return Fate.NOT_APPLIED;
             }
             coordinator.checkMint(store, key, command);
-            minted = coordinator.replica().mint(key, command, policy, ReplicaRole.PRIMARY, failure -> {
-                if (failure == null) {
-                    confirmedBy.add(self);
-                }
-                if (--uncommitted == 0) {
-                    evaluate();
-                }
-            });
+            minted = coordinator.replica().mint(key, command, policy, ReplicaRole.PRIMARY, failure -> onCommitted(index, failure == null));
         } catch (StorageException | DynamoException e) {
             return Fate.NOT_APPLIED; // A single write finds another coordinator, or reports the failure.
         }
-        uncommitted++;
         if (!minted.truncated().isEmpty()) {
             coordinator.stats().recordTruncation();
         }
-        addToMessages(
-                key,
-                minted.set(),
-                new BatchReplicaRequest.Entry(key.key(), minted.set(), minted.truncated()),
-                confirmedBy);
+        addKey(key, list, minted.set(), new BatchReplicaRequest.Entry(key.key(), minted.set(), minted.truncated()));
         return Fate.UNKNOWN;
     }
 
-    @Override
-    boolean awaitsSelf() {
-        return uncommitted > 0;
+    private void onCommitted(int index, boolean isStored) {
+        keys.get(index).isStoredHere = isStored;
+        int left = uncommitted - 1;
+        uncommitted = left;
+        if (left == 0) {
+            share.onCommitted();
+        }
     }
 
     @Override
-    Fate resultOf(Item item) {
-        recordWrite(item.key());
+    boolean isCommitted() {
+        return uncommitted == 0;
+    }
+
+    @Override
+    Fate resultOf(BatchKey key) {
+        recordWrite(key.key);
         return Fate.STORED;
     }
 
     @Override
     protected boolean mayHold(StoredKey key, long beforeNanos) {
-        return items.stream().anyMatch(item -> item.key().equals(key));
+        return keys.stream().anyMatch(each -> each.key.equals(key));
     }
 
     /** Records which primaries have not acknowledged a key, so that these missed writes are delivered later. */
     @Override
     void onFinished() {
-        for (Item item : items) {
-            List<Peer> missing = new ArrayList<>(coordinator.primaries().findAll(item.key()));
-            boolean isPrimary = missing.removeIf(Peer::isSelf);
-            for (ReplicaCall call : item.confirmedBy()) {
-                missing.removeIf(primary -> primary == call.peer && !call.hasLostData());
+        for (BatchKey key : keys) {
+            List<Peer> missing = coordinator.primaries().findAll(key.key);
+            boolean isPrimary = missing.remove(self.peer);
+            for (ReplicaCall call : key.answers.confirmedBy) {
+                if (!call.hasLostData()) {
+                    missing.remove(call.peer);
+                }
             }
             if (isPrimary && !missing.isEmpty()) {
-                coordinator
-                        .handoffs()
-                        .recordMissedWrite(
-                                item.key(), missing.stream().map(Peer::id).toList());
-                missing.forEach(primary -> coordinator.handoffs().emitStored(item.key(), primary.id()));
+                coordinator.handoffs().recordMissedWrite(key.key, missing.stream().map(Peer::id).toList());
+                missing.forEach(primary -> coordinator.handoffs().emitStored(key.key, primary.id()));
             }
         }
     }

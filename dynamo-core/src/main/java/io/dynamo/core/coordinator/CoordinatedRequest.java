@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  */
 abstract class CoordinatedRequest extends PendingRequest {
 
+    /** The timeout has room for this many sends, however distant the replicas are. */
+    static final int SENDS_MIN = 2;
+
     final Coordinator coordinator;
     final StorePolicy store;
     /** The period, normally one second, of which all resend and failover delays are fractions. */
@@ -42,6 +45,14 @@ abstract class CoordinatedRequest extends PendingRequest {
         if (recorder != null) {
             recorder.recordSendReason(why);
         }
+    }
+
+    /** Returns how long a replica may be silent before the request relies on others. */
+    final long failoverNanos() {
+        long expectedNanos = coordinator.backlogNanos() + withMargin(coordinator.routing().distanceNanos());
+        return Math.max(
+                retryBaseNanos / QuorumRequest.RESENDS,
+                Math.min((deadlineNanos - startNanos) / SENDS_MIN, expectedNanos));
     }
 
     /** Lengthens a resend interval once {@link #retryBaseNanos} has passed, so that long timeouts add little load. */

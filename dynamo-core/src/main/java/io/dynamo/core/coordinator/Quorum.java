@@ -60,13 +60,25 @@ final class Quorum {
             int partition,
             int required,
             int requiredPrimaries) {
+        this(kind, routing, routing.get(), store, partition, required, requiredPrimaries);
+    }
+
+    /** Creates the quorum of a request that began under an earlier routing table. */
+    Quorum(
+            Kind kind,
+            Supplier<RoutingTable> routing,
+            RoutingTable atStart,
+            String store,
+            int partition,
+            int required,
+            int requiredPrimaries) {
         this.kind = kind;
         this.routing = routing;
         this.store = store;
         this.partition = partition;
         this.required = required;
         this.requiredPrimaries = requiredPrimaries;
-        this.lastRouting = routing.get();
+        this.lastRouting = atStart;
         addLists();
     }
 
@@ -152,6 +164,11 @@ final class Quorum {
         ReplicaCall call = new ReplicaCall(peer, asPrimary);
         calls.add(call);
         return call;
+    }
+
+    /** Adds a replica that was asked for several keys at once. */
+    void add(ReplicaCall shared) {
+        calls.add(shared);
     }
 
     /**

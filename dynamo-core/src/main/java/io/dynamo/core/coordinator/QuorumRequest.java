@@ -49,9 +49,6 @@ abstract class QuorumRequest extends CoordinatedRequest {
 
     private static final long NEVER = Long.MAX_VALUE;
 
-    /** The timeout has room for this many sends, however distant the replicas are. */
-    private static final int SENDS_MIN = 2;
-
     /** A request is late after its timeout divided by this. The rest is for its hold, and for an update's write. */
     private static final int LATE_DIVISOR = 4;
 
@@ -97,11 +94,7 @@ abstract class QuorumRequest extends CoordinatedRequest {
         this.hold = new QuorumHold(coordinator, quorum, timeoutNanos, retryBaseNanos);
         this.calls = quorum.calls();
         this.backlogNanos = Math.min(timeoutNanos / SENDS_MIN, coordinator.backlogNanos());
-        this.resendNanos = Math.max(
-                retryBaseNanos / RESENDS,
-                Math.min(
-                        timeoutNanos / SENDS_MIN,
-                        backlogNanos + withMargin(coordinator.routing().distanceNanos())));
+        this.resendNanos = failoverNanos();
         PreferenceList list = quorum.firstList();
         ReplicaPlan ordered = replicaPlan(list);
         this.replicaPlan = ordered.peers();

@@ -1,5 +1,9 @@
 package io.dynamo.core.node;
 
+import java.util.function.Consumer;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.Iterator;
+import io.dynamo.core.coordinator.Batch;
 import io.dynamo.api.Outcome;
 import io.dynamo.core.coordinator.CoordinatedRead;
 import io.dynamo.core.coordinator.Coordinator;
@@ -48,13 +52,13 @@ public final class BatchDispatcher {
         return byLane(
                 keys,
                 key -> key,
-                (lane, part) -> node.runOn(
+                (lane, part, share) -> node.runOn(
                         lane,
                         plan.timeoutNanos(),
                         plan.isForClient(),
                         Outcome.NOT_APPLIED,
                         result -> lane.coordinator()
-                                .readBatch(lane.services().policy(store), part, withValues, plan, result)),
+                                .readBatch(lane.services().policy(store), part, withValues, plan, share, result)),
                 failure -> Optional.empty());
     }
 
@@ -68,7 +72,7 @@ public final class BatchDispatcher {
         return byLane(
                 puts,
                 Map.Entry::getKey,
-                (lane, part) -> node.runOn(
+                (lane, part, share) -> node.runOn(
                         lane,
                         deadlineNanos - node.runtime().nanoTime(),
                         plan.isForClient(),
@@ -77,39 +81,86 @@ public final class BatchDispatcher {
                             if (node.isDropped(store, generation)) {
                                 result.completeExceptionally(Coordinator.dropped(store));
                             } else {
-                                lane.coordinator().writeBatch(lane.services().policy(store), part, plan, result);
+                                lane.coordinator().writeBatch(lane.services().policy(store), part, plan, share, result);
                             }
                         }),
                 Failures::fateAfter);
     }
 
-    /** Serves each entry of another node's batch as a single request, and replies with one confirmation per entry. */
+    /** Serves the entries of another node's batch on their lanes, and replies with one confirmation per entry. */
     void serve(Caller caller, Envelope envelope, BatchReplicaRequest batch) {
-        List<CompletableFuture<Boolean>> answers = new ArrayList<>();
-        Map<Integer, List<Runnable>> tasksByLane = new TreeMap<>();
-        for (BatchReplicaRequest.Entry entry : batch.entries()) {
+        List<StoredKey> keys;
+        try {
+            keys = batch.entries().stream()
+                    .map(entry -> node.storedKeyOf(batch.store(), entry.key()))
+                    .toList();
+        } catch (IllegalArgumentException e) {
+            return;
+        }
+        Map<Integer, List<Integer>> indexesByLane = new TreeMap<>();
+        for (int i = 0; i < keys.size(); i++) {
+            indexesByLane
+                    .computeIfAbsent(laneOf(keys.get(i).partition()), lane -> new ArrayList<>())
+                    .add(i);
+        }
+        Serving serving = new Serving(caller, envelope, batch, keys);
+        indexesByLane.forEach((number, indexes) -> serving.offer(lanes.all().get(number), indexes));
+    }
+
+    /** Passes each entry to the handler of single requests, so that merging, recovery and watches exist once. */
+    private final class Serving {
+        private final Caller caller;
+        private final Envelope envelope;
+        private final BatchReplicaRequest batch;
+        private final List<StoredKey> keys;
+        private final long arrivedNanos = node.runtime().nanoTime();
+        // Each lane sets its own elements, and the counter publishes them.
+        private final Boolean[] confirmed;
+        private final AtomicInteger unanswered;
+
+        Serving(Caller caller, Envelope envelope, BatchReplicaRequest batch, List<StoredKey> keys) {
+            this.caller = caller;
+            this.envelope = envelope;
+            this.batch = batch;
+            this.keys = keys;
+            this.confirmed = new Boolean[keys.size()];
+            this.unanswered = new AtomicInteger(keys.size());
+        }
+
+        /** A lane that is full or stuck refuses only its own entries. */
+        void offer(NodeLane lane, List<Integer> indexes) {
+            var entries = indexes.stream().map(batch.entries()::get).toList();
+            Iterator<Runnable> steps = indexes.stream()
+                    .<Runnable>map(index -> () -> serve(lane, index))
+                    .iterator();
+            node.offer(
+                    lane,
+                    callerWith(refusal -> indexes.forEach(index -> answer(index, refusal))),
+                    new BatchReplicaRequest(batch.store(), batch.isWrite(), batch.sync(), entries),
+                    () -> lane.services().runInSlices(steps));
+        }
+
+        private void serve(NodeLane lane, int index) {
+            BatchReplicaRequest.Entry entry = batch.entries().get(index);
             Message.Request single = batch.isWrite()
                     ? new PutReplicaRequest(
                             batch.store(), entry.key(), entry.set(), batch.sync(), entry.truncated(), List.of())
                     : new GetReplicaRequest(batch.store(), entry.key());
-            RequestTarget to = RequestTarget.of(single, node.partitions());
-            if (to == null) {
-                return;
-            }
-            CompletableFuture<Message.Response> response = new CompletableFuture<>();
-            answers.add(response.thenApply(answer -> confirms(answer, entry)));
-            Caller ofEntry = new Caller(caller.peer(), caller.request(), caller.timeoutMicros(), response::complete);
-            tasksByLane
-                    .computeIfAbsent(laneOf(to.partition()), lane -> new ArrayList<>())
-                    .add(node.servingTask(ofEntry, envelope, to, single));
+            node.serve(lane, callerWith(response -> answer(index, response)), envelope, keys.get(index), single, arrivedNanos);
         }
-        tasksByLane.forEach((number, tasks) -> {
-            NodeLane lane = lanes.all().get(number);
-            node.offer(lane, caller, batch, () -> lane.services().runInSlices(tasks.iterator()));
-        });
-        var unused = CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
-                .thenRun(() -> caller.reply(new BatchReplicaResponse(
-                        answers.stream().map(answer -> answer.getNow(false)).toList())));
+
+        private Caller callerWith(Consumer<Message.Response> responses) {
+            return new Caller(caller.peer(), caller.request(), caller.timeoutMicros(), responses);
+        }
+
+        private void answer(int index, Message.Response response) {
+            if (confirmed[index] == null) {
+                confirmed[index] = confirms(response, batch.entries().get(index));
+                if (unanswered.decrementAndGet() == 0) {
+                    caller.reply(new BatchReplicaResponse(List.of(confirmed)));
+                }
+            }
+        }
     }
 
     /** Returns whether the entry's write was stored or, for a read, whether the replica has the entry's context. */
@@ -123,15 +174,24 @@ public final class BatchDispatcher {
         return lanes.of(partition).requests().laneNumber();
     }
 
+    /** Starts the part of a batch that belongs to one lane. */
+    private interface PartStarter<T, R> {
+        CompletableFuture<List<R>> start(NodeLane lane, List<T> part, Batch.Share share);
+    }
+
     private <T, R> CompletableFuture<List<R>> byLane(
-            List<T> items,
-            Function<T, StoredKey> keyOf,
-            BiFunction<NodeLane, List<T>, CompletableFuture<List<R>>> run,
-            Function<Throwable, R> resultOfFailure) {
-        return Scatter.gather(
+            List<T> items, Function<T, StoredKey> keyOf, PartStarter<T, R> starter, Function<Throwable, R> resultOfFailure) {
+        Batch batch = new Batch();
+        CompletableFuture<List<R>> results = Scatter.gather(
                 items,
                 item -> laneOf(keyOf.apply(item).partition()),
-                (number, part) -> run.apply(lanes.all().get(number), part),
+                (number, part) -> {
+                    Batch.Share share = batch.addLane();
+                    return Failures.attempt(() -> starter.start(lanes.all().get(number), part, share))
+                            .whenComplete((ended, failure) -> share.release());
+                },
                 resultOfFailure);
+        batch.seal();
+        return results;
     }
 }

@@ -51,8 +51,12 @@ public abstract class PendingRequest {
         return requests.nanoTime() - startNanos;
     }
 
+    public final long leftNanos() {
+        return deadlineNanos - requests.nanoTime();
+    }
+
     /** Sends a message with the id of this request and the time that is left. Returns false if it cannot arrive. */
     protected final boolean send(Peer to, Message.Request message) {
-        return to.send(id, Math.max(1, (deadlineNanos - requests.nanoTime()) / 1_000), message);
+        return to.send(id, Math.max(1, leftNanos() / 1_000), message);
     }
 }

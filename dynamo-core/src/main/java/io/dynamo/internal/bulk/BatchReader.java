@@ -17,24 +17,17 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Reads the keys of a large {@code getAll} in batches. Used by one thread at a time.
+ * Reads the keys of a {@code getAll} in batches. Used by one thread at a time.
  *
  * <p>The keys are divided into consecutive parts of 512. Asking for the first key of a part starts the batch for the
  * whole part, and the other keys share its result. A batch is only a shortcut: if it fails or has no result for a key,
  * {@link Bulk} reads that key with a single get.
- *
- * <p>Unlike a single get, a batch does not ask another replica when one is slow. It is therefore abandoned after the
- * failover delay, the time after which a single get would do so. The next seven parts then go straight to single gets,
- * so that a slow replica does not delay each of them again.
  */
 final class BatchReader<V> {
-    /** Up to this many keys are read without batches: single gets need one round, and avoid a slow replica. */
-    static final int SINGLE_KEYS_MAX = 128;
+    /** Up to this many keys are read without a batch, which would save nothing. */
+    static final int SINGLE_KEYS_MAX = 4;
 
     private static final int BATCH_KEYS = 512;
-    private static final int BATCHES_SKIPPED_WHEN_SLOW = 7;
-    // The failover delay is at most a quarter of the timeout.
-    private static final int FAILOVER_DIVISOR = 4;
 
     private final StoreHandle<V> store;
     private final List<String> keys;
@@ -42,9 +35,6 @@ final class BatchReader<V> {
     private final Map<String, ReadResult<V>> found;
     /** The batch of the current keys; empty if they are left to single gets. */
     private Optional<CompletableFuture<Map<String, ReadResult<V>>>> batch = Optional.empty();
-    /** No batch begins below this index. */
-    private volatile int skipUntilIndex;
-
     /** {@code found} gets the results, on any thread. */
     BatchReader(StoreHandle<V> store, List<String> keys, RequestOptions options, Map<String, ReadResult<V>> found) {
         this.store = store;
@@ -60,34 +50,23 @@ final class BatchReader<V> {
     Optional<CompletableFuture<Boolean>> read(int index) {
         if (index % BATCH_KEYS == 0) {
             List<String> part = keys.subList(index, Math.min(keys.size(), index + BATCH_KEYS));
-            boolean mayBatch = index >= skipUntilIndex && part.stream().allMatch(Operation::isValidKey);
-            batch = mayBatch ? Optional.of(start(part, index)) : Optional.empty();
+            boolean mayBatch = part.stream().allMatch(Operation::isValidKey);
+            batch = mayBatch ? Optional.of(start(part)) : Optional.empty();
         }
         String key = keys.get(index);
         return batch.map(started -> started.thenApply(reads -> found.computeIfAbsent(key, reads::get) != null));
     }
 
-    /** Starts a batch. Its result has no keys if it fails or is too slow. */
-    private CompletableFuture<Map<String, ReadResult<V>>> start(List<String> part, int index) {
-        NodeRuntime runtime = store.environment().runtime;
+    /** Starts a batch. Its result has no keys if it fails. */
+    private CompletableFuture<Map<String, ReadResult<V>>> start(List<String> part) {
         var read = new Operation<Map<String, ReadResult<V>>>(
                 store.environment(), store.bytes(), store.name(), Verb.GET, part.get(0), options);
-        var result = new CompletableFuture<Map<String, ReadResult<V>>>();
-        long failoverNanos = Math.min(store.bytes().failoverNanos(), read.timeoutNanos / FAILOVER_DIVISOR);
-        NodeRuntime.Cancellable timer = runtime.schedule(failoverNanos, () -> {
-            skipUntilIndex = index + BATCH_KEYS * (1 + BATCHES_SKIPPED_WHEN_SLOW);
-            result.complete(Map.of());
-        });
-        var unused = Failures.attempt(() -> read.start(
+        return Failures.attempt(() -> read.start(
                         () -> Step.await(
                                 store.bytes().readBatch(part, /* withValues= */ true, options, read.timeoutNanos),
                                 heads -> new Step.Done<>(decode(part, heads))),
-                        runtime.callbacks()))
-                .whenComplete((reads, failure) -> {
-                    timer.cancel();
-                    result.complete(failure == null ? reads : Map.of());
-                });
-        return result;
+                        store.environment().runtime.callbacks()))
+                .exceptionally(failure -> Map.of());
     }
 
     private Map<String, ReadResult<V>> decode(List<String> part, List<Optional<Head>> heads) {

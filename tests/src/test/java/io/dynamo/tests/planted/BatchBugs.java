@@ -12,7 +12,7 @@ final class BatchBugs {
 
     static final List<PlantedBug> ALL = List.of(
             named("a batch reads only its coordinator", "putAll_replacesAValueThatItsCoordinatorHasMissed")
-                    .in("BatchRead", "store, plan.r()", "store, 1"),
+                    .in("BatchRead", "terms(plan.r(),", "terms(1,"),
             named("a primary confirms any context of a batch", "putAll_replacesAValueThatItsCoordinatorHasMissed")
                     .in("BatchDispatcher", "entry.set().context().equals(get.set().context())", "true"),
             named("a batch read accepts a stale replica", "getAll_repairsAStaleReplica_andReadsPastAStaleCoordinator")
@@ -30,7 +30,7 @@ final class BatchBugs {
             named(
                             "a batch counts a primary that has lost its data",
                             "batch_doesNotCountAPrimaryThatHasLostItsDataSince")
-                    .in("BatchRequest", "call.hasLostData()", "false"),
+                    .in("Quorum", "case WRITE -> !call.hasLostData();", "case WRITE -> true;"),
             named("a late batch ignores its retry", "batch_thatIsServedAfterItsRetry_isNeverReportedAsNotApplied")
                     .in("BatchWrite", "coordinator.replica().findEarlierAttempt(key, command.id()) != null", "false"),
             named("a batch records no missed writes", "batch_thatAPrimaryMisses_isDeliveredLater")

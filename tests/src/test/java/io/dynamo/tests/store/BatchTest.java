@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import io.dynamo.api.BulkWriteException;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
@@ -108,7 +110,7 @@ class BatchTest {
 
         assertThat(store.putAll(entries(1_000, "new"))).isEqualTo(1_000L);
         assertThat(cluster.network.sent(Message.KeyRequest.class)).isEmpty();
-        assertThat(cluster.network.sent(BatchReplicaRequest.class)).hasSizeLessThan(400);
+        assertThat(cluster.network.sent(BatchReplicaRequest.class)).hasSizeLessThan(80);
         assertThat(store.scan(""))
                 .hasSize(1_000)
                 .allMatch(entry -> entry.read().siblings().equals(List.of("new")));
@@ -177,17 +179,48 @@ class BatchTest {
     }
 
     @Test
-    void getAll_whoseBatchIsNotAnswered_fallsBackOnceAfterTheFailoverDelay() {
-        store.putAll(entries(2_000, "v"));
+    void getAll_whoseBatchIsNotAnswered_fallsBackAfterTheFailoverDelay() {
+        store.putAll(entries(500, "v"));
         cluster.network.lose(sent -> sent.is(BatchReplicaRequest.class));
 
-        var result = store.async().getAll(keys(2_000));
+        var result = store.async().getAll(keys(500));
         cluster.time.run(Duration.ofMillis(400));
 
         assertThat(result).isCompleted();
         assertThat(await(result).reads().values())
-                .hasSize(2_000)
+                .hasSize(500)
                 .allMatch(read -> read.siblings().equals(List.of("v")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"b", "c"})
+    void getAll_besideASilentReplica_asksAnother_andSendsNoSingleGets(String silent) {
+        store.putAll(entries(20, "v"));
+        cluster.network.lose(sent -> sent.is(BatchReplicaRequest.class) && sent.to().equals(silent));
+
+        var result = store.async().getAll(keys(20));
+        cluster.time.run(Duration.ofMillis(60));
+
+        assertThat(result).isCompleted();
+        assertThat(await(result).reads().values()).hasSize(20).allMatch(read -> !read.answered().contains(silent));
+        assertThat(cluster.network.sent(GetReplicaRequest.class)).isEmpty();
+    }
+
+    @Test
+    void batch_sendsEachPrimaryOneMessage_unlessThatWouldBeTooLarge() {
+        assertThat(messagesToWrite("small", /* valueBytes= */ 1)).isEqualTo(2);
+        assertThat(messagesToWrite("large", /* valueBytes= */ 8_000)).isEqualTo(4);
+    }
+
+    private long messagesToWrite(String prefix, int valueBytes) {
+        List<Put> puts = new ArrayList<>();
+        for (int i = 0; i < 100; i++) {
+            WriteId id = new WriteId(cluster.core("a").clock().millis(), i);
+            puts.add(new Put(prefix + i, new Write(new byte[valueBytes], Context.none(), null, id, Attempt.FIRST, 0, null)));
+        }
+        int before = cluster.network.sent(BatchReplicaRequest.class).size();
+        assertThat(await(bytes().writeBatch(puts, RequestOptions.NONE, LIMIT.toNanos()))).containsOnly(Fate.STORED);
+        return cluster.network.sent(BatchReplicaRequest.class).size() - before;
     }
 
     @Test

@@ -90,7 +90,7 @@ class BulkTest {
     void getAll_onAnUnresponsiveNetwork_endsWithinFourTimeouts_andReportsEveryKey() {
         try (TestCluster cluster = TestCluster.of(3, "request.timeout", "1s")) {
             List<String> keys = entries(100).map(Map.Entry::getKey).toList();
-            cluster.network.lose(sent -> sent.is(GetReplicaRequest.class));
+            cluster.network.lose(sent -> sent.is(GetReplicaRequest.class) || sent.is(BatchReplicaRequest.class));
             var result = cluster.text("a").async().getAll(keys).toCompletableFuture();
             cluster.time.run(Duration.ofSeconds(4));
 
