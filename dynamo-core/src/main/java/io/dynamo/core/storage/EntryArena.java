@@ -27,6 +27,7 @@ final class EntryArena {
     private static final int CHUNK_BYTES_MIN = 256;
     private static final int CHUNK_BYTES_MAX = UNIT << UNITS_BITS;
 
+    private final long expectedBytes;
     // Chunk 0 is never used, so that no address is 0 or 1.
     private byte[][] chunks;
     private int lastChunk;
@@ -38,24 +39,31 @@ final class EntryArena {
     // A snapshot from freeze() may still read the entries before this address, so they must not be overwritten.
     private long frozenBefore;
 
-    EntryArena() {
-        this(new byte[2][], new byte[0][]);
+    /** Creates an arena whose first chunks have room for entries of the expected total size. */
+    EntryArena(long expectedBytes) {
+        this(new byte[2][], new byte[0][], expectedBytes);
     }
 
-    private EntryArena(byte[][] chunks, byte[] @Nullable [] large) {
+    private EntryArena(byte[][] chunks, byte[] @Nullable [] large, long expectedBytes) {
         this.chunks = chunks;
         this.largeValues = large;
+        this.expectedBytes = expectedBytes;
     }
 
     /** Returns a read-only snapshot, safe for any thread. */
     EntryArena freeze() {
         frozenBefore = ((long) lastChunk << UNITS_BITS) + endOffset / UNIT;
-        return new EntryArena(chunks.clone(), largeValues.clone());
+        return new EntryArena(chunks.clone(), largeValues.clone(), 0);
     }
 
     /** Returns whether so much space is wasted that the arena should be compacted. */
     boolean isSparse() {
         return wastedBytes > liveBytes / 4 + CHUNK_BYTES_MIN;
+    }
+
+    /** Returns the total {@linkplain #size(long) size} of the entries that are not released. */
+    long liveBytes() {
+        return liveBytes;
     }
 
     /** Returns the size of the arrays. */
@@ -84,6 +92,22 @@ final class EntryArena {
     int compare(long address, byte[] key) {
         return Arrays.compareUnsigned(
                 chunk(address), offset(address) + HEADER_BYTES, valueStart(address), key, 0, key.length);
+    }
+
+    /** Compares the keys of two entries. */
+    int compareKeys(long first, long second) {
+        return Arrays.compareUnsigned(
+                chunk(first),
+                offset(first) + HEADER_BYTES,
+                valueStart(first),
+                chunk(second),
+                offset(second) + HEADER_BYTES,
+                valueStart(second));
+    }
+
+    /** Returns the space that an entry takes in its chunk. */
+    int size(long address) {
+        return size(keyLength(address), valueLength(address));
     }
 
     /** Returns a copy of the key. */
@@ -158,7 +182,7 @@ final class EntryArena {
     long append(EntryArena source, long address) {
         int valueLength = source.valueLength(address);
         int largeIndex = valueLength < LARGE_VALUE_BYTES ? 0 : addLargeValue(source.largeValue(address));
-        int size = size(source.keyLength(address), valueLength);
+        int size = source.size(address);
         long copy = allocate(size);
         System.arraycopy(source.chunk(address), offset(address), chunk(copy), offset(copy), size);
         if (valueLength >= LARGE_VALUE_BYTES) {
@@ -188,7 +212,7 @@ final class EntryArena {
         if (valueLength >= LARGE_VALUE_BYTES) {
             largeValues[readInt(chunk(address), valueStart(address))] = null;
         }
-        int size = size(keyLength(address), valueLength);
+        int size = size(address);
         liveBytes -= size;
         wastedBytes += size;
     }
@@ -214,7 +238,9 @@ final class EntryArena {
                 chunks = Arrays.copyOf(chunks, 2 * chunks.length);
             }
             // Chunks start small and grow with the live data, because there may be thousands of tables.
-            long preferredBytes = Math.min(CHUNK_BYTES_MAX, Math.max(CHUNK_BYTES_MIN, liveBytes / 4));
+            long missingBytes = expectedBytes - liveBytes - wastedBytes;
+            long preferredBytes =
+                    Math.min(CHUNK_BYTES_MAX, Math.max(CHUNK_BYTES_MIN, missingBytes > 0 ? missingBytes : liveBytes / 4));
             chunks[lastChunk + 1] = new byte[(int) Math.max(size, preferredBytes)];
             lastChunk++;
             endOffset = 0;

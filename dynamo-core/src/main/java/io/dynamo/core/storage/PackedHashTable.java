@@ -1,8 +1,9 @@
 package io.dynamo.core.storage;
 
 import java.nio.ByteBuffer;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -22,12 +23,25 @@ final class PackedHashTable {
     // A removed entry stays until the index is rebuilt. Otherwise a look-up would stop there and miss later entries.
     private static final long REMOVED = 1;
 
-    private long[] index = newIndex(0);
+    private long[] index;
     private int usedSlots;
     private int count;
-    private EntryArena entryArena = new EntryArena();
-    // Null until the table is scanned, and again after a compaction or many writes without a scan.
-    private @Nullable KeyOrder order;
+    private EntryArena entryArena;
+    // The last snapshot, until the next write.
+    private @Nullable Frozen frozen;
+
+    PackedHashTable() {
+        this(0, 0);
+    }
+
+    private PackedHashTable(int expectedCount, long expectedBytes) {
+        index = newIndex(expectedCount);
+        entryArena = new EntryArena(expectedBytes);
+    }
+
+    int count() {
+        return count;
+    }
 
     /** Returns a copy of the value, or the value itself if it is large; null if there is none. */
     byte @Nullable [] get(byte[] key) {
@@ -37,7 +51,7 @@ final class PackedHashTable {
 
     /** Stores a value; returns the length of the previous value, or -1. */
     int put(byte[] key, byte[] value) {
-        markChanged(key);
+        frozen = null;
         long hash = hash(key);
         int slot = findSlot(key, hash);
         if (slot < 0) {
@@ -66,7 +80,7 @@ final class PackedHashTable {
         }
         long before = index[slot] & ADDRESS_MASK;
         int lengthBefore = entryArena.valueLength(before);
-        markChanged(key);
+        frozen = null;
         index[slot] = REMOVED;
         count--;
         release(before);
@@ -75,37 +89,93 @@ final class PackedHashTable {
 
     /** Returns a read-only snapshot, safe for any thread. */
     Frozen freeze() {
-        if (order == null) {
-            KeyOrder fresh = new KeyOrder(entryArena);
-            for (long entry : index) {
-                if (isEntry(entry)) {
-                    fresh.markChanged(entryArena.key(entry & ADDRESS_MASK));
-                }
-            }
-            order = fresh;
+        if (frozen == null) {
+            frozen = new Frozen(addresses(), entryArena.freeze());
         }
-        return new Frozen(order.addresses(count, this::addressOf), entryArena.freeze());
+        return frozen;
     }
 
     /** An immutable snapshot of the table. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Frozen(long[] sorted, EntryArena entryArena) {
+    record Frozen(long[] addresses, EntryArena entryArena) {
 
         /** Returns the entries of a range in order. Without an upper bound, {@code to} is null. */
         Iterator<Map.Entry<byte[], byte[]>> range(byte[] from, byte @Nullable [] to) {
-            int first = KeyOrder.lowerBound(from, sorted, entryArena);
-            int end = to == null ? sorted.length : KeyOrder.lowerBound(to, sorted, entryArena);
-            return Arrays.stream(sorted, first, Math.max(first, end))
-                    .mapToObj(address -> Map.entry(entryArena.key(address), entryArena.value(address)))
+            List<Long> found = new ArrayList<>();
+            for (long address : addresses) {
+                if (entryArena.compare(address, from) >= 0 && (to == null || entryArena.compare(address, to) < 0)) {
+                    found.add(address);
+                }
+            }
+            found.sort(entryArena::compareKeys);
+            return found.stream()
+                    .map(address -> Map.entry(entryArena.key(address), entryArena.value(address)))
                     .iterator();
         }
     }
 
-    private void markChanged(byte[] key) {
-        if (order != null) {
-            order.markChanged(key);
-            order = order.isStale() ? null : order;
+    /** The entries of a table, divided at the middle key. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Halves(PackedHashTable lower, byte[] firstUpperKey, PackedHashTable upper) {}
+
+    /** Copies the entries, of which there must be at least two, to two new tables. */
+    Halves split() {
+        List<Long> slots = new ArrayList<>(count);
+        for (long entry : index) {
+            if (isEntry(entry)) {
+                slots.add(entry);
+            }
         }
+        slots.sort((a, b) -> entryArena.compareKeys(a & ADDRESS_MASK, b & ADDRESS_MASK));
+        int middle = count / 2;
+        return new Halves(
+                copyOf(slots.subList(0, middle)),
+                entryArena.key(slots.get(middle) & ADDRESS_MASK),
+                copyOf(slots.subList(middle, count)));
+    }
+
+    /** Returns a new table with the entries of this one and of another, which has none of its keys. */
+    PackedHashTable mergedWith(PackedHashTable other) {
+        PackedHashTable merged =
+                new PackedHashTable(count + other.count, entryArena.liveBytes() + other.entryArena.liveBytes());
+        merged.addAll(this);
+        merged.addAll(other);
+        return merged;
+    }
+
+    private PackedHashTable copyOf(List<Long> slots) {
+        long bytes = slots.stream()
+                .mapToLong(entry -> entryArena.size(entry & ADDRESS_MASK))
+                .sum();
+        PackedHashTable copy = new PackedHashTable(slots.size(), bytes);
+        slots.forEach(entry -> copy.add(entryArena, entry));
+        return copy;
+    }
+
+    private void addAll(PackedHashTable source) {
+        for (long entry : source.index) {
+            if (isEntry(entry)) {
+                add(source.entryArena, entry);
+            }
+        }
+    }
+
+    /** Copies an entry of another table. The index must have room for it. */
+    private void add(EntryArena source, long entry) {
+        index[freeSlot(index, entry)] = (entry & ~ADDRESS_MASK) | entryArena.append(source, entry & ADDRESS_MASK);
+        usedSlots++;
+        count++;
+    }
+
+    private long[] addresses() {
+        long[] addresses = new long[count];
+        int next = 0;
+        for (long entry : index) {
+            if (isEntry(entry)) {
+                addresses[next++] = entry & ADDRESS_MASK;
+            }
+        }
+        return addresses;
     }
 
     /** Returns the address of a key's entry; 0 if there is none. */
@@ -127,17 +197,10 @@ final class PackedHashTable {
     }
 
     private void compact() {
-        EntryArena fresh = new EntryArena();
-        long[] freshIndex = newIndex(count);
-        for (long entry : index) {
-            if (isEntry(entry)) {
-                freshIndex[freeSlot(freshIndex, entry)] =
-                        (entry & ~ADDRESS_MASK) | fresh.append(entryArena, entry & ADDRESS_MASK);
-            }
-        }
-        entryArena = fresh;
-        order = null;
-        index = freshIndex;
+        PackedHashTable fresh = new PackedHashTable(count, entryArena.liveBytes());
+        fresh.addAll(this);
+        entryArena = fresh.entryArena;
+        index = fresh.index;
         usedSlots = count;
     }
 

@@ -11,8 +11,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores keys and values in one hash table per prefix of two bytes, which is one partition of the ring. A look-up
- * searches one table, and a scan sorts only the tables in its range.
+ * Stores keys and values in one {@link RangeTables} per prefix of two bytes, which is one partition of the ring.
  *
  * <p>Thread-safe.
  */
@@ -22,12 +21,15 @@ final class PrefixTables {
     private static final int LOCKS = 64;
 
     // A row for each first byte of a key, and in it a table for each second byte. Both are created on demand.
-    private final AtomicReferenceArray<@Nullable AtomicReferenceArray<@Nullable PackedHashTable>> tables =
+    private final AtomicReferenceArray<@Nullable AtomicReferenceArray<@Nullable RangeTables>> tables =
             new AtomicReferenceArray<>(FAN_OUT);
     // Each lock guards many tables. The tasks of a partition run one at a time, so threads hardly ever wait.
     private final ReentrantLock[] locks = new ReentrantLock[LOCKS];
 
-    PrefixTables() {
+    private final int tableEntriesMax;
+
+    PrefixTables(int tableEntriesMax) {
+        this.tableEntriesMax = tableEntriesMax;
         for (int i = 0; i < LOCKS; i++) {
             locks[i] = new ReentrantLock();
         }
@@ -35,7 +37,7 @@ final class PrefixTables {
 
     byte @Nullable [] get(byte[] key) {
         int prefix = prefix(key);
-        PackedHashTable table = find(prefix);
+        RangeTables table = find(prefix);
         if (table == null) {
             return null;
         }
@@ -61,7 +63,7 @@ final class PrefixTables {
     /** Removes a key; returns the length of its value, or -1. */
     int remove(byte[] key) {
         int prefix = prefix(key);
-        PackedHashTable table = find(prefix);
+        RangeTables table = find(prefix);
         if (table == null) {
             return -1;
         }
@@ -77,11 +79,11 @@ final class PrefixTables {
     Iterator<Map.Entry<byte[], byte[]>> range(byte[] from, byte @Nullable [] to) {
         List<PackedHashTable.Frozen> found = new ArrayList<>();
         for (int prefix = prefix(from), last = lastPrefixBelow(to); prefix <= last; prefix++) {
-            PackedHashTable table = find(prefix);
+            RangeTables table = find(prefix);
             if (table != null) {
                 ReentrantLock lock = lock(prefix);
                 try {
-                    found.add(table.freeze());
+                    table.freeze(from, to, found);
                 } finally {
                     lock.unlock();
                 }
@@ -135,23 +137,23 @@ final class PrefixTables {
         return lock;
     }
 
-    private @Nullable PackedHashTable find(int prefix) {
-        AtomicReferenceArray<@Nullable PackedHashTable> row = tables.get(prefix >>> 8);
+    private @Nullable RangeTables find(int prefix) {
+        AtomicReferenceArray<@Nullable RangeTables> row = tables.get(prefix >>> 8);
         return row == null ? null : row.get(prefix & 0xff);
     }
 
-    private PackedHashTable findOrCreate(int prefix) {
-        AtomicReferenceArray<@Nullable PackedHashTable> row = tables.get(prefix >>> 8);
+    private RangeTables findOrCreate(int prefix) {
+        AtomicReferenceArray<@Nullable RangeTables> row = tables.get(prefix >>> 8);
         if (row == null) {
-            AtomicReferenceArray<@Nullable PackedHashTable> fresh = new AtomicReferenceArray<>(FAN_OUT);
-            AtomicReferenceArray<@Nullable PackedHashTable> winner =
+            AtomicReferenceArray<@Nullable RangeTables> fresh = new AtomicReferenceArray<>(FAN_OUT);
+            AtomicReferenceArray<@Nullable RangeTables> winner =
                     tables.compareAndExchange(prefix >>> 8, null, fresh);
             row = winner == null ? fresh : winner;
         }
-        PackedHashTable table = row.get(prefix & 0xff);
+        RangeTables table = row.get(prefix & 0xff);
         if (table == null) {
             // The caller has locked this prefix.
-            table = new PackedHashTable();
+            table = new RangeTables(tableEntriesMax);
             row.set(prefix & 0xff, table);
         }
         return table;

@@ -42,7 +42,6 @@ class PackedHashTableTest {
                 }
                 byte[] other = key(random.nextInt(keys));
                 assertThat(table.get(other)).isEqualTo(model.get(other));
-                // Frequent snapshots merge their changes into the order; rare ones sort anew.
                 if (random.nextInt(step % 1_000 < 100 ? 20 : 500) == 0) {
                     seen.add(new Seen(table.freeze(), new TreeMap<>(model)));
                 }

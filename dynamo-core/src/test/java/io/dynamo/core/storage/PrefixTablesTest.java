@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class PrefixTablesTest {
 
-    private final PrefixTables tables = new PrefixTables();
+    private final PrefixTables tables = new PrefixTables(2);
 
     private List<String> range(byte[] from, byte[] to) {
         List<String> found = new ArrayList<>();

@@ -1,0 +1,81 @@
+package io.dynamo.core.storage;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Divides keys among hash tables by range, like the leaves of a B-tree. A full table is split, and neighbors with few
+ * entries are merged. A scan therefore passes at most two tables' worth of keys outside its range, however many there
+ * are. Not thread-safe.
+ */
+final class RangeTables {
+
+    private static final byte[] LOWEST_KEY = {};
+
+    private final int tableEntriesMax;
+    // A table holds the keys from its own map key up to that of the next table.
+    private final NavigableMap<byte[], PackedHashTable> tables = new TreeMap<>(Arrays::compareUnsigned);
+
+    RangeTables(int tableEntriesMax) {
+        this.tableEntriesMax = tableEntriesMax;
+        tables.put(LOWEST_KEY, new PackedHashTable());
+    }
+
+    byte @Nullable [] get(byte[] key) {
+        return tableOf(key).getValue().get(key);
+    }
+
+    /** Stores a value; returns the length of the previous value, or -1. */
+    int put(byte[] key, byte[] value) {
+        Map.Entry<byte[], PackedHashTable> table = tableOf(key);
+        // Split first, so that the value is not stored if memory runs out.
+        if (table.getValue().count() >= tableEntriesMax) {
+            PackedHashTable.Halves halves = table.getValue().split();
+            tables.put(halves.firstUpperKey(), halves.upper());
+            tables.put(table.getKey(), halves.lower());
+            table = tableOf(key);
+        }
+        return table.getValue().put(key, value);
+    }
+
+    /** Removes a key; returns the length of its value, or -1. */
+    int remove(byte[] key) {
+        Map.Entry<byte[], PackedHashTable> table = tableOf(key);
+        int length = table.getValue().remove(key);
+        if (length >= 0 && table.getValue().count() <= tableEntriesMax / 4) {
+            mergeIfSmall(table, tables.higherEntry(table.getKey()));
+            mergeIfSmall(tables.lowerEntry(table.getKey()), tableOf(key));
+        }
+        return length;
+    }
+
+    /** Adds snapshots of the tables that overlap a range, in order. Without an upper bound, {@code to} is null. */
+    void freeze(byte[] from, byte @Nullable [] to, List<PackedHashTable.Frozen> snapshots) {
+        for (Map.Entry<byte[], PackedHashTable> table :
+                tables.tailMap(tableOf(from).getKey(), true).entrySet()) {
+            if (to != null && Arrays.compareUnsigned(table.getKey(), to) >= 0) {
+                return;
+            }
+            snapshots.add(table.getValue().freeze());
+        }
+    }
+
+    private Map.Entry<byte[], PackedHashTable> tableOf(byte[] key) {
+        return Objects.requireNonNull(tables.floorEntry(key));
+    }
+
+    private void mergeIfSmall(
+            Map.@Nullable Entry<byte[], PackedHashTable> lower, Map.@Nullable Entry<byte[], PackedHashTable> upper) {
+        if (lower != null
+                && upper != null
+                && lower.getValue().count() + upper.getValue().count() <= tableEntriesMax / 4) {
+            tables.put(lower.getKey(), lower.getValue().mergedWith(upper.getValue()));
+            tables.remove(upper.getKey());
+        }
+    }
+}
