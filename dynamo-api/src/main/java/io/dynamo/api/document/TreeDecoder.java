@@ -43,14 +43,33 @@ final class TreeDecoder {
         return decode(bytes.slice(), TreeDecoder::readRoot);
     }
 
-    private static Tree decode(ByteBuffer in, Function<TreeDecoder, Tree> part) {
+    /** Returns whether the first slot is the root and has a value. Every write asks this, so it builds no tree. */
+    static boolean beginsWithRoot(ByteBuffer bytes) {
+        return read(bytes.slice(), in -> {
+            readNumber(in); // the time of compaction
+            for (long dots = readNumber(in); dots > 0; dots--) {
+                in.getLong(); // the actor, followed by its counter and time
+                readNumber(in);
+                readNumber(in);
+            }
+            // The number of slots, the length of the first path, and the number of its cells.
+            return readNumber(in) > 0 && readNumber(in) == 0 && readNumber(in) > 0;
+        });
+    }
+
+    private static Tree decode(ByteBuffer bytes, Function<TreeDecoder, Tree> part) {
+        return read(bytes, in -> part.apply(new TreeDecoder(in)));
+    }
+
+    /** Checks the format, and reads what follows it. */
+    private static <T> T read(ByteBuffer in, Function<ByteBuffer, T> body) {
         if (!TreeCodec.hasMagic(in) || in.get(Short.BYTES) != TreeCodec.FORMAT) {
             throw new IllegalArgumentException("not a document: its format is "
                     + (TreeCodec.hasMagic(in) ? in.get(Short.BYTES) : "missing") + "; this version reads "
                     + TreeCodec.FORMAT);
         }
         try {
-            return part.apply(new TreeDecoder(in.position(Short.BYTES + 1)));
+            return body.apply(in.position(Short.BYTES + 1));
         } catch (BufferUnderflowException e) {
             throw new IllegalArgumentException("malformed document: it is truncated", e);
         }
@@ -90,7 +109,7 @@ final class TreeDecoder {
     private void indexSlot(SlotTable table, SlotIndexer indexer, int slot) {
         String problem = indexer.addPath(skipText(), in.position());
         if (problem != null) {
-            throw malformed(problem);
+            throw malformed(in, problem);
         }
         long cellCount = readNonNegative();
         List<Cell> cells = List.of();
@@ -199,15 +218,21 @@ final class TreeDecoder {
     }
 
     private long readNumber() {
+        return readNumber(in);
+    }
+
+    private static long readNumber(ByteBuffer in) {
         byte first = in.get();
-        long bits = first >= 0 ? first : readLongNumber(first & 0x7fL);
+        long bits = first >= 0 ? first : readLongNumber(in, first & 0x7fL);
         return bits >>> 1 ^ -(bits & 1);
     }
 
-    private long readLongNumber(long lowBits) {
+    private static long readLongNumber(ByteBuffer in, long lowBits) {
         long bits = lowBits;
         for (int shift = 7; ; shift += 7) {
-            require(shift < Long.SIZE, "a number is too long");
+            if (shift >= Long.SIZE) {
+                throw malformed(in, "a number is too long");
+            }
             byte next = in.get();
             bits |= (next & 0x7fL) << shift;
             if (next >= 0) {
@@ -218,11 +243,11 @@ final class TreeDecoder {
 
     private void require(boolean isValid, String problem) {
         if (!isValid) {
-            throw malformed(problem);
+            throw malformed(in, problem);
         }
     }
 
-    private IllegalArgumentException malformed(String problem) {
+    private static IllegalArgumentException malformed(ByteBuffer in, String problem) {
         return new IllegalArgumentException("malformed document at byte " + in.position() + ": " + problem);
     }
 }

@@ -71,6 +71,10 @@ final class DocumentPropertyTest {
             Document value = history.any().document();
             Document cleared = history.any().document().clear().stamp(new WriteId(seed, seed));
 
+            for (Document document : List.of(value, cleared)) {
+                assertThat(Document.exists(List.of(ByteBuffer.wrap(Document.CODEC.encode(document)))))
+                        .isEqualTo(document.exists());
+            }
             assertThat(root(value).isPutAfter(root(cleared))).isEqualTo(value.isPutAfter(cleared));
             assertThat(Document.RECONCILER.merge(root(value), root(cleared)).exists())
                     .isEqualTo(Document.RECONCILER.merge(value, cleared).exists());

@@ -2,6 +2,7 @@ package io.dynamo.core.codec;
 
 import static io.dynamo.core.codec.Fields.byNumber;
 import static io.dynamo.core.codec.Fields.decodeContext;
+import static io.dynamo.core.codec.Fields.decodeCopyOfSet;
 import static io.dynamo.core.codec.Fields.decodeSet;
 import static io.dynamo.core.codec.Fields.map;
 import static io.dynamo.core.codec.Fields.wrap;
@@ -362,7 +363,7 @@ final class ReplicaCodec {
     private static BatchReplicaRequest.Entry decodeEntry(Wire.BatchReplicaRequest.Entry in) {
         return new BatchReplicaRequest.Entry(
                 in.getKey().toByteArray(),
-                decodeSet(wrap(in.getSet().toByteArray())),
+                decodeCopyOfSet(in.getSet()),
                 decodeContext(in.getTruncated()));
     }
 }

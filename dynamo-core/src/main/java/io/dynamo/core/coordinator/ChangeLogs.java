@@ -131,6 +131,9 @@ final class ChangeLogs {
 
     /** Appends a commit to the log of each prefix of its key. Skips the purge of a tombstone, which no reader sees. */
     void onCommit(StoredKey key, Consumer<Log> appended) {
+        if (byPrefix.isEmpty()) {
+            return;
+        }
         List<Log> logs = new ArrayList<>();
         Iterator<Map.Entry<byte[], Log>> candidates = descendingFrom(key.bytes());
         while (candidates.hasNext()) {

@@ -4,7 +4,9 @@ import io.dynamo.core.versioning.Dot;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.versioning.VersionSetCodec;
 import io.dynamo.spi.Hashes;
-import java.nio.ByteBuffer;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.security.MessageDigest;
 
 /**
@@ -24,6 +26,8 @@ public record Digest(long high, long low) {
      */
     public static final byte FORMAT = 1;
 
+    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
     /**
      * Computes the digest of a record from its key, its version vector, and the {@linkplain Dot dots} of its current
      * versions. The dots determine the values, timestamps and write ids, so those are left out. The version vector
@@ -42,13 +46,12 @@ public record Digest(long high, long low) {
             return NONE;
         }
         sha.reset();
-        sha.update(ByteBuffer.allocate(1 + Integer.BYTES)
-                .put(FORMAT)
-                .putInt(key.length)
-                .array());
+        sha.update(FORMAT);
+        for (int shift = Integer.SIZE - Byte.SIZE; shift >= 0; shift -= Byte.SIZE) {
+            sha.update((byte) (key.length >>> shift));
+        }
         sha.update(key);
-        ByteBuffer hash = ByteBuffer.wrap(sha.digest(VersionSetCodec.encodeCausality(set)));
-        return new Digest(hash.getLong(), hash.getLong());
+        return ofFirstBytes(sha.digest(VersionSetCodec.encodeCausality(set)));
     }
 
     /**
@@ -60,8 +63,11 @@ public record Digest(long high, long low) {
         if (bytes.length != BYTES) {
             throw new IllegalArgumentException("a digest has " + BYTES + " bytes, not " + bytes.length);
         }
-        ByteBuffer in = ByteBuffer.wrap(bytes);
-        return new Digest(in.getLong(), in.getLong());
+        return ofFirstBytes(bytes);
+    }
+
+    private static Digest ofFirstBytes(byte[] bytes) {
+        return new Digest((long) LONG.get(bytes, 0), (long) LONG.get(bytes, Long.BYTES));
     }
 
     /** Adds the records of another digest to this one, or removes them if they are in it. */
@@ -70,6 +76,9 @@ public record Digest(long high, long low) {
     }
 
     public byte[] bytes() {
-        return ByteBuffer.allocate(BYTES).putLong(high).putLong(low).array();
+        byte[] bytes = new byte[BYTES];
+        LONG.set(bytes, 0, high);
+        LONG.set(bytes, Long.BYTES, low);
+        return bytes;
     }
 }

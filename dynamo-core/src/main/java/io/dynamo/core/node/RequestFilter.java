@@ -78,9 +78,11 @@ final class RequestFilter {
 
     private static long valueBytes(Message.Request request) {
         if (request instanceof BatchReplicaRequest batch) {
-            return batch.entries().stream()
-                    .mapToLong(entry -> entry.set().encodedBytes())
-                    .sum();
+            long bytes = 0;
+            for (BatchReplicaRequest.Entry entry : batch.entries()) {
+                bytes += entry.set().encodedBytes();
+            }
+            return bytes;
         }
         if (request instanceof CoordinatePutRequest put) {
             return put.write().value() == null ? 0 : put.write().value().length;

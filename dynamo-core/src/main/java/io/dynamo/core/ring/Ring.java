@@ -2,7 +2,9 @@ package io.dynamo.core.ring;
 
 import io.dynamo.spi.Hashes;
 import io.dynamo.spi.KeyGroups;
-import java.nio.ByteBuffer;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 
 /**
  * The ring of key positions, divided into Q equal partitions (Dynamo §4.2, §6.2 strategy 3).
@@ -18,6 +20,8 @@ public final class Ring {
     /** The name of the hash, which is stored in data directories and compared in heartbeats. */
     public static final String HASH = "md5";
 
+    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
     private Ring() {}
 
     /**
@@ -30,10 +34,10 @@ public final class Ring {
 
     /** Hashes a key. The tree position comes from the whole key, so a group spreads over its Merkle tree. */
     public static Hash hash(byte[] key) {
-        ByteBuffer whole = ByteBuffer.wrap(Hashes.md5().digest(key));
+        byte[] whole = Hashes.md5().digest(key);
         byte[] group = KeyGroups.of(key);
-        ByteBuffer placed = group == null ? whole : ByteBuffer.wrap(Hashes.md5().digest(group));
-        return new Hash(placed.getLong(0), whole.getLong(Long.BYTES));
+        byte[] placed = group == null ? whole : Hashes.md5().digest(group);
+        return new Hash((long) LONG.get(placed, 0), (long) LONG.get(whole, Long.BYTES));
     }
 
     /** Returns a key's position: the upper 64 bits of its hash, unsigned. */

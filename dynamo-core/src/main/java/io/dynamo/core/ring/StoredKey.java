@@ -1,6 +1,8 @@
 package io.dynamo.core.ring;
 
-import java.nio.ByteBuffer;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.regex.Pattern;
@@ -19,6 +21,7 @@ public final class StoredKey {
     public static final int STORE_BYTES_MAX = 64;
 
     private static final int PARTITION_BYTES = 2;
+    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
     private static final Pattern INVISIBLE = Pattern.compile("[\\p{C}\\p{Zl}\\p{Zp}]");
 
     private final String store;
@@ -45,9 +48,17 @@ public final class StoredKey {
 
     /** Returns the engine's form of an application's key, or of a prefix, in a given partition. */
     public static byte[] engineKey(String store, int partition, byte[] key) {
-        byte[] prefix = storeRange(store, partition);
-        byte[] bytes = Arrays.copyOf(prefix, prefix.length + key.length);
-        System.arraycopy(key, 0, bytes, prefix.length, key.length);
+        byte[] name = store.getBytes(StandardCharsets.UTF_8);
+        if (name.length == 0 || name.length > STORE_BYTES_MAX) {
+            throw new IllegalArgumentException(
+                    "store name '" + store + "' must have 1 to " + STORE_BYTES_MAX + " bytes");
+        }
+        byte[] bytes = new byte[PARTITION_BYTES + 1 + name.length + key.length];
+        bytes[0] = (byte) (partition >>> 8);
+        bytes[1] = (byte) partition;
+        bytes[2] = (byte) name.length;
+        System.arraycopy(name, 0, bytes, PARTITION_BYTES + 1, name.length);
+        System.arraycopy(key, 0, bytes, bytes.length - key.length, key.length);
         return bytes;
     }
 
@@ -67,17 +78,7 @@ public final class StoredKey {
 
     /** Returns the prefix of all keys of a store in a partition. */
     public static byte[] storeRange(String store, int partition) {
-        byte[] name = store.getBytes(StandardCharsets.UTF_8);
-        if (name.length == 0 || name.length > STORE_BYTES_MAX) {
-            throw new IllegalArgumentException(
-                    "store name '" + store + "' must have 1 to " + STORE_BYTES_MAX + " bytes");
-        }
-        byte[] prefix = new byte[PARTITION_BYTES + 1 + name.length];
-        prefix[0] = (byte) (partition >>> 8);
-        prefix[1] = (byte) partition;
-        prefix[2] = (byte) name.length;
-        System.arraycopy(name, 0, prefix, PARTITION_BYTES + 1, name.length);
-        return prefix;
+        return engineKey(store, partition, new byte[0]);
     }
 
     /** Returns the prefix of all keys of a partition. */
@@ -177,7 +178,7 @@ public final class StoredKey {
         int prefix = prefixLength(bytes);
         byte[] tree = new byte[bytes.length + Long.BYTES];
         System.arraycopy(bytes, 0, tree, 0, prefix);
-        ByteBuffer.wrap(tree).putLong(prefix, treePosition);
+        LONG.set(tree, prefix, treePosition);
         System.arraycopy(bytes, prefix, tree, prefix + Long.BYTES, bytes.length - prefix);
         return tree;
     }
@@ -188,7 +189,7 @@ public final class StoredKey {
         byte[] bytes = new byte[tree.length - Long.BYTES];
         System.arraycopy(tree, 0, bytes, 0, prefix);
         System.arraycopy(tree, prefix + Long.BYTES, bytes, prefix, bytes.length - prefix);
-        return parse(bytes, ByteBuffer.wrap(tree).getLong(prefix));
+        return parse(bytes, (long) LONG.get(tree, prefix));
     }
 
     private static int prefixLength(byte[] bytes) {

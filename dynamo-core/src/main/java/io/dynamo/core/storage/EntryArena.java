@@ -1,6 +1,5 @@
 package io.dynamo.core.storage;
 
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -164,16 +163,25 @@ final class EntryArena {
 
     // ---- writing
 
+    private static void writeInt(byte[] chunk, int offset, int value) {
+        chunk[offset] = (byte) (value >>> 24);
+        chunk[offset + 1] = (byte) (value >>> 16);
+        chunk[offset + 2] = (byte) (value >>> 8);
+        chunk[offset + 3] = (byte) value;
+    }
+
     /** Adds an entry; returns its address. */
     long append(byte[] key, byte[] value) {
         int largeIndex = value.length < LARGE_VALUE_BYTES ? 0 : addLargeValue(value);
         long address = allocate(size(key.length, value.length));
-        ByteBuffer chunk = ByteBuffer.wrap(chunk(address)).position(offset(address));
-        chunk.putInt(key.length).putInt(value.length).put(key);
+        byte[] chunk = chunk(address);
+        writeInt(chunk, offset(address), key.length);
+        System.arraycopy(key, 0, chunk, offset(address) + HEADER_BYTES, key.length);
+        writeInt(chunk, offset(address) + Integer.BYTES, value.length);
         if (value.length < LARGE_VALUE_BYTES) {
-            chunk.put(value);
+            System.arraycopy(value, 0, chunk, valueStart(address), value.length);
         } else {
-            chunk.putInt(largeIndex);
+            writeInt(chunk, valueStart(address), largeIndex);
         }
         return address;
     }
@@ -186,7 +194,7 @@ final class EntryArena {
         long copy = allocate(size);
         System.arraycopy(source.chunk(address), offset(address), chunk(copy), offset(copy), size);
         if (valueLength >= LARGE_VALUE_BYTES) {
-            ByteBuffer.wrap(chunk(copy)).putInt(valueStart(copy), largeIndex);
+            writeInt(chunk(copy), valueStart(copy), largeIndex);
         }
         return copy;
     }
@@ -200,9 +208,8 @@ final class EntryArena {
                 || size(keyLength, before) != size(keyLength, value.length)) {
             return false;
         }
-        ByteBuffer chunk = ByteBuffer.wrap(chunk(address));
-        chunk.putInt(offset(address) + Integer.BYTES, value.length);
-        chunk.position(valueStart(address)).put(value);
+        writeInt(chunk(address), offset(address) + Integer.BYTES, value.length);
+        System.arraycopy(value, 0, chunk(address), valueStart(address), value.length);
         return true;
     }
 

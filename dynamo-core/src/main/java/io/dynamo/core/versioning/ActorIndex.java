@@ -16,16 +16,19 @@ final class ActorIndex {
 
     ActorIndex(CausalContext context) {
         this.context = context;
-        List<Dot> detached = context.detached();
-        detachedActors = detached.isEmpty() ? List.of() : new ArrayList<>();
-        for (Dot dot : detached) {
+        this.detachedActors = context.detached().isEmpty() ? List.of() : detachedActorsOf(context);
+    }
+
+    private static List<Actor> detachedActorsOf(CausalContext context) {
+        List<Actor> actors = new ArrayList<>();
+        for (Dot dot : context.detached()) {
             Actor actor = dot.actor();
-            boolean isDuplicate = !detachedActors.isEmpty()
-                    && detachedActors.get(detachedActors.size() - 1).equals(actor);
+            boolean isDuplicate = !actors.isEmpty() && actors.get(actors.size() - 1).equals(actor);
             if (!isDuplicate && context.indexOf(actor) < 0) {
-                detachedActors.add(actor);
+                actors.add(actor);
             }
         }
+        return actors;
     }
 
     int size() {

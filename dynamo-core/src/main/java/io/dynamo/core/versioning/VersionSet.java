@@ -24,6 +24,8 @@ public final class VersionSet {
     /** The record of an unknown key. */
     public static final VersionSet EMPTY = new VersionSet(CausalContext.EMPTY, new Version[0]);
 
+    private static final Slice NO_BYTES = Slice.of(new byte[0]);
+
     /** Orders writes by when they began. An id from a fast clock counts only up to the version's timestamp. */
     private static final Comparator<Version> BY_START = Comparator.<Version>comparingLong(
                     version -> Math.min(version.writeId().epochMillis(), HybridClock.millis(version.timestamp())))
@@ -32,12 +34,14 @@ public final class VersionSet {
     private final CausalContext context;
     // Sorted by dot; every dot is in the context.
     private final Version[] versions;
+    private final List<Version> versionList;
     // The cached encoding; null until needed. It needs no lock, because racing threads compute the same bytes.
     private @Nullable Slice encoded;
 
     private VersionSet(CausalContext context, Version[] versions) {
         this.context = context;
         this.versions = versions;
+        this.versionList = Arrays.asList(versions);
     }
 
     /** Creates a set from live versions with distinct dots, and adds those dots to the context. */
@@ -298,7 +302,7 @@ public final class VersionSet {
 
     /** Returns the live versions, including tombstones, sorted by dot. */
     public List<Version> versions() {
-        return Arrays.asList(versions);
+        return versionList;
     }
 
     /** Returns one live version per write. If both a first attempt and its retry are live, it is the retry. */
@@ -325,7 +329,7 @@ public final class VersionSet {
             Version full = versions[i];
             bare[i] = full.isTombstone()
                     ? (full.isRetry() ? full : full.asTombstone())
-                    : full.withContent(Slice.of(new byte[0]));
+                    : full.withContent(NO_BYTES);
         }
         return new VersionSet(context, bare);
     }

@@ -26,6 +26,7 @@ public final class VersionSetCodec {
     private static final int TOMBSTONE_METADATA = 2;
     private static final int HAS_LIFETIME = 4;
     private static final int HAS_PRECEDENCE = 8;
+    private static final Dot[] NO_DOTS = {};
 
     private VersionSetCodec() {}
 
@@ -52,8 +53,8 @@ public final class VersionSetCodec {
     }
 
     private static int formatOf(VersionSet set) {
-        for (Version version : set.versions()) {
-            if (flagsOf(version) != 0) {
+        for (int i = 0; i < set.versions().size(); i++) {
+            if (flagsOf(set.versions().get(i)) != 0) {
                 return FORMAT;
             }
         }
@@ -69,7 +70,8 @@ public final class VersionSetCodec {
         out.u8(formatOf(set));
         ActorIndex actors = writeContext(out, set.context());
         out.varint(set.versions().size());
-        for (Version version : set.versions()) {
+        for (int i = 0; i < set.versions().size(); i++) {
+            Version version = set.versions().get(i);
             out.varint(actors.indexOf(version.dot().actor()))
                     .varint(version.dot().counter());
             out.varint(version.timestamp()).varint(version.expiresAtMillis());
@@ -105,7 +107,8 @@ public final class VersionSetCodec {
         out.u8(FORMAT_WITHOUT_FLAGS);
         ActorIndex actors = writeContext(out, set.context());
         out.varint(set.versions().size());
-        for (Version version : set.versions()) {
+        for (int i = 0; i < set.versions().size(); i++) {
+            Version version = set.versions().get(i);
             out.varint(actors.indexOf(version.dot().actor()))
                     .varint(version.dot().counter());
             if (version.isRetry()) {
@@ -223,7 +226,8 @@ public final class VersionSetCodec {
         }
         List<Dot> detached = context.detached();
         out.varint(detached.size());
-        for (Dot dot : detached) {
+        for (int i = 0; i < detached.size(); i++) {
+            Dot dot = detached.get(i);
             out.varint(actors.indexOf(dot.actor())).varint(dot.counter());
         }
         return actors;
@@ -249,7 +253,8 @@ public final class VersionSetCodec {
         for (int i = 0; i < counters.length; i++) {
             counters[i] = readCounter(in);
         }
-        Dot[] detached = new Dot[in.count(2)];
+        int detachedCount = in.count(2);
+        Dot[] detached = detachedCount == 0 ? NO_DOTS : new Dot[detachedCount];
         // Actors that are not in the vector must be numbered in the order of their first dots, without gaps.
         int actorsUsed = counters.length;
         for (int i = 0; i < detached.length; i++) {
