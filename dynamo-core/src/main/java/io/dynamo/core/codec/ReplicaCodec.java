@@ -362,8 +362,6 @@ final class ReplicaCodec {
     /** Copies the bytes of the versions. Otherwise a cached record would keep the whole batch in memory. */
     private static BatchReplicaRequest.Entry decodeEntry(Wire.BatchReplicaRequest.Entry in) {
         return new BatchReplicaRequest.Entry(
-                in.getKey().toByteArray(),
-                decodeCopyOfSet(in.getSet()),
-                decodeContext(in.getTruncated()));
+                in.getKey().toByteArray(), decodeCopyOfSet(in.getSet()), decodeContext(in.getTruncated()));
     }
 }

@@ -17,6 +17,7 @@ final class LaneCount {
     private LaneCount() {}
 
     static int of(int cores, long heapBytes) {
-        return (int) Math.min((long) LANES_PER_CORE * cores, Math.max(LANES_OF_SMALL_HEAP, heapBytes / HEAP_BYTES_PER_LANE));
+        return (int)
+                Math.min((long) LANES_PER_CORE * cores, Math.max(LANES_OF_SMALL_HEAP, heapBytes / HEAP_BYTES_PER_LANE));
     }
 }

@@ -246,8 +246,8 @@ final class EntryArena {
             }
             // Chunks start small and grow with the live data, because there may be thousands of tables.
             long missingBytes = expectedBytes - liveBytes - wastedBytes;
-            long preferredBytes =
-                    Math.min(CHUNK_BYTES_MAX, Math.max(CHUNK_BYTES_MIN, missingBytes > 0 ? missingBytes : liveBytes / 4));
+            long preferredBytes = Math.min(
+                    CHUNK_BYTES_MAX, Math.max(CHUNK_BYTES_MIN, missingBytes > 0 ? missingBytes : liveBytes / 4));
             chunks[lastChunk + 1] = new byte[(int) Math.max(size, preferredBytes)];
             lastChunk++;
             endOffset = 0;

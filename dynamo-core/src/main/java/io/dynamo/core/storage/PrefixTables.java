@@ -146,8 +146,7 @@ final class PrefixTables {
         AtomicReferenceArray<@Nullable RangeTables> row = tables.get(prefix >>> 8);
         if (row == null) {
             AtomicReferenceArray<@Nullable RangeTables> fresh = new AtomicReferenceArray<>(FAN_OUT);
-            AtomicReferenceArray<@Nullable RangeTables> winner =
-                    tables.compareAndExchange(prefix >>> 8, null, fresh);
+            AtomicReferenceArray<@Nullable RangeTables> winner = tables.compareAndExchange(prefix >>> 8, null, fresh);
             row = winner == null ? fresh : winner;
         }
         RangeTables table = row.get(prefix & 0xff);

@@ -23,7 +23,8 @@ final class ActorIndex {
         List<Actor> actors = new ArrayList<>();
         for (Dot dot : context.detached()) {
             Actor actor = dot.actor();
-            boolean isDuplicate = !actors.isEmpty() && actors.get(actors.size() - 1).equals(actor);
+            boolean isDuplicate =
+                    !actors.isEmpty() && actors.get(actors.size() - 1).equals(actor);
             if (!isDuplicate && context.indexOf(actor) < 0) {
                 actors.add(actor);
             }

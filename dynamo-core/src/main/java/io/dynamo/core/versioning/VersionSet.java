@@ -327,9 +327,7 @@ public final class VersionSet {
         Version[] bare = new Version[versions.length];
         for (int i = 0; i < bare.length; i++) {
             Version full = versions[i];
-            bare[i] = full.isTombstone()
-                    ? (full.isRetry() ? full : full.asTombstone())
-                    : full.withContent(NO_BYTES);
+            bare[i] = full.isTombstone() ? (full.isRetry() ? full : full.asTombstone()) : full.withContent(NO_BYTES);
         }
         return new VersionSet(context, bare);
     }
