@@ -10,6 +10,7 @@ import io.dynamo.api.RequestOptions.Verb;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.ValueException;
 import io.dynamo.internal.operation.AcceptedCall;
+import io.dynamo.internal.operation.BatchWindow;
 import io.dynamo.internal.operation.Failures;
 import io.dynamo.internal.operation.OperationLimit;
 import io.dynamo.internal.operation.StoreHandle;
@@ -43,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Window.</b> Starting all operations at once would overload the cluster, and no fixed limit suits every cluster
  * and value size. As in TCP's congestion control, the number of single operations in flight is limited by a window that
  * grows a little with each success, and is halved with each retry. Keys in batches (requests for many keys at once)
- * count towards a {@link BatchWindow} instead.
+ * count towards the {@link BatchWindow} of the node or client instead.
  *
  * <p><b>Attempts.</b> A key is first offered to a batch, and becomes a single operation unless the batch succeeds. An
  * attempt that is rejected as overloaded is repeated for as long as the call lasts. One that gets no quorum or no
@@ -85,13 +86,15 @@ final class Bulk<R> {
     private final long timeoutNanos;
     private final Iterator<Task<R>> source;
     private final BiConsumer<String, R> resultConsumer;
+    /** Starts the batch that is collecting keys, because no more can join it for now. */
+    private final Runnable flush;
 
     /** The keys that are in flight or wait for another attempt. */
     private final Set<String> openKeys = new LinkedHashSet<>();
 
     private final Queue<Retry<R>> retries = new ArrayDeque<>();
     private final Map<String, DynamoException> failures = new LinkedHashMap<>();
-    private final BatchWindow batchWindow = new BatchWindow();
+    private final BatchWindow batchWindow;
     private final DynamoException notSent = new UnavailableException("the call ended before this entry was written");
     /** The results of the operations that have ended, as tasks that {@link #processResults} runs under the lock. */
     private final Queue<Runnable> pendingResults = new ConcurrentLinkedQueue<>();
@@ -106,6 +109,7 @@ final class Bulk<R> {
     private @Nullable Throwable fatalFailure;
 
     private double window;
+    private int keysInBatches;
     private boolean isSourceExhausted;
     private volatile boolean isStopped;
     private long attempted;
@@ -171,7 +175,7 @@ final class Bulk<R> {
         }
     }
 
-    Bulk(StoreHandle<?> store, Verb verb, Option[] options, Iterator<Task<R>> source, BiConsumer<String, R> succeeded) {
+    Bulk(StoreHandle<?> store, Verb verb, Option[] options, Iterator<Task<R>> source, BiConsumer<String, R> succeeded, Runnable flush) {
         this.store = store;
         this.runtime = store.environment().runtime;
         this.verb = verb;
@@ -183,6 +187,8 @@ final class Bulk<R> {
         this.stallNanos = timeoutNanos * STALL_TIMEOUTS;
         this.source = source;
         this.resultConsumer = succeeded;
+        this.flush = flush;
+        this.batchWindow = verb == Verb.GET_ALL ? store.environment().readBatches : store.environment().writeBatches;
         this.progressNanos = runtime.nanoTime();
         this.call = store.environment().accept(verb + " " + store.name(), /* isNested= */ false, /* retried= */ null);
     }
@@ -205,6 +211,9 @@ final class Bulk<R> {
             fillWindow(isAbandoned);
         } catch (RuntimeException e) {
             recordFatalFailure(e);
+        }
+        if (pendingResults.isEmpty()) {
+            flush.run();
         }
         call.leaveThread();
         return isAbandoned.getAsBoolean() ? Optional.of(new CompletableFuture<>()) : wakeUpUnlessFinished(next);
@@ -304,9 +313,9 @@ final class Bulk<R> {
         // After a fatal failure, only entries that a batch has handed back unwritten may still start.
         boolean mustStillWrite =
                 !retries.isEmpty() && retries.element().attempt().stage() == Stage.AFTER_BATCH;
-        boolean hasSingleRoom = inFlight() - batchWindow.keys() < (int) window;
+        boolean hasSingleRoom = inFlight() - keysInBatches < (int) window;
         // A new entry may join a batch, whereas a retry never does.
-        boolean hasBatchRoom = !retries.isEmpty() || batchWindow.hasRoom((int) window);
+        boolean hasBatchRoom = !retries.isEmpty() || batchWindow.hasRoom(keysInBatches, (int) window);
         return !isStopped && (!isFailing || mustStillWrite) && !isStalled() && hasSingleRoom && hasBatchRoom;
     }
 
@@ -340,11 +349,16 @@ final class Bulk<R> {
 
     private synchronized void awaitBatch(Attempt<R> attempt, CompletableFuture<Boolean> joined) {
         long startNanos = runtime.nanoTime();
-        batchWindow.enter(attempt.task().valueBytes());
+        int valueBytes = attempt.task().valueBytes();
+        int keysAtEntry = batchWindow.enter(valueBytes, startNanos);
+        keysInBatches++;
         var unused = joined.whenComplete((isStored, failure) -> {
-            boolean isFast = runtime.nanoTime() - startNanos < timeoutNanos / FAST_BATCH_DIVISOR;
+            long nowNanos = runtime.nanoTime();
+            boolean isFast = nowNanos - startNanos < timeoutNanos / FAST_BATCH_DIVISOR;
+            // Other calls need the room, even if this one is stopped or its source blocks.
+            batchWindow.leave(valueBytes, keysAtEntry, failure == null && isStored && isFast, nowNanos);
             onEnded(() -> {
-                batchWindow.leave(attempt.task().valueBytes(), failure == null && isStored && isFast);
+                keysInBatches--;
                 if (failure != null) {
                     onFailure(attempt, failure);
                 } else if (isStored) {

@@ -81,7 +81,7 @@ public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Re
                         given -> async.get(distinct.get(i), given),
                         () -> isLarge ? batches.read(i) : Optional.empty(),
                         /* valueBytes= */ 0));
-        Bulk<ReadResult<V>> bulk = new Bulk<>(store, Verb.GET_ALL, options, tasks.iterator(), found::put);
+        Bulk<ReadResult<V>> bulk = new Bulk<>(store, Verb.GET_ALL, options, tasks.iterator(), found::put, () -> {});
         return new BulkCall<>(bulk, report -> readResult(keys, found, report), BulkCall::stopReason);
     }
 
@@ -104,7 +104,7 @@ public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Re
             StoreWriter<V> writer, Stream<? extends Map.Entry<String, ? extends V>> entries, Option... options) {
         Expiry expiry = RequestOptions.of(Verb.PUT_ALL, options).expiry();
         BatchWriter<V> batches = new BatchWriter<>(writer, options);
-        return writeAll(writer.store, options, entries, (String key, V value) -> {
+        return writeAll(writer.store, batches, options, entries, (String key, V value) -> {
             // The stream may reuse the object, so it is encoded at once.
             byte[] bytes = writer.encodeForPut(key, value);
             return new Task<>(
@@ -122,7 +122,7 @@ public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Re
             BiFunction<String, V, UnaryOperator<Optional<Document>>> toChange,
             Option... options) {
         BatchWriter<Document> batches = new BatchWriter<>(writer, options);
-        return writeAll(writer.store, options, entries, (String key, V value) -> {
+        return writeAll(writer.store, batches, options, entries, (String key, V value) -> {
             UnaryOperator<Optional<Document>> change = toChange.apply(key, value);
             try {
                 Optional<Document> created = change.apply(Optional.empty());
@@ -160,6 +160,7 @@ public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Re
 
     private static <V, R> BulkCall<Long> writeAll(
             StoreHandle<?> store,
+            BatchWriter<?> batches,
             Option[] options,
             Stream<? extends Map.Entry<String, ? extends V>> entries,
             BiFunction<String, V, Task<R>> toTask) {
@@ -182,7 +183,7 @@ public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Re
                 }
             }
         };
-        Bulk<R> bulk = new Bulk<>(store, Verb.PUT_ALL, options, source, (key, written) -> {});
+        Bulk<R> bulk = new Bulk<>(store, Verb.PUT_ALL, options, source, (key, written) -> {}, batches::flush);
         return new BulkCall<>(bulk, BulkCall::writeResult, BulkCall::incomplete);
     }
 

@@ -39,8 +39,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A batch does for many keys what a put without a context does for one: it reads their contexts, and then writes
  * each value with its context and its own write id, under which a retry is applied only once. One batch at a time
- * accepts entries. It starts a millisecond after it is full or the previous batch is answered, so batches grow with the
- * load and with the latency.
+ * accepts entries. It starts when it is full, or else after the previous batch is answered, so batches grow with the
+ * load and with the latency. It then waits for {@link #flush}, but only briefly, because the source of entries may block.
  *
  * <p>A batch handles only the usual case, and leaves any other key to a single operation of the caller. An entry joins
  * only if its value is small and no operation is queued for its key. It then holds the key's turn, so that other
@@ -62,7 +62,7 @@ public final class BatchWriter<V> {
     // The approximate overhead of a version, in addition to its key and value.
     private static final int ENTRY_BYTES = 96;
     private static final int CONCURRENT_RETRIES_MAX = 32;
-    private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     // The read gets a third of the timeout and the write half of it, which leaves time for retries.
     private static final int READ_DIVISOR = 3;
     private static final int WRITE_DIVISOR = 2;
@@ -87,6 +87,13 @@ public final class BatchWriter<V> {
     /** Keeps the next batch open until a future completes. Its keys are blocked meanwhile, so that must be soon. */
     public synchronized void collectUntil(CompletableFuture<Void> offered) {
         previousAnswered = offered;
+    }
+
+    /** Starts the open batch, unless it waits for the previous one. Call it when no more entries are at hand. */
+    public synchronized void flush() {
+        if (openBatch != null && openBatch.previousAnswered.isDone()) {
+            openBatch.due.complete(null);
+        }
     }
 
     /** Adds a put that replaces the versions which the batch reads, provided that the condition accepts that read. */
@@ -141,7 +148,7 @@ public final class BatchWriter<V> {
             return Optional.empty();
         }
         boolean startsBatch = openBatch == null;
-        Batch batch = Objects.requireNonNullElseGet(openBatch, () -> new Batch(key));
+        Batch batch = openBatch == null ? new Batch(key, previousAnswered) : openBatch;
         Optional<UpdateQueue.Turn> turn = writer.queue.enterIfIdle(key, batch);
         if (turn.isEmpty()) {
             return Optional.empty();
@@ -154,7 +161,7 @@ public final class BatchWriter<V> {
         }
         if (batch.size >= BYTES_MAX || batch.entries.size() == ByteStore.BATCH_KEYS_MAX) {
             seal(batch);
-            batch.full.complete(null);
+            batch.due.complete(null);
         }
         return Optional.of(entry.result);
     }
@@ -162,11 +169,17 @@ public final class BatchWriter<V> {
     /** Makes a batch accept entries, and schedules its run: close it, read, write, and report all entries. */
     private void open(Batch batch) {
         NodeRuntime runtime = store.environment().runtime;
+        var unusedLinger = previousAnswered
+                .thenCompose(answered -> batch.due.isDone() ? batch.due : runtime.delay(LINGER_NANOS))
+                .thenRun(() -> batch.due.complete(null));
         // A failure before the write is not reported, because the single operations that follow will report it.
-        var unused = CompletableFuture.anyOf(previousAnswered, batch.full)
-                .thenCompose(due -> runtime.delay(LINGER_NANOS))
-                .thenRunAsync(() -> seal(batch), runtime.callbacks())
-                .thenComposeAsync(closed -> batch.start(batch::read, runtime.callbacks()), runtime.callbacks())
+        var unused = batch.due
+                .thenComposeAsync(
+                        due -> {
+                            seal(batch);
+                            return batch.start(batch::read, runtime.callbacks());
+                        },
+                        runtime.callbacks())
                 .whenCompleteAsync((done, failure) -> batch.reportEnded(entry -> true), runtime.callbacks());
         openBatch = batch;
         previousAnswered = batch.answered;
@@ -221,11 +234,12 @@ public final class BatchWriter<V> {
 
     private final class Batch extends Operation<Boolean> {
         final List<Entry> entries = new ArrayList<>();
-        final CompletableFuture<Void> full = new CompletableFuture<>();
+        final CompletableFuture<Void> previousAnswered;
+        final CompletableFuture<Void> due = new CompletableFuture<>();
         final CompletableFuture<Void> answered = new CompletableFuture<>();
         int size;
 
-        Batch(String firstKey) {
+        Batch(String firstKey, CompletableFuture<Void> previousAnswered) {
             super(
                     writer.store.environment(),
                     writer.store.bytes(),
@@ -233,6 +247,7 @@ public final class BatchWriter<V> {
                     Verb.PUT_ALL,
                     firstKey,
                     BatchWriter.this.options);
+            this.previousAnswered = previousAnswered;
         }
 
         Step<Boolean> read() {

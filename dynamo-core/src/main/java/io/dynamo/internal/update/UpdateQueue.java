@@ -42,6 +42,9 @@ final class UpdateQueue {
      * @param over completes with the write that has invited the operation, or empty when it may run by itself
      */
     record Wait(@Nullable RequestOptions sharing, CompletableFuture<Optional<CoalescedWrite>> over) {
+        /** The wait of an operation that has had the turn from the start. */
+        static final Wait NONE = new Wait(null, CompletableFuture.completedFuture(Optional.empty()));
+
         static Wait forTurn() {
             return new Wait(null, new CompletableFuture<>());
         }
@@ -105,8 +108,7 @@ final class UpdateQueue {
         if (queues.containsKey(key)) {
             return Optional.empty();
         }
-        Turn turn = new Turn(operation, arrivals++, Wait.forTurn());
-        turn.currentWait.grantTurn();
+        Turn turn = new Turn(operation, arrivals++, Wait.NONE);
         queues.computeIfAbsent(key, idle -> new ArrayDeque<>(1)).add(turn);
         return Optional.of(turn);
     }

@@ -116,6 +116,58 @@ class BatchTest {
                 .allMatch(entry -> entry.read().siblings().equals(List.of("new")));
     }
 
+    private int batchesOf(Runnable calls) {
+        int before = cluster.network.sent(BatchReplicaRequest.class).size();
+        calls.run();
+        return (int) cluster.network.sent(BatchReplicaRequest.class).stream()
+                .skip(before)
+                .filter(sent -> isBatchWrite(sent) && sent.to().equals("b"))
+                .count();
+    }
+
+    @Test
+    void putAll_thatIsRepeated_isOneBatch_untilTheNodeHasBeenIdle() {
+        Runnable load = () -> store.putAll(entries(300, "v"));
+        int first = batchesOf(load);
+        load.run();
+
+        assertThat(batchesOf(load)).isOne().isLessThan(first);
+        cluster.time.run(Duration.ofMinutes(1));
+        assertThat(batchesOf(load)).isGreaterThan(2);
+    }
+
+    @Test
+    void putAll_afterManySmallCalls_stillStartsSmall() {
+        IntStream.range(0, 60).forEach(call -> store.putAll(entries(5, "v")));
+
+        assertThat(batchesOf(() -> store.putAll(entries(300, "v")))).isGreaterThan(2);
+    }
+
+    @Test
+    void concurrentCalls_shareOneAllowance_andEachMakesProgress() {
+        store.putAll(entries(500, "v"));
+        cluster.network.hold(BatchTest::isBatchWrite);
+        List<String> taken = new ArrayList<>();
+        for (String call : List.of("x", "y")) {
+            store.async().putAll(IntStream.range(0, 2_000).mapToObj(i -> Map.entry(call + i, call)).peek(entry -> taken.add(entry.getValue())));
+            cluster.time.run(Duration.ofMillis(20));
+        }
+
+        assertThat(taken).filteredOn("x"::equals).hasSizeGreaterThan(200);
+        assertThat(taken).filteredOn("y"::equals).hasSize(32);
+    }
+
+    @Test
+    void putAll_ofAFewKeys_doesNotLinger() {
+        long startNanos = cluster.time.nowNanos();
+        store.put("single", "v");
+        long putNanos = cluster.time.nowNanos() - startNanos;
+
+        store.putAll(entries(5, "v"));
+
+        assertThat(cluster.time.nowNanos() - startNanos - putNanos).isLessThan(putNanos + 1_000_000);
+    }
+
     private static List<String> keys(int count) {
         return IntStream.range(0, count).mapToObj(i -> "k" + i).toList();
     }
