@@ -1,7 +1,7 @@
 package io.dynamo.metrics;
 
 import io.dynamo.api.Dynamo;
-import io.dynamo.internal.observe.CallObserver;
+import io.dynamo.internal.store.Stores;
 import io.micrometer.observation.ObservationRegistry;
 import java.util.Objects;
 
@@ -30,10 +30,6 @@ public final class DynamoObservations {
     public static void enable(Dynamo dynamo, ObservationRegistry registry) {
         Objects.requireNonNull(dynamo, "dynamo");
         Objects.requireNonNull(registry, "registry");
-        if (!(dynamo.admin() instanceof CallObserver.Target target)) {
-            throw new IllegalArgumentException(
-                    "dynamo has the class " + dynamo.getClass().getName() + "; allowed: a DynamoNode or DynamoClient");
-        }
-        target.observe(new MicrometerObserver(registry));
+        Stores.of(dynamo).observe(new MicrometerObserver(registry));
     }
 }

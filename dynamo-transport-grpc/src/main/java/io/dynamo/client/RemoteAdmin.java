@@ -13,7 +13,7 @@ import io.dynamo.client.proto.RingRequest;
 import io.dynamo.client.proto.StatusRequest;
 import io.dynamo.internal.admin.Inspection;
 import io.dynamo.internal.admin.MembershipMapper;
-import io.dynamo.internal.observe.CallObserver;
+import io.dynamo.internal.store.Stores;
 import io.dynamo.proto.AdminRequest;
 import io.dynamo.proto.AdminResponse;
 import io.dynamo.proto.ChangeRequest;
@@ -26,7 +26,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /** Inspects a remote cluster and changes its membership, by sending requests to its nodes. Thread-safe. */
-final class RemoteAdmin implements ClusterAdmin, Inspection, CallObserver.Target {
+final class RemoteAdmin implements ClusterAdmin, Inspection, Stores.Owner {
 
     /** The timeout of a membership change, which lasts until its data has moved, even across a failover. */
     private static final Duration CHANGE_LIMIT = Duration.ofDays(7);
@@ -39,17 +39,17 @@ final class RemoteAdmin implements ClusterAdmin, Inspection, CallObserver.Target
 
     private final Connection connection;
     private final String cluster;
-    private final CallObserver.Target calls;
+    private final Stores openedStores;
 
-    RemoteAdmin(Connection connection, CallObserver.Target calls) {
+    RemoteAdmin(Connection connection, Stores openedStores) {
         this.connection = connection;
         this.cluster = connection.ring.cluster();
-        this.calls = calls;
+        this.openedStores = openedStores;
     }
 
     @Override
-    public void observe(CallObserver observer) {
-        calls.observe(observer);
+    public Stores openedStores() {
+        return openedStores;
     }
 
     @Override

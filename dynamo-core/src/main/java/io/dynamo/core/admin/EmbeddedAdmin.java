@@ -21,7 +21,6 @@ import io.dynamo.core.ring.ClusterState.Member;
 import io.dynamo.core.ring.ClusterState.Standing;
 import io.dynamo.core.ring.RingMember;
 import io.dynamo.internal.admin.Inspection;
-import io.dynamo.internal.observe.CallObserver;
 import io.dynamo.internal.store.Stores;
 import io.dynamo.proto.AdminRequest;
 import io.dynamo.proto.AdminResponse;
@@ -63,7 +62,7 @@ import java.util.function.UnaryOperator;
  *   <li>This node polls its cluster state until the change has ended, and then completes the caller's future.
  * </ol>
  */
-public final class EmbeddedAdmin implements ClusterAdmin, Inspection, CallObserver.Target {
+public final class EmbeddedAdmin implements ClusterAdmin, Inspection, Stores.Owner {
 
     private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long JOIN_TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(10);
@@ -71,7 +70,7 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection, CallObserv
     private static final int PLANS_MAX = 8;
 
     private final NodeCore core;
-    private final CallObserver.Target calls;
+    private final Stores openedStores;
     private final StatusReporter reporter;
     private final EmbeddedInspector inspector;
     private final AdminHandlers handlers;
@@ -84,9 +83,9 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection, CallObserv
     private record Preview(ClusterState before, ClusterState after, Survey survey) {}
 
     /** {@code stores} opens a store of any mode, whose requests complete on the given executor. */
-    public EmbeddedAdmin(NodeCore core, BiFunction<String, Executor, ByteStore> stores, CallObserver.Target calls) {
+    public EmbeddedAdmin(NodeCore core, BiFunction<String, Executor, ByteStore> stores, Stores openedStores) {
         this.core = core;
-        this.calls = calls;
+        this.openedStores = openedStores;
         this.reporter = new StatusReporter(core);
         this.inspector = new EmbeddedInspector(core, this);
         this.handlers = new AdminHandlers(core, this, reporter, stores);
@@ -96,8 +95,8 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection, CallObserv
     }
 
     @Override
-    public void observe(CallObserver observer) {
-        calls.observe(observer);
+    public Stores openedStores() {
+        return openedStores;
     }
 
     public EmbeddedInspector inspector() {

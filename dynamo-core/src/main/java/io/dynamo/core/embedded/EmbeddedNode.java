@@ -60,7 +60,7 @@ public final class EmbeddedNode implements DynamoNode, Inspectable {
                 core.cluster(), core.membership().state().clusterIdentity().tokenKey());
         this.stores = new Stores(core.runtime(), core.limit(), core.clock()::millis, LOG::warn, this::open);
         this.admin =
-                new EmbeddedAdmin(core, (name, answers) -> serve(name, StoreMode.UNDECIDED, answers), stores::observe);
+                new EmbeddedAdmin(core, (name, answers) -> serve(name, StoreMode.UNDECIDED, answers), stores);
     }
 
     @Override

@@ -4,7 +4,6 @@ import io.dynamo.api.DynamoException;
 import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.OverloadedException;
-import io.dynamo.api.QuorumException;
 import io.dynamo.api.RequestOptions;
 import io.dynamo.api.RequestOptions.Verb;
 import io.dynamo.api.UnavailableException;
@@ -435,7 +434,7 @@ final class Bulk<R> {
         boolean isLast = attempt.stage() == Stage.LAST;
         if (failure instanceof OverloadedException refusal) {
             queueRetry(isLast ? attempt : attempt.atStage(Stage.AFTER_OVERLOAD), failure, refusal.retryAfter());
-        } else if ((failure instanceof QuorumException || failure instanceof UnavailableException) && !isLast) {
+        } else if (Failures.isTransient(failure, store.environment().isClosed()) && !isLast) {
             // The cause may be large values that fill the transport's queues, so the window is halved here too. Without
             // the pause, operations that fail at once would quickly use up the whole source.
             queueRetry(lastAttempt(attempt, failure), failure, OperationLimit.RETRY_AFTER);

@@ -16,10 +16,4 @@ public interface CallObserver {
         /** Runs the callbacks of an asynchronous call in the context that its caller had. */
         void runAsCaller(Runnable callbacks);
     }
-
-    /** Implemented by the {@code admin()} of nodes and clients, which keeps it out of their public types. */
-    interface Target {
-        /** Reports all further calls to this observer instead of the previous one. */
-        void observe(CallObserver observer);
-    }
 }

@@ -2,6 +2,7 @@ package io.dynamo.internal.operation;
 
 import io.dynamo.api.DynamoException;
 import io.dynamo.api.Outcome;
+import io.dynamo.api.OverloadedException;
 import io.dynamo.api.QuorumException;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteId;
@@ -20,6 +21,13 @@ public final class Failures {
     public static Throwable unwrap(Throwable failure) {
         Throwable cause = failure.getCause();
         return failure instanceof CompletionException && cause != null ? unwrap(cause) : failure;
+    }
+
+    /** Returns whether the same request may succeed later. {@code isClosed} refers to the caller's node or client. */
+    public static boolean isTransient(Throwable failure, boolean isClosed) {
+        return failure instanceof QuorumException
+                || failure instanceof OverloadedException
+                || (failure instanceof UnavailableException && !isClosed);
     }
 
     /** Starts asynchronous work, and returns an exception that it throws at once as a failed future. */

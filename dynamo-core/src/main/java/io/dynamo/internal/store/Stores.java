@@ -1,6 +1,7 @@
 package io.dynamo.internal.store;
 
 import io.dynamo.api.Codec;
+import io.dynamo.api.Dynamo;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.api.WriteId;
@@ -36,11 +37,25 @@ public final class Stores {
     public static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,64}");
 
     final Watches watches;
-    final Environment environment;
+    public final Environment environment;
     private final FailedUpdates failedUpdates = new FailedUpdates();
     private final BiFunction<String, StoreMode, ByteStore> openByteStore;
     private final Map<String, TypedStore<?>> opened = new ConcurrentHashMap<>();
     private volatile @Nullable CallObserver observer;
+
+    /** Implemented by the {@code admin()} of nodes and clients, which keeps it out of their public types. */
+    public interface Owner {
+        Stores openedStores();
+    }
+
+    /** Returns the stores of a node or client, or of a wrapper that delegates to one. */
+    public static Stores of(Dynamo dynamo) {
+        if (!(dynamo.admin() instanceof Owner owner)) {
+            throw new IllegalArgumentException(
+                    "dynamo has the class " + dynamo.getClass().getName() + "; allowed: a DynamoNode or DynamoClient");
+        }
+        return owner.openedStores();
+    }
 
     /**
      * Creates the stores.

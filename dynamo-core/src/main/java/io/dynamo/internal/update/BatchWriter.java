@@ -305,7 +305,7 @@ public final class BatchWriter<V> {
         }
 
         private boolean mayRetry(Entry entry) {
-            return entry.retryFailure == null || isTransient(entry.retryFailure);
+            return entry.retryFailure == null || Failures.isTransient(entry.retryFailure, environment.isClosed());
         }
 
         private CompletableFuture<Void> retry(Entry entry) {

@@ -274,7 +274,7 @@ public final class Backup {
                     if (mayDegrade && replicas > 1 && e instanceof QuorumException) {
                         skippedReplicas++;
                         completeBefore = Optional.empty();
-                    } else if (e instanceof DynamoException failure && !Pace.isRetryable(failure)) {
+                    } else if (e instanceof DynamoException && !pace.isTransient(e)) {
                         throw e;
                     } else if (!awaitRetry("the cluster: " + e.getMessage())) {
                         throw failedException(String.valueOf(e.getMessage()), e);

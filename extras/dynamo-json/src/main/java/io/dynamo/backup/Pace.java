@@ -2,10 +2,10 @@ package io.dynamo.backup;
 
 import io.dynamo.api.Dynamo;
 import io.dynamo.api.DynamoException;
-import io.dynamo.api.OverloadedException;
-import io.dynamo.api.QuorumException;
-import io.dynamo.api.UnavailableException;
 import io.dynamo.api.inspect.Inspectable;
+import io.dynamo.internal.operation.Environment;
+import io.dynamo.internal.operation.Failures;
+import io.dynamo.internal.store.Stores;
 import io.dynamo.proto.ClusterStatus;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -21,6 +21,7 @@ final class Pace {
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final String START_MEMBERS = "Start the members that are down";
 
+    final Environment environment;
     private final Dynamo dynamo;
     private final Duration maxWait;
     // When the current series of failures began; valid only while isFailing.
@@ -31,6 +32,7 @@ final class Pace {
         if (dynamo instanceof Inspectable node && node.isSimulated()) {
             throw new IllegalArgumentException("backups and restores cannot run in virtual time: use DynamoNode.local");
         }
+        this.environment = Stores.of(dynamo).environment;
         this.dynamo = dynamo;
         this.maxWait = maxWait;
     }
@@ -49,10 +51,8 @@ final class Pace {
         return (int) Math.max(1, Math.min(max, wanted));
     }
 
-    static boolean isRetryable(DynamoException failure) {
-        return failure instanceof QuorumException
-                || failure instanceof UnavailableException
-                || failure instanceof OverloadedException;
+    boolean isTransient(Throwable failure) {
+        return Failures.isTransient(failure, environment.isClosed());
     }
 
     ClusterStatus status() {

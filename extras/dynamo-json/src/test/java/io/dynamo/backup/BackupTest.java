@@ -20,6 +20,7 @@ import io.dynamo.api.admin.ClusterAdmin;
 import io.dynamo.api.admin.MembershipChange;
 import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.api.document.Document;
+import io.dynamo.internal.store.Stores;
 import io.dynamo.json.Counters;
 import java.io.IOException;
 import java.io.InputStream;
@@ -45,6 +46,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -399,7 +401,7 @@ class BackupTest {
                     a.admin().change(changes.remove()).toCompletableFuture().join();
                 }
                 return method.invoke(a.admin(), arguments);
-            });
+            }, Stores.Owner.class);
             Dynamo changing = proxy(
                     Dynamo.class,
                     (proxy, method, arguments) ->
@@ -422,8 +424,9 @@ class BackupTest {
         }
     }
 
-    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
-        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+    private static <T> T proxy(Class<T> type, InvocationHandler handler, Class<?>... more) {
+        Class<?>[] types = Stream.concat(Stream.of(type), Stream.of(more)).toArray(Class<?>[]::new);
+        return type.cast(Proxy.newProxyInstance(BackupTest.class.getClassLoader(), types, handler));
     }
 
     private static void lowerN(Dynamo node, StoreQuorum quorum) {

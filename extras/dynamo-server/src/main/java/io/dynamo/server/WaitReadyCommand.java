@@ -1,8 +1,7 @@
 package io.dynamo.server;
 
-import io.dynamo.api.OverloadedException;
-import io.dynamo.api.UnavailableException;
 import io.dynamo.client.DynamoClient;
+import io.dynamo.internal.operation.Failures;
 import io.dynamo.proto.ClusterStatus;
 import io.dynamo.spi.ConfigUnits;
 import java.time.Duration;
@@ -93,7 +92,7 @@ final class WaitReadyCommand implements Callable<Integer> {
                     .ifPresentOrElse(this::reportNotReady, () -> ready.complete(ExitCode.OK));
         } catch (ExecutionException | InterruptedException | RuntimeException e) {
             Throwable failure = e instanceof ExecutionException ? Objects.requireNonNull(e.getCause()) : e;
-            if (failure instanceof UnavailableException || failure instanceof OverloadedException) {
+            if (Failures.isTransient(failure, /* isClosed= */ false)) {
                 reportNotReady(String.valueOf(failure.getMessage()));
             } else {
                 ready.completeExceptionally(failure);
