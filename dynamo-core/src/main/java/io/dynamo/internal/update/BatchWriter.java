@@ -11,7 +11,6 @@ import io.dynamo.api.WriteId;
 import io.dynamo.api.document.Document;
 import io.dynamo.internal.operation.Failures;
 import io.dynamo.internal.operation.Operation;
-import io.dynamo.internal.operation.OperationLimit;
 import io.dynamo.internal.operation.Step;
 import io.dynamo.internal.operation.StoreHandle;
 import io.dynamo.internal.runtime.NodeRuntime;
@@ -42,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * accepts entries. It starts when it is full, or else after the previous batch is answered, so batches grow with the
  * load and with the latency. It then waits for {@link #flush}, but only briefly, because the source of entries may block.
  *
- * <p>A batch handles only the usual case, and leaves any other key to a single operation of the caller. An entry joins
+ * <p>A batch is tried once, handles only the usual case, and leaves any other key to a single operation of the caller. An entry joins
  * only if its value is small and no operation is queued for its key. It then holds the key's turn, so that other
  * updates of the key wait until its result is reported. {@link #put} and {@link #create} return an empty optional if
  * the entry cannot join, and otherwise a future with one of three results:
@@ -50,9 +49,9 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>True means that the entry is stored.
  *   <li>False means that nothing was applied, so the caller may write the entry by itself.
- *   <li>A failure with the outcome {@code UNKNOWN} means that the write is unconfirmed, even after the batch has tried
- *       to resend it. The caller must retry under the reported write id, because a new write could be applied in
- *       addition to this one.
+ *   <li>A failure with the outcome {@code UNKNOWN} means that the write is unconfirmed, even after an
+ *       {@link UnconfirmedWrite} has taken it over. The caller must retry under the reported write id, because a new
+ *       write could be applied in addition to this one.
  * </ul>
  */
 public final class BatchWriter<V> {
@@ -61,13 +60,11 @@ public final class BatchWriter<V> {
     private static final int VALUE_BYTES_MAX = 16 << 10;
     // The approximate overhead of a version, in addition to its key and value.
     private static final int ENTRY_BYTES = 96;
-    private static final int CONCURRENT_RETRIES_MAX = 32;
+    private static final int CONCURRENT_HANDOVERS_MAX = 32;
     private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     // The read gets a third of the timeout and the write half of it, which leaves time for retries.
     private static final int READ_DIVISOR = 3;
     private static final int WRITE_DIVISOR = 2;
-    // No retry starts with less than an eighth of the timeout left.
-    private static final int LAST_RETRY_DIVISOR = 8;
 
     private final StoreWriter<V> writer;
     private final StoreHandle<V> store;
@@ -180,7 +177,7 @@ public final class BatchWriter<V> {
                             return batch.start(batch::read, runtime.callbacks());
                         },
                         runtime.callbacks())
-                .whenCompleteAsync((done, failure) -> batch.reportEnded(entry -> true), runtime.callbacks());
+                .whenCompleteAsync((done, failure) -> batch.reportRest(), runtime.callbacks());
         openBatch = batch;
         previousAnswered = batch.answered;
     }
@@ -191,19 +188,14 @@ public final class BatchWriter<V> {
         }
     }
 
-    private void reportResult(Entry entry) {
-        writer.queue.leave(entry.key, entry.turn);
-        if (entry.fate != Fate.UNKNOWN) {
-            entry.result.complete(entry.fate == Fate.STORED);
-            return;
-        }
+    /** Reports an entry whose write may be applied. */
+    private void reportUnconfirmed(Entry entry, @Nullable Throwable cause) {
         Write write = Objects.requireNonNull(entry.write);
         if (entry.isUpdate) {
             writer.failedUpdates.add(write.id(), store.name(), entry.key, write, write.value());
         }
         String message = "put " + store.name() + "/" + entry.key + ": its batch was not acknowledged";
-        entry.result.completeExceptionally(
-                new UnavailableException(message, Outcome.UNKNOWN, write.id(), entry.retryFailure));
+        entry.result.completeExceptionally(new UnavailableException(message, Outcome.UNKNOWN, write.id(), cause));
     }
 
     private static final class Entry {
@@ -219,10 +211,6 @@ public final class BatchWriter<V> {
         /** The write, once the batch has read the key and decided to write it. */
         @Nullable
         Write write;
-
-        /** The failure of the last resend, if there was one. */
-        @Nullable
-        Throwable retryFailure;
 
         Entry(String key, UpdateQueue.Turn turn, boolean isUpdate, Function<Head, Optional<Write>> prepare) {
             this.key = key;
@@ -275,48 +263,55 @@ public final class BatchWriter<V> {
                 for (int i = 0; i < sent.size(); i++) {
                     sent.get(i).fate = fates.get(i);
                 }
-                return resend();
+                return handOver();
             });
         }
 
-        /**
-         * Retries unconfirmed writes as single writes until the timeout ends, and returns whether none is left. Their
-         * keys stay blocked meanwhile: a queued update whose read missed such a write would apply its increments again.
-         */
-        private Step<Boolean> resend() {
-            reportEnded(entry -> entry.fate != Fate.UNKNOWN || !mayRetry(entry));
-            if (entries.isEmpty() || leftNanos() < timeoutNanos / LAST_RETRY_DIVISOR || environment.isClosed()) {
-                return new Step.Done<>(entries.isEmpty());
+        /** Reports the entries whose fate is known, and leaves the others to single operations, a few at a time. */
+        private Step<Boolean> handOver() {
+            List<CompletableFuture<?>> chains = new ArrayList<>();
+            int unconfirmed = 0;
+            for (Entry entry : entries) {
+                if (entry.fate != Fate.UNKNOWN) {
+                    report(entry);
+                } else if (unconfirmed++ < CONCURRENT_HANDOVERS_MAX) {
+                    chains.add(handOver(entry));
+                } else {
+                    int chain = unconfirmed % CONCURRENT_HANDOVERS_MAX;
+                    chains.set(chain, chains.get(chain).thenCompose(ended -> handOver(entry)));
+                }
             }
-            var retries = entries.stream()
-                    .limit(CONCURRENT_RETRIES_MAX)
-                    .map(this::retry)
-                    .toArray(CompletableFuture<?>[]::new);
-            // Moves these entries to the end, so that the next round retries the others.
-            Collections.rotate(entries, -retries.length);
-            return Step.await(CompletableFuture.allOf(retries), ended -> resend());
+            entries.clear();
+            answered.complete(null); // the next batch does not wait for those operations
+            var ended = CompletableFuture.allOf(chains.toArray(CompletableFuture<?>[]::new));
+            return ended.isDone() ? new Step.Done<>(true) : Step.await(ended, all -> new Step.Done<>(true));
         }
 
-        /** Reports the entries that have ended. The next batch does not wait for the retries of the others. */
-        void reportEnded(Predicate<Entry> hasEnded) {
-            entries.stream().filter(hasEnded).forEach(BatchWriter.this::reportResult);
-            entries.removeIf(entry -> entry.result.isDone());
+        private CompletableFuture<Boolean> handOver(Entry entry) {
+            return new UnconfirmedWrite<>(writer, entry.key, entry.turn, Objects.requireNonNull(entry.write))
+                    .start()
+                    .handle((stored, failure) -> {
+                        if (failure == null) {
+                            return entry.result.complete(true);
+                        }
+                        reportUnconfirmed(entry, Failures.unwrap(failure));
+                        return false;
+                    });
+        }
+
+        /** Reports the entries of a batch that has failed before it could hand them over. */
+        void reportRest() {
+            entries.forEach(this::report);
             answered.complete(null);
         }
 
-        private boolean mayRetry(Entry entry) {
-            return entry.retryFailure == null || Failures.isTransient(entry.retryFailure, environment.isClosed());
-        }
-
-        private CompletableFuture<Void> retry(Entry entry) {
-            Write again = Objects.requireNonNull(entry.write).again();
-            return Failures.attempt(() -> bytes.write(entry.key, again, options, Math.max(1, leftNanos())))
-                    .thenRun(() -> entry.fate = Fate.STORED)
-                    .exceptionallyCompose(failure -> {
-                        entry.retryFailure = Failures.unwrap(failure);
-                        long pauseNanos = mayRetry(entry) ? OperationLimit.RETRY_AFTER.toNanos() : 0;
-                        return environment.runtime.delay(Math.max(0, Math.min(leftNanos(), pauseNanos)));
-                    });
+        private void report(Entry entry) {
+            writer.queue.leave(entry.key, entry.turn);
+            if (entry.fate == Fate.UNKNOWN) {
+                reportUnconfirmed(entry, /* cause= */ null);
+            } else {
+                entry.result.complete(entry.fate == Fate.STORED);
+            }
         }
 
         /** Returns the timeout divided by {@code divisor}. Throws if less than the write's half of it is left. */

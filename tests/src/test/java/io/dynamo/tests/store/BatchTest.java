@@ -491,6 +491,37 @@ class BatchTest {
     }
 
     @Test
+    void unconfirmedRecord_isNotCountedAgain_byAQueuedPut() {
+        cluster.network.lose(sent -> isBatchWrite(sent) || sent.is(PutReplicaRequest.class));
+        var load = accounts("a").async().putAll(entries(1, new Account("x", 100)));
+        cluster.time.run(Duration.ofMillis(400));
+        var queued = accounts("a").async().put("k0", new Account("y", 100));
+        cluster.time.run(Duration.ofMillis(300));
+
+        assertThat(cluster.network.sent(PutReplicaRequest.class)).isNotEmpty();
+        assertThat(cluster.network.sent(GetReplicaRequest.class)).as("reads of the queued put").isEmpty();
+        cluster.network.heal();
+        await(load.thenCompose(loaded -> queued));
+        assertThat(accounts("b").get("k0", Option.r(3))).contains(new Account("y", 100));
+    }
+
+    @Test
+    void unconfirmedEntries_beyondTheNodesLimit_areAllResentInTheirTurn() {
+        try (TestCluster full = TestCluster.of(3, "request.timeout", "1s", "limits.in-flight", "1")) {
+            var batches = new BatchWriter<>(TypedStore.of(full.text("a")).writer());
+            full.network.lose(BatchTest::isBatchWrite);
+
+            var results = keys(70).stream()
+                    .map(key -> batches.put(key, new byte[1], null, head -> true).orElseThrow())
+                    .toList();
+            full.time.run(TestCluster.SECOND);
+
+            assertThat(results).allSatisfy(result -> assertThat(result).isCompletedWithValue(true));
+            assertThat(full.core("a").limit().inFlight()).isZero();
+        }
+    }
+
+    @Test
     void batch_thatWouldCarryALargeSibling_isNotApplied() {
         Write small = prepare(0);
         store.put("k0", "x".repeat(500_000));
